@@ -19,7 +19,7 @@ void motet::capi::drop_for_reply(const std::optional<StepRef> &step, int32_t cod
 }
 
 int64_t motet_step_number(const motet_ref_t *actor) {
-    return guard_or(int64_t{0}, [&] { return to_durable(actor) ? to_durable(actor)->last_step() : 0; });
+    return guard_or(int64_t{0}, [&] { return to_durable(actor) ? to_durable(actor)->open_step().last_step() : 0; });
 }
 
 motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t step) {

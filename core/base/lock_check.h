@@ -18,6 +18,10 @@
 // The analysis cannot follow the function: it releases a lock of its caller for a while, or runs before
 // other threads know the object.
 #define MOTET_UNANALYZED
+// A class whose objects hold a lock, its constructor, and its destructor.
+#define MOTET_SCOPED_LOCK
+#define MOTET_LOCKS
+#define MOTET_UNLOCKS
 
 #else
 
@@ -52,6 +56,9 @@ inline AnyLock any_lock;
 #define MOTET_REQUIRES(lock) __attribute__((requires_capability(lock, ::motet::any_lock)))
 #define MOTET_OUTWARD __attribute__((locks_excluded(::motet::any_lock)))
 #define MOTET_UNANALYZED __attribute__((no_thread_safety_analysis))
+#define MOTET_SCOPED_LOCK __attribute__((scoped_lockable))
+#define MOTET_LOCKS __attribute__((acquire_capability(::motet::any_lock)))
+#define MOTET_UNLOCKS __attribute__((release_capability()))
 
 namespace std {
 

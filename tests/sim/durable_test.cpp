@@ -393,7 +393,7 @@ TEST(Durable, LateMessageOfALostStepIsRefusedAfterTheRestart) {
                 Turn turn{context, *DurableActor::of(&context.self()), ""};
                 turn.append("x");
                 turn.send(message.sender(), {});
-                steps.emplace_back(turn.actor, turn.actor.last_step());
+                steps.emplace_back(turn.actor, turn.actor.open_step().last_step());
             }
             return Code::OK;
         });

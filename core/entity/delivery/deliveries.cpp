@@ -97,7 +97,7 @@ void Deliveries::closed(const DurableActor &actor) {
     }
     if (const std::optional<store::Message> first = actor.first_stored()) {
         constexpr StepNumber kOfHooks = 2;  // its start and its stop
-        const bool has_worked = actor.taken() > 0 || find_actor(actor.id.key)->last_step() > kOfHooks;
+        const bool has_worked = actor.taken() > 0 || find_actor(actor.id.key)->open_step().last_step() > kOfHooks;
         give_back(*first, has_worked ? 0 : kFailedStartPause);
     } else {
         release(actor.id.key);

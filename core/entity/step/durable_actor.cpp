@@ -11,7 +11,6 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
-#include "core/local/actor/polled/polled_dispatcher.h"
 
 namespace motet::durable {
 
@@ -69,19 +68,6 @@ void abandon(Cell &actor, HeldSteps open) {
     }
 }
 
-// An asker gets the reason why a step was dropped, and a stored message keeps it. Otherwise only the log can show it.
-bool is_reported(const HeldStep &held) {
-    const ActorRef *sender = held.cause ? held.cause->sender() : nullptr;
-    return held.step->handled || (sender && sender->is_ask());
-}
-
-void warn_of_dropped_step(Cell &actor, const std::string &reason) {
-    System &system = actor.system();
-    if (const std::optional<std::string> more = system.log().admit("dropped steps", system.clock().mono())) {
-        system.log().warning(actor.public_path() + " has dropped a step: " + reason + *more);
-    }
-}
-
 // The result can be too low, but is 0 only if there is none.
 int64_t count_mail(Cell &actor) {
     return actor.locked_mailbox()->waiting() + (actor.inbox().set_aside().empty() ? 0 : 1);
@@ -125,24 +111,35 @@ CallRecord::Kind kind_of_call(const Envelope *message, const store::Message *sto
                                                  : Kind::ask;
 }
 
-constexpr Nanos kLastStepTime = 5 * kSecond;
+// Stands for the target of an ask while earlier steps are unconfirmed. An ask cannot wait for its own step, whose
+// handler waits for the reply. But it must not reveal an earlier step that can still be lost, so it queues behind
+// those.
+class AskTarget final : public ActorRef {
+  public:
+    AskTarget(Cell &asker, ActorRef &target) : asker_(&asker), target_(&target) {}
 
-// The key must not wait for a hook that hangs. That hook can go on, but nothing that it does through its step counts.
-void abandon_last_step(RefCounted &object, int64_t, uint64_t) {
-    auto &actor = static_cast<Cell &>(object);
-    if (actor.polled()->dispatcher().abandon_turn(actor)) {
-        warn_of_dropped_step(actor,
-                             "its stop hook has not ended within " + std::to_string(kLastStepTime / kSecond) + " s");
+    Code deliver(Envelope *envelope) override {
+        OwnedEnvelope message(envelope);
+        const Code code = DurableActor::of(asker_.get())->open_step().send_outside(target_.get(), message);
+        return code == Code::OK ? code : system().dead_letters().take(message.release(), code, *target_);
     }
-}
+    void deliver_system(SystemMessage *message) override { target_->deliver_system(message); }
+    System &system() const override { return target_->system(); }
+    std::string path() const override { return target_->path(); }
+    std::string lasting_path() const override { return target_->lasting_path(); }
+    uint64_t incarnation() const override { return target_->incarnation(); }
+
+  private:
+    const Ptr<Cell> asker_;
+    const Ref target_;
+};
 
 }  // namespace
 
 DurableActor::DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<ClaimGroup> of, std::string key)
     : partition(std::move(of)), id{partition->id.first, std::move(key)}, cell_(cell),
-      outer_gate_(cell.props().input_gate), queue_(queue), output_(cell, queue), posts_(cell, queue) {
-    turns_.tag = RecentCalls::tag_of(id.path, id.key);
-}
+      outer_gate_(cell.props().input_gate), queue_(queue), tag_(RecentCalls::tag_of(id.path, id.key)),
+      posts_(cell, queue), open_(cell, queue, id) {}
 
 DurableActor::~DurableActor() {
     while (Envelope *tick = ticks_.pop_front()) {
@@ -162,44 +159,44 @@ bool DurableActor::is_ready() {
     if (lifecycle.is_ending()) {
         return may_end();
     }
-    if (!std::exchange(turns_.has_asked_for_load, true)) {
+    if (!std::exchange(has_asked_for_load_, true)) {
         queue_.push({Request::Kind::open, Ptr<Cell>(&cell_)});
     }
     {
-        const std::lock_guard lock(mutex_);
+        const std::lock_guard lock(open_.mutex);
         if (signal == Signal::pre_restart || lifecycle.state() == ActorLifecycle::State::fresh) {
-            return phase_ != Phase::loading && output_.await_empty();  // a new instance comes next
+            return open_.phase() != Phase::loading && open_.output.await_empty();  // a new instance comes next
         }
         if (signal != Signal::none) {
             return true;
         }
-        if (!ticks_.empty() || !open_.empty() || phase_ != Phase::started || is_cut_off_) {
+        if (!ticks_.empty() || open_.step() || open_.phase() != Phase::started || open_.is_stale()) {
             return !ticks_.empty();
         }
-        if (posts_.is_expected() && stored_.empty() && !turns_.is_mailbox_next && !cell_.inbox().skips_messages()) {
+        if (posts_.is_expected() && stored_.empty() && !is_mailbox_next_ && !cell_.inbox().skips_messages()) {
             return false;
         }
     }
     if (queue_.is_full()) {
-        if ((has_mail(cell_) || has_message()) && output_.await_empty()) {
+        if ((has_mail(cell_) || has_message()) && open_.output.await_empty()) {
             wake_later(cell_);
         }
         return false;
     }
-    return turns_.has_stream || turns_.has_cleared ? output_.await_empty() : output_.await_capacity();
+    return has_stream_ || has_cleared_ ? open_.output.await_empty() : open_.output.await_capacity();
 }
 
 // Without its state, the actor may have no claim, and never get one. Its posts then go where its messages go.
 bool DurableActor::may_end() {
     is_stopping.store(true);
-    std::unique_lock lock(mutex_);
-    const bool has_claim = phase_ != Phase::loading;
+    std::unique_lock lock(open_.mutex);
+    const bool has_claim = open_.phase() != Phase::loading;
     lock.unlock();
-    return posts_.finish(has_claim) && output_.await_empty();
+    return posts_.finish(has_claim) && open_.output.await_empty();
 }
 
 bool DurableActor::has_message() const {
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard lock(open_.mutex);
     return !ticks_.empty() || (!stored_.empty() && !next_ && !cell_.inbox().skips_messages());
 }
 
@@ -211,7 +208,7 @@ Inbox::Popped DurableActor::take_own(bool yields) {
     Envelope *message = nullptr;
     bool is_reminder = false;
     {
-        const std::lock_guard lock(mutex_);
+        const std::lock_guard lock(open_.mutex);
         if (!ticks_.empty()) {
             return {ticks_.pop_front()};
         }
@@ -240,8 +237,8 @@ Inbox::Popped DurableActor::take(Cell &) {
         return kAgain;
     }
     // Before a move, the stored messages stay for the next host.
-    const bool has_turn = inbox.skips_messages() || ((turns_.is_mailbox_next || turns_.has_stream) && has_mail(cell_));
-    turns_.is_mailbox_next = false;
+    const bool has_turn = inbox.skips_messages() || ((is_mailbox_next_ || has_stream_) && has_mail(cell_));
+    is_mailbox_next_ = false;
     if (const Inbox::Popped own = take_own(has_turn); own.envelope) {
         return own;
     }
@@ -250,7 +247,7 @@ Inbox::Popped DurableActor::take(Cell &) {
         inbox.put_back(message);
         return kAgain;
     }
-    turns_.mail.on_take(has_turn && message);
+    mail_turn_.on_take(has_turn && message);
     return {message};
 }
 
@@ -262,112 +259,72 @@ bool DurableActor::admits(const Envelope &message, bool has_turn) {
     if (!has_turn && (posts_.is_expected() || has_message())) {
         return false;
     }
-    turns_.has_stream = is_stream(message.sender()) && !is_settled();
-    return !turns_.has_stream;
-}
-
-bool DurableActor::is_settled() const {
-    const std::lock_guard lock(mutex_);
-    return !is_stale() && output_.is_empty();
+    has_stream_ = is_stream(message.sender()) && !open_.is_settled();
+    return !has_stream_;
 }
 
 // Returns whether PreRestart or PostStop needs a new step. The last step saves what the instance has in its fields.
 // That is safe only if these hold no change that was dropped or lost, so in all other cases the hook can only read.
 bool DurableActor::begin_end_hook(TypeId signal) {
-    if (const std::lock_guard lock(mutex_); !open_.empty() && open_.front().step->is_last) {
+    if (const std::lock_guard lock(open_.mutex); open_.step() && open_.step()->is_last) {
         return false;  // another language has returned the signal, and now takes it again
     }
     HeldSteps open = drop_open_step();  // it has waited for a continuation
-    turns_.has_failed = turns_.has_failed || !open.empty();
+    has_failed_ = has_failed_ || !open.empty();
     abandon(cell_, std::move(open));
-    const std::lock_guard lock(mutex_);
-    if (signal == types::post_stop && !turns_.has_failed && phase_ == Phase::started && !is_stale()) {
+    const std::lock_guard lock(open_.mutex);
+    if (signal == types::post_stop && !has_failed_ && open_.phase() == Phase::started && !open_.is_stale()) {
         return true;
     }
-    history_.begin();
+    open_.begin_without_step();
     return false;
 }
 
 // Opens the step of a handler. PreStart and PostRestart open none, but continue the step in which the
-// instance was created. The step keeps a copy of its message, because its asker must
-// be told if the step is lost long after the handler has returned. It also notes which load of the state it builds on.
-// An instance that has outlived a lost claim gets an outdated load, which makes its steps void.
+// instance was created. The step keeps a copy of its message, because its asker must be told if the step is lost long
+// after the handler has returned.
 void DurableActor::begin(const Envelope *message) {
     const TypeId type = message ? message->type() : 0;
     if (type == types::pre_start || type == types::post_restart ||
         (is_lifecycle_signal(type) && !begin_end_hook(type))) {
         return;
     }
-    turns_.has_failed = false;
+    has_failed_ = false;
     HeldSteps open(1);
     HeldStep &held = open.front();
     held.step = std::allocate_shared<Step>(PoolAllocator<Step>());
     held.bytes = sizeof(HeldStep) + sizeof(Step) + (message ? message->payload().size() : 0);
     const TraceContext trace = message ? message->trace() : TraceContext();
-    held.tag = turns_.tag;
+    held.tag = tag_;
     held.call = {cell_.system().clock().mono(), -1, trace.trace_high, trace.trace_low, type};
-    const std::lock_guard lock(mutex_);
-    MOTET_ASSERT(open_.empty());                             // steps never overlap
-    MOTET_ASSERT(message || output_.unconfirmed().empty());  // invariant 1
-    if (!message && phase_ != Phase::loading) {
-        phase_ = Phase::started;
-        of_state_.was_read = of_state_.was_read && rejection_.ok();
-        rejection_ = {};
-    }
+    const std::lock_guard lock(open_.mutex);
     if (message && !next_ && !is_signal(message->type())) {
         held.cause.reset(message->certain_copy());
     }
-    history_.begin(!message);
     Step &step = *held.step;
-    step.number = history_.last();
-    step.load = phase_ == Phase::started ? load_.load() : load_.load() - 1;
     step.is_last = type == types::post_stop;
     step.handled = step.is_last ? nullptr : std::move(next_);
     step.starts_instance = !message;
     held.call.kind = kind_of_call(message, step.handled.get());
-    failure_ = {};
-    drop_reason_ = {};
+    Status failure;
     if (step.handled && !step.handled->schedule.empty()) {
-        failure_ = repeat_reminder(step, wall_time(cell_.system()));
+        failure = repeat_reminder(step, wall_time(cell_.system()));
     }
     end_late_task(step);
-    open_.swap(open);
+    open_.begin(open, std::move(failure));
 }
 
-// A step that has succeeded changes the state in memory at once, so that the next handler does not wait for the store.
-// A step that has failed or was refused loses all its changes and messages.
-void DurableActor::conclude(HeldStep &held) {
+// Applies the end of a step to the stored messages that follow it, and decides whether the store needs that step.
+void DurableActor::conclude(HeldStep &held, const Status &failure) {
     Step &step = *held.step;
-    MOTET_ASSERT(phase_ == Phase::started && !is_void(step.load));  // invariant 2
-    if (failure_.ok()) {
-        if (step.save) {
-            state_ = *step.save;
-            of_state_.origin = step.number;
-            of_state_.is_checked = true;
-            if (of_state_.kept && step.has_deleted()) {
-                of_state_.kept = nullptr;
-            }
-        }
-        if (step.rows) {
-            for (const auto &[table, counter] : step.rows->counters) {
-                of_state_.counters[table] = counter;
-            }
-        }
+    if (failure.ok()) {
         apply_reminders(step, stored_);
     } else {
-        note_dropped(open_);
-        held.fail(cell_, failure_.code(), failure_.message());
-        step.save.reset();
-        step.rows.reset();
-        step.posts.clear();
-        step.reminders.clear();
-        step.tasks.clear();
-        step.reply.reset();
         if (step.starts_instance && !stored_.empty()) {  // otherwise it would start the actor again without end
             step.handled = std::make_unique<store::Message>(stored_.front());
         }
         if (step.handled) {
-            fail_stored(held, failure_, *partition->layout, wall_time(cell_.system()));
+            fail_stored(held, failure, *partition->layout, wall_time(cell_.system()));
         }
         if (step.error) {
             posts_.set_paused(!step.parks);
@@ -377,7 +334,7 @@ void DurableActor::conclude(HeldStep &held) {
         }
     }
     held.bytes += step.bytes;
-    turns_.has_cleared = step.rows && step.rows->has_long_clear;
+    has_cleared_ = step.rows && step.rows->has_long_clear;
     if (!step.changes_store()) {
         held.step = nullptr;
     }
@@ -389,44 +346,39 @@ void DurableActor::conclude(HeldStep &held) {
 void DurableActor::end(Code code, std::string_view text) {
     if (code != Code::OK) {
         abort(code, text);
-        turns_.has_failed = turns_.has_failed || !is_declined(code);
+        has_failed_ = has_failed_ || !is_declined(code);
     }
     HeldSteps lost;
     std::shared_ptr<const Step> step;
-    std::string unreported;
+    Status unreported;
     const int64_t mail = count_mail(cell_);
     const Nanos now = cell_.system().clock().mono();
     {
-        const std::lock_guard lock(mutex_);
-        history_.end();
-        if (turns_.last_step_limit) {
-            cell_.system().timers().cancel(*turns_.last_step_limit);
-        }
-        if (open_.empty()) {
+        const std::lock_guard lock(open_.mutex);
+        HeldStep *held = open_.end_handler();
+        if (!held) {
             return;
         }
-        open_.front().call.duration = now - open_.front().call.begun_at;
-        if (is_void(open_.front().step->load)) {
-            note_dropped(open_);
-            lost.swap(open_);
+        held->call.duration = now - held->call.begun_at;
+        if (is_void(held->step->load)) {
+            lost = open_.drop();
         } else {
-            // A failure of the handler would say more. But a refusal can be the mere consequence of such an error.
-            if ((failure_.ok() || failure_.code() == Code::REFUSAL) && !drop_reason_.ok()) {
-                failure_ = std::move(drop_reason_);
-                unreported = is_reported(open_.front()) ? "" : std::string(failure_.message());
+            OpenStep::Conclusion conclusion = open_.conclude();
+            conclude(*held, conclusion.failure);
+            if (conclusion.is_unreported) {
+                unreported = std::move(conclusion.failure);
             }
-            conclude(open_.front());
-            step = open_.front().step;
-            turns_.is_mailbox_next =
-                step && step->handled && turns_.mail.is_due(posts_, mail, !stored_.empty(), cell_.system().clock());
+            step = held->step;
+            is_mailbox_next_ =
+                step && step->handled && mail_turn_.is_due(posts_, mail, !stored_.empty(), cell_.system().clock());
             if (partition->layout->passivates && !is_stopping.load(std::memory_order_relaxed)) {
-                queue_.residents().use(residence, id.key.size() + (state_ ? state_->data.size() : 0));
+                queue_.residents().use(residence, id.key.size() + open_.state_size());
             }
-            output_.append(open_);
+            open_.move_to_output();
         }
     }
-    if (!unreported.empty()) {
-        warn_of_dropped_step(cell_, unreported);
+    if (!unreported.ok()) {
+        warn_of_dropped_step(cell_, unreported.message());
     }
     if (!lost.empty()) {
         const std::string why = cell_.public_path() + " lost its claim while the handler ran";
@@ -435,7 +387,7 @@ void DurableActor::end(Code code, std::string_view text) {
     } else if (step) {
         queue_.push({Request::Kind::step, Ptr<Cell>(&cell_), std::move(step)});
     } else {
-        output_.flush();
+        open_.output.flush();
     }
 }
 
@@ -443,37 +395,16 @@ void DurableActor::end(Code code, std::string_view text) {
 // will not read it again, so it returns to the front of the stored messages. After a lost claim, the writer reads all
 // of them anew.
 HeldSteps DurableActor::drop_open_step() {
-    const std::lock_guard lock(mutex_);
-    if (Step *step = open_.empty() ? nullptr : open_.front().step.get();
-        step && step->handled && !is_void(step->load)) {
+    const std::lock_guard lock(open_.mutex);
+    if (const Step *step = open_.step(); step && step->handled && !is_void(step->load)) {
         stored_.push_front(*step->handled);
     }
-    history_.end();
-    note_dropped(open_);
-    return std::exchange(open_, {});
-}
-
-// REQUIRES: the list begins with a step that is open or unconfirmed, unless it is empty.
-void DurableActor::note_dropped(const HeldSteps &steps) {
-    if (!steps.empty()) {
-        history_.drop_since(steps.front().step->number);
-    }
-}
-
-// The limit does not begin with the step, because that can wait long for a thread while many entities stop at once.
-StepNumber DurableActor::last_step() {
-    const std::lock_guard lock(mutex_);
-    if (cell_.polled() && !open_.empty() && open_.front().step->is_last && !turns_.last_step_limit) {
-        turns_.last_step_limit = std::make_unique<Timer>();
-        cell_.system().timers().schedule(*turns_.last_step_limit, kLastStepTime,
-                                         {abandon_last_step, Ptr<RefCounted>(&cell_)});
-    }
-    return history_.last();
+    return open_.drop();
 }
 
 bool DurableActor::owns_message() const {
-    const std::lock_guard lock(mutex_);
-    return !open_.empty() && open_.front().step->handled;
+    const std::lock_guard lock(open_.mutex);
+    return open_.step() && open_.step()->handled;
 }
 
 void DurableActor::withdraw() { (void)drop_open_step(); }
@@ -481,8 +412,9 @@ void DurableActor::withdraw() { (void)drop_open_step(); }
 // The handler may still be running on another thread, and knows changes that will perhaps never be stored. So the
 // instance becomes stale, and nothing that it sends afterwards leaves.
 void DurableActor::cut_off() {
-    if (const std::lock_guard lock(mutex_); !open_.empty() || !output_.is_empty()) {
-        is_cut_off_ = true;
+    {
+        const std::lock_guard lock(open_.mutex);
+        open_.cut_off();
     }
     abandon(cell_, drop_open_step());
 }
@@ -495,36 +427,29 @@ void DurableActor::close() {
     posts_.close();
     HeldSteps lost;
     {
-        const std::lock_guard lock(mutex_);
+        const std::lock_guard lock(open_.mutex);
         queue_.residents().remove(residence);
-        lost = output_.take_unconfirmed();
-        note_dropped(lost);
+        lost = open_.drop_unconfirmed();
         if (!lost.empty()) {  // the first of these may not be the first in the store
             stored_.clear();
         }
     }
-    output_.flush();  // the messages of stored steps that have waited for a long clear
+    open_.output.flush();  // the messages of stored steps that have waited for a long clear
     for (HeldStep &held : lost) {
         held.lose(cell_, Code::OUTCOME_UNKNOWN,
                   cell_.public_path() + " has ended before the store had confirmed its step");
     }
-    if (turns_.has_asked_for_load) {
+    if (has_asked_for_load_) {
         queue_.push({Request::Kind::close, Ptr<Cell>(&cell_)});
     }
 }
 
-// The first reason counts, because later failures are usually its consequences. A decline is the exception: it does not
-// notify the asker, so a real failure replaces it. A handler that its node has canceled says nothing about its message.
+// A handler that its node has canceled says nothing about its message.
 void DurableActor::abort(Code code, std::string_view text) {
     Status failure(code, std::string(text.empty() ? code_text(code) : text));
     const bool is_interrupted = !allows_handlers() || cell_.system().guardians().closing();
-    const std::lock_guard lock(mutex_);
-    if (is_interrupted && !open_.empty()) {
-        open_.front().step->is_excused = true;
-    }
-    if (failure_.ok() || is_declined(failure_.code())) {
-        failure_ = std::move(failure);
-    }
+    const std::lock_guard lock(open_.mutex);
+    open_.fail(std::move(failure), is_interrupted);
 }
 
 // An open step admits no other message, so the tick that continues its handler must overtake the mailbox.
@@ -533,7 +458,7 @@ bool DurableActor::intercept(Envelope *message) {
         return message->type() == types::post && posts_.add(message);
     }
     {
-        const std::lock_guard lock(mutex_);
+        const std::lock_guard lock(open_.mutex);
         ticks_.push_back(message);
     }
     cell_.wake();
@@ -546,8 +471,8 @@ bool DurableActor::opens_soon() const {
         return false;
     }
     const bool is_failing = !queue_.report().error.empty();
-    const std::lock_guard lock(mutex_);
-    return !is_failing || phase_ != Phase::loading;
+    const std::lock_guard lock(open_.mutex);
+    return !is_failing || open_.phase() != Phase::loading;
 }
 
 std::string DurableActor::describe_wait(bool in_detail) const {
@@ -556,39 +481,35 @@ std::string DurableActor::describe_wait(bool in_detail) const {
     }
     const StoreReport report = queue_.report();
     const bool is_held_up = queue_.is_full() || ((!posts_.is_empty() || posts_.is_expected()) && !report.error.empty());
-    const std::lock_guard lock(mutex_);
-    if (phase_ != Phase::loading && output_.is_empty() && !is_held_up) {
+    const std::lock_guard lock(open_.mutex);
+    if (open_.phase() != Phase::loading && open_.output.is_empty() && !is_held_up) {
         return {};
     }
     if (!in_detail) {
         return "waits for the database";
     }
     const Nanos now = cell_.system().clock().mono();
-    const bool is_locked_out = output_.is_locked_out(now) && !report.locked.name.empty();
+    const bool is_locked_out = open_.output.is_locked_out(now) && !report.locked.name.empty();
     const std::string why = !report.error.empty()                  ? report.error
                             : is_locked_out                        ? report.locked.describe(now)
                             : report.tables.actor.group == id.path ? report.tables.text
                                                                    : "";
     return "waits for the store " + report.name +
-           (phase_ == Phase::loading ? " to load its state" : " to confirm steps, which can still be stored") +
+           (open_.phase() == Phase::loading ? " to load its state" : " to confirm steps, which can still be stored") +
            (why.empty() ? "" : ": " + why);
 }
 
 void DurableActor::loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters) {
     {
-        const std::lock_guard lock(mutex_);
-        MOTET_ASSERT(phase_ == Phase::loading && output_.unconfirmed().empty());  // invariant 1
-        phase_ = Phase::loaded;
-        state_ = std::move(state);
-        of_state_ = {};
-        of_state_.counters = std::move(counters);
+        const std::lock_guard lock(open_.mutex);
+        open_.loaded(std::move(state), std::move(counters));
     }
     cell_.wake();
 }
 
 // Another writer may have changed the state since the claim was lost. So the state, the unconfirmed steps and the
-// stored messages in memory are all dropped, and the new value of load_ makes each step void that is still open or
-// queued. The actor restarts, because its own fields can reflect the lost steps too.
+// stored messages in memory are all dropped, and each step becomes void that is still open or queued. The actor
+// restarts, because its own fields can reflect the lost steps too.
 std::shared_ptr<const Step> DurableActor::lose(Code code, const std::string &why, const Status &rejection) {
     const std::string text = cell_.public_path() + ": " + why;
     HeldSteps lost;
@@ -596,25 +517,24 @@ std::shared_ptr<const Step> DurableActor::lose(Code code, const std::string &why
     std::shared_ptr<Step> failed;
     bool is_unreported = false;
     {
-        const std::lock_guard lock(mutex_);
-        has_started = std::exchange(phase_, Phase::loading) != Phase::loading;
-        ++load_;
+        const std::lock_guard lock(open_.mutex);
+        has_started = open_.phase() != Phase::loading;
+        open_.unload();
         stored_.clear();
-        lost = output_.take_unconfirmed();
-        note_dropped(lost);
+        lost = open_.drop_unconfirmed();
         if (!rejection.ok() && !lost.empty()) {
             HeldSteps first;
             first.splice(first.end(), lost, lost.begin());
             failed = reject(cell_, first.front(), rejection, *partition->layout);
-            failed->load = load_.load();
-            is_unreported = !is_reported(first.front());
-            output_.append(first);
+            failed->load = open_.load();
+            is_unreported = !first.front().is_reported();
+            open_.output.append(first);
         }
     }
     for (HeldStep &held : lost) {
         held.lose(cell_, code, text);
     }
-    output_.flush();  // an actor that stops has waited for these steps, or for its posts
+    open_.output.flush();  // an actor that stops has waited for these steps, or for its posts
     cell_.wake();
     if (is_unreported) {
         warn_of_dropped_step(cell_, rejection.message());
@@ -631,109 +551,38 @@ std::shared_ptr<const Step> DurableActor::lose(Code code, const std::string &why
 void DurableActor::offer(std::list<store::Message> messages) {
     MOTET_ASSERT(!has_stored());
     {
-        const std::lock_guard lock(mutex_);
-        for (const std::shared_ptr<const Step> &step : output_.unconfirmed()) {
+        const std::lock_guard lock(open_.mutex);
+        for (const std::shared_ptr<const Step> &step : open_.output.unconfirmed()) {
             apply_reminders(*step, messages);
         }
         stored_.swap(messages);
-        turns_.mail.on_offer(posts_);
+        mail_turn_.on_offer(posts_);
         posts_.set_paused(false);
     }
     cell_.wake();
 }
 
 bool DurableActor::has_stored() const {
-    const std::lock_guard lock(mutex_);
-    const Step *open = open_.empty() ? nullptr : open_.front().step.get();
-    return !stored_.empty() || next_ || (open && open->handled && !is_void(open->load)) || output_.has_handled();
+    const std::lock_guard lock(open_.mutex);
+    const Step *open = open_.step();
+    return !stored_.empty() || next_ || (open && open->handled && !is_void(open->load)) || open_.output.has_handled();
 }
 
 std::optional<store::Message> DurableActor::first_stored() const {
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard lock(open_.mutex);
     return next_ ? std::optional(*next_) : stored_.empty() ? std::nullopt : std::optional(stored_.front());
 }
 
 DurableActor::Wait DurableActor::wait() const {
-    const std::lock_guard lock(mutex_);
-    if (!open_.empty() || stored_.empty()) {
-        return open_.empty() ? Wait::commit : Wait::handler;
+    const std::lock_guard lock(open_.mutex);
+    if (open_.step() || stored_.empty()) {
+        return open_.step() ? Wait::handler : Wait::commit;
     }
-    return phase_ == Phase::started ? Wait::turn : Wait::start;
+    return open_.phase() == Phase::started ? Wait::turn : Wait::start;
 }
-
-// ---- The messages that a handler sends
-
-// Stands for the target of an ask while earlier steps are unconfirmed. An ask cannot wait for its own step, whose
-// handler waits for the reply. But it must not reveal an earlier step that can still be lost, so it queues behind
-// those.
-class DurableActor::AskTarget final : public ActorRef {
-  public:
-    AskTarget(Cell &asker, ActorRef &target) : asker_(&asker), target_(&target) {}
-
-    Code deliver(Envelope *envelope) override {
-        OwnedEnvelope message(envelope);
-        const Code code = DurableActor::of(asker_.get())->send_outside(target_.get(), message);
-        return code == Code::OK ? code : system().dead_letters().take(message.release(), code, *target_);
-    }
-    void deliver_system(SystemMessage *message) override { target_->deliver_system(message); }
-    System &system() const override { return target_->system(); }
-    std::string path() const override { return target_->path(); }
-    std::string lasting_path() const override { return target_->lasting_path(); }
-    uint64_t incarnation() const override { return target_->incarnation(); }
-
-  private:
-    const Ptr<Cell> asker_;
-    const Ref target_;
-};
 
 Ref DurableActor::ask_target(ActorRef &target) {
-    return is_settled() ? Ref(&target) : Ref::adopt(new AskTarget(cell_, target));
-}
-
-// A message that belongs to no open step becomes an entry of its own in the output. So it keeps its order with the
-// steps that have ended, and does not share the fate of one that is open. A stale instance knows lost steps, so its
-// message must not leave.
-Code DurableActor::send_outside(const ActorRef *target, OwnedEnvelope &message) {
-    if (output_.bytes() >= Output::kMaxBytes) {
-        return Code::QUEUE_FULL;
-    }
-    HeldSteps held(1);
-    held.front().add(target, std::move(message));
-    if (const std::lock_guard lock(mutex_); !is_stale()) {
-        output_.append(held);
-    }
-    if (!held.empty()) {
-        held.front().lose(cell_, Code::OUTCOME_UNKNOWN,
-                          cell_.public_path() + " has lost the steps before this message");
-    }
-    output_.flush();
-    return Code::OK;
-}
-
-// A message joins the open step only if it comes from the handler of that step. A late one, from a handler that has
-// ended, waits behind the steps that have ended. If its own step was dropped it is refused, because it would report
-// something that has not happened. end() moves the step under the same lock, so no message overtakes its own step.
-Code DurableActor::send_in(StepNumber step, const ActorRef *target, Envelope *envelope) {
-    OwnedEnvelope message(envelope);
-    if (!message) {
-        return Code::NO_MEMORY;
-    }
-    if (const std::lock_guard lock(mutex_); !history_.is_current(step)) {
-        if (history_.is_dropped(step)) {
-            return Code::NOT_STORED;
-        }
-    } else if (!open_.empty()) {
-        HeldStep &held = open_.front();
-        if (held.bytes >= Output::kMaxBytes && !held.sends.empty()) {
-            return Code::QUEUE_FULL;
-        }
-        if (held.cause && target == held.cause->sender() && failure_.ok()) {
-            failure_ = refusal_in(message->type(), message->payload());
-        }
-        held.add(target, std::move(message));
-        return Code::OK;
-    }
-    return send_outside(target, message);
+    return open_.is_settled() ? Ref(&target) : Ref::adopt(new AskTarget(cell_, target));
 }
 
 }  // namespace motet::durable

@@ -31,6 +31,10 @@ struct HeldStep {
 
     void add(const ActorRef *target, OwnedEnvelope message);
 
+    // An asker gets the reason why a step was dropped, and a stored message keeps it. Otherwise only the log can show
+    // it.
+    bool is_reported() const { return step->handled || (cause && cause->sender() && cause->sender()->is_ask()); }
+
     // Replaces the messages by a failure for each ask that depends on them, and on the cause unless the actor will
     // make a dead letter of that.
     void fail(const Cell &actor, Code code, std::string_view text);

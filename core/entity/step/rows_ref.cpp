@@ -18,8 +18,8 @@ namespace {
 // Takes the ask of a read to the writer.
 class RowReader final : public ActorRef {
   public:
-    RowReader(Cell &actor, WriterQueue &queue, RowRead read)
-        : actor_(&actor), queue_(queue), read_(std::make_shared<const RowRead>(std::move(read))) {}
+    RowReader(const OpenStep &of, RowRead read)
+        : actor_(&of.cell), queue_(of.queue), read_(std::make_shared<const RowRead>(std::move(read))) {}
 
     Code deliver(Envelope *envelope) override {
         if (envelope->type() < types::first_user || !envelope->sender() || !envelope->sender()->is_ask()) {
@@ -43,16 +43,25 @@ class RowReader final : public ActorRef {
     const std::shared_ptr<const RowRead> read_;
 };
 
+Result<StepRows *> writable_rows(const OpenStep::Access &open, size_t more) {
+    constexpr size_t kOfChange = 128;
+    Result<Step *> step = open.writable(more + kOfChange);
+    if (!step.ok()) {
+        return std::move(step.status());
+    }
+    return &step.value()->changed_rows();
+}
+
 }  // namespace
 
 Result<RowsRef> RowsRef::of(const StepRef &step, std::string_view collection) {
-    const std::vector<store::TableRef> &tables = step.actor_.partition->layout->tables;
+    const std::vector<store::TableRef> &tables = step.actor().partition->layout->tables;
     for (size_t index = 0; index < tables.size(); ++index) {
         if (tables[index]->kind != store::Table::Kind::state && equal_folded(tables[index]->collection, collection)) {
             return RowsRef(step, index);
         }
     }
-    return Status(Code::INVALID, name_in_text(step.actor_.id) + " has no collection " + excerpt(collection) +
+    return Status(Code::INVALID, name_in_text(step.actor().id) + " has no collection " + excerpt(collection) +
                                      "; list it in durable.row-lists or durable.row-maps");
 }
 
@@ -76,31 +85,15 @@ Result<store::RowId> RowsRef::parse(std::string_view id, int64_t least) const {
     return store::RowId(std::string(id));
 }
 
-store::Counter RowsRef::counter() const {
-    if (const Step *step = step_.open_step(); step && step->rows && step->rows->counters.contains(index_)) {
-        return step->rows->counters.at(index_);
-    }
-    return is_list() && actor_.of_state_.counters ? actor_.of_state_.counters[index_] : store::Counter();
-}
-
-Result<StepRows *> RowsRef::writable(size_t more) const {
-    constexpr size_t kOfChange = 128;
-    Result<Step *> step = step_.writable(more + kOfChange);
-    if (!step.ok()) {
-        return std::move(step.status());
-    }
-    return &step.value()->changed_rows();
-}
-
 Result<int64_t> RowsRef::last_number() const {
     if (!is_list()) {
         return invalid("only the rows of a list have numbers, and this is a map");
     }
-    const std::lock_guard lock(actor_.mutex_);
-    if (!actor_.history_.is_current(step_.number_)) {
-        return step_.has_ended();
+    const OpenStep::Access open(actor_.open_step(), step_.number());
+    if (Status running = open.check_running(); !running.ok()) {
+        return running;
     }
-    return counter().last;
+    return counter(open).last;
 }
 
 // The JSON is made here, so that the writer's thread has no such work, and the step learns of a malformed payload.
@@ -120,12 +113,12 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
     }
     auto row = std::make_shared<const store::Row>(store::Row{std::move(made.value().data), std::move(json.value())});
 
-    const std::lock_guard lock(actor_.mutex_);
-    Result<StepRows *> rows = writable(row->data.size() + row->json.size());
+    const OpenStep::Access open(actor_.open_step(), step_.number());
+    Result<StepRows *> rows = writable_rows(open, row->data.size() + row->json.size());
     if (!rows.ok()) {
         return std::move(rows.status());
     }
-    const store::Counter now = counter();
+    const store::Counter now = counter(open);
     if (!id) {
         place.value() = now.last + 1;
         rows.value()->counters[index_] = {now.last + 1, now.trimmed};
@@ -135,7 +128,7 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
                        (*number > now.last ? " was never appended" : " was cleared") +
                        ", so it cannot be replaced; append a new one");
     }
-    const UnknownRowFields *unknown = step_.open_step()->unknown_in_rows.get();
+    const UnknownRowFields *unknown = open.step()->unknown_in_rows.get();
     const bool is_replaced = rows.value()->changes.contains({index_, place.value()}) ||
                              (!is_list() && rows.value()->cleared.contains(index_));
     if (id && unknown && !is_replaced) {
@@ -152,8 +145,8 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
 
 Status RowsRef::erase(std::string_view id) const {
     Result<store::RowId> place = parse(id, 1);
-    const std::lock_guard lock(actor_.mutex_);
-    Result<StepRows *> rows = place.ok() ? writable(id.size()) : std::move(place.status());
+    const OpenStep::Access open(actor_.open_step(), step_.number());
+    Result<StepRows *> rows = place.ok() ? writable_rows(open, id.size()) : std::move(place.status());
     if (rows.ok()) {
         rows.value()->changes[{index_, std::move(place.value())}] = nullptr;
     }
@@ -164,13 +157,13 @@ Status RowsRef::clear(int64_t through) const {
     if (!is_list() && through != INT64_MAX) {
         return invalid("only a list can be cleared up to a number, and this is a map");
     }
-    const std::lock_guard lock(actor_.mutex_);
-    const store::Counter now = counter();
+    const OpenStep::Access open(actor_.open_step(), step_.number());
+    const store::Counter now = counter(open);
     through = is_list() ? std::min(through, now.last) : through;
     if (through <= now.trimmed) {
-        return actor_.history_.is_current(step_.number_) ? Status() : step_.has_ended();
+        return open.check_running();
     }
-    Result<StepRows *> rows = writable(0);
+    Result<StepRows *> rows = writable_rows(open, 0);
     if (!rows.ok()) {
         return std::move(rows.status());
     }
@@ -218,12 +211,12 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
     range.key = actor_.id.key;
     range.most_bytes = Step::kMaxBytes;
 
-    const std::lock_guard lock(actor_.mutex_);
-    if (!actor_.history_.is_current(step_.number_)) {
-        return step_.has_ended();
+    const OpenStep::Access open(actor_.open_step(), step_.number());
+    if (Status running = open.check_running(); !running.ok()) {
+        return running;
     }
-    Step *step = step_.open_step();
-    read.load = step ? step->load : actor_.load_.load();
+    Step *step = open.step();
+    read.load = step ? step->load : actor_.open_step().load();
     if (step && !step->unknown_in_rows) {
         step->unknown_in_rows = std::make_shared<UnknownRowFields>();
     }
@@ -239,24 +232,24 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
         cleared = rows->cleared.contains(index_) ? rows->cleared.at(index_) : 0;
     }
     if (is_list() && cleared < INT64_MAX) {  // this also passes over rows that wait for a vacuum
-        range.first = std::max(range.first.value_or(0), store::RowId(counter().trimmed + 1));
+        range.first = std::max(range.first.value_or(0), store::RowId(counter(open).trimmed + 1));
     }
     const auto hidden = std::ranges::count_if(read.own, [](const auto &each) { return !each.second; });
     range.most = cleared == INT64_MAX || read.limit == 0 ? 0 : read.limit + static_cast<int32_t>(hidden);
-    return Ref::adopt(new RowReader(actor_.cell_, actor_.queue_, std::move(read)));
+    return Ref::adopt(new RowReader(actor_.open_step(), std::move(read)));
 }
 
 Result<Ref> RowsRef::read_progress(const StepRef &step, std::string_view task) {
-    DurableActor &actor = step.actor_;
+    DurableActor &actor = step.actor();
     if (task.empty() || !actor.partition->layout->has_entities()) {
         return Status(Code::INVALID, "only the tasks of an entity have progress, and each has a name");
     }
-    const std::lock_guard lock(actor.mutex_);
-    if (!actor.history_.is_current(step.number_)) {
-        return step.has_ended();
+    const OpenStep::Access open(actor.open_step(), step.number());
+    if (Status running = open.check_running(); !running.ok()) {
+        return running;
     }
     return Ref::adopt(
-        new RowReader(actor.cell_, actor.queue_, {.range = {}, .load = actor.load_.load(), .task = std::string(task)}));
+        new RowReader(actor.open_step(), {.range = {}, .load = actor.open_step().load(), .task = std::string(task)}));
 }
 
 }  // namespace motet::durable

@@ -23,15 +23,16 @@ class RowsRef {
     static Result<Ref> read_progress(const StepRef &step, std::string_view task);
 
   private:
-    RowsRef(const StepRef &step, size_t index) : step_(step), actor_(step.actor_), index_(index) {}
+    RowsRef(const StepRef &step, size_t index) : step_(step), actor_(step.actor()), index_(index) {}
 
     const store::Table &table() const { return *actor_.partition->layout->tables[index_]; }
     bool is_list() const { return table().kind == store::Table::Kind::list; }
     Status invalid(const std::string &why) const;
     Result<store::RowId> parse(std::string_view id, int64_t least) const;
-    store::Counter counter() const MOTET_UNANALYZED;                  // needs the lock of the actor
-    Result<StepRows *> writable(size_t more) const MOTET_UNANALYZED;  // needs the lock of the actor
-    Result<Ref> make_reader(RowRead read) const MOTET_UNANALYZED;
+    store::Counter counter(const OpenStep::Access &open) const {
+        return is_list() ? open.counter(index_) : store::Counter();
+    }
+    Result<Ref> make_reader(RowRead read) const;
 
     const StepRef step_;
     DurableActor &actor_;

@@ -23,92 +23,64 @@ static std::string unreadable(std::string_view reason) {
 // Returns the error about a state that does not fit the program, and lets the console show it.
 Status StepRef::unfit(const store::State &state, const std::string &how) const {
     const std::string text = "the stored " + printable(state.type) + " of " + name_in_text(actor_.id) + " " + how;
-    actor_.queue_.faults().note_unreadable(actor_.id, state, text, system().clock().mono());
+    actor_.open_step().queue.faults().note_unreadable(actor_.id, state, text, system().clock().mono());
     return {Code::TYPE_MISMATCH, text};
 }
 
-Status StepRef::has_ended() const {
-    return {Code::INVALID_STATE,
-            name_in_text(actor_.id) + ": this step has ended with its handler; tell the actor a message instead"};
-}
-
-// Returns the open step, and adds to its size.
-Result<Step *> StepRef::writable(size_t more) const {
-    if (!actor_.history_.is_current(number_)) {
-        return has_ended();
-    }
-    if (actor_.open_.empty()) {
-        return Status(Code::INVALID_STATE,
-                      name_in_text(actor_.id) +
-                          " can change its store only in a step; a hook that follows a failure or an "
-                          "interrupted handler can only read, because the actor may know dropped changes");
-    }
-    HeldStep &held = actor_.open_.front();
-    if (held.cause && is_stream(held.cause->sender())) {
-        return Status(Code::INVALID_STATE, name_in_text(actor_.id) +
-                                               " can only read while it produces a stream, whose items leave before "
-                                               "any commit; start a task, and let the caller follow its progress");
-    }
-    if (held.step->bytes + more > Step::kMaxBytes) {
-        return Status(Code::TOO_LARGE, name_in_text(actor_.id) + ": this step would store " +
-                                           std::to_string(held.step->bytes + more) +
-                                           " bytes, but at most 16 MiB are accepted");
-    }
-    held.step->bytes += more;
-    return held.step.get();
-}
-
-Status StepRef::check_readable() const {
+Status StepRef::check_readable(const OpenStep::Access &open) const {
     const int32_t version = actor_.partition->layout->settings.version;
-    if (!actor_.history_.is_current(number_)) {
-        return has_ended();
+    if (Status running = open.check_running(); !running.ok()) {
+        return running;
     }
-    if (actor_.phase_ != DurableActor::Phase::started && actor_.load_.load() == 0) {
+    if (!open.has_loaded()) {
         return {Code::INVALID_STATE, name_in_text(actor_.id) + " has not loaded its state"};
     }
-    if (actor_.state_ && actor_.state_->version > version) {
-        return unfit(*actor_.state_, unreadable("it has the version " + std::to_string(actor_.state_->version) +
-                                                ", but durable.version of this program is " + std::to_string(version)));
+    const KnownState &known = open.state();
+    if (known.value && known.value->version > version) {
+        return unfit(*known.value, unreadable("it has the version " + std::to_string(known.value->version) +
+                                              ", but durable.version of this program is " + std::to_string(version)));
     }
-    return actor_.rejection_.ok() ? Status() : Status(actor_.rejection_.code(), actor_.rejection_.message());
+    return known.rejection.ok() ? Status() : Status(known.rejection.code(), known.rejection.message());
 }
 
 // Also checks that the state is readable. The search takes time, so it runs without the lock, once after each load.
-Status StepRef::survey_fields(std::unique_lock<std::mutex> &lock) const {
-    if (Status readable = check_readable();
-        !readable.ok() || !actor_.state_ || actor_.of_state_.origin != 0 || actor_.of_state_.is_surveyed) {
+Status StepRef::survey_fields(OpenStep::Access &open) const {
+    KnownState &known = open.state();
+    if (Status readable = check_readable(open);
+        !readable.ok() || !known.value || known.origin != 0 || known.is_surveyed) {
         return readable;
     }
-    const std::shared_ptr<const store::State> loaded = actor_.state_;
-    lock.unlock();
-    auto kept = find_kept_fields(Contracts::of(system()).reader_of(loaded->type), *loaded,
-                                 actor_.partition->layout->settings.retired_fields);
-    lock.lock();
-    if (actor_.state_ == loaded && !kept.ok()) {
-        actor_.rejection_ = unfit(*loaded, unreadable(kept.status().message()));
-    } else if (actor_.state_ == loaded) {
-        actor_.of_state_.kept = std::move(kept.value());
-        actor_.of_state_.is_surveyed = true;
+    const std::shared_ptr<const store::State> loaded = known.value;
+    auto kept = open.unlocked([&] {
+        return find_kept_fields(Contracts::of(system()).reader_of(loaded->type), *loaded,
+                                actor_.partition->layout->settings.retired_fields);
+    });
+    if (known.value == loaded && !kept.ok()) {
+        known.rejection = unfit(*loaded, unreadable(kept.status().message()));
+    } else if (known.value == loaded) {
+        known.kept = std::move(kept.value());
+        known.is_surveyed = true;
     }
-    return check_readable();
+    return check_readable(open);
 }
 
 Result<StepNumber> StepRef::state_origin() const {
-    const std::lock_guard lock(actor_.mutex_);
-    if (!actor_.history_.is_current(number_)) {
-        return has_ended();
+    const OpenStep::Access open(actor_.open_step(), number_);
+    if (Status running = open.check_running(); !running.ok()) {
+        return running;
     }
-    const Step *step = open_step();
-    return step && step->save ? step->number : actor_.of_state_.origin;
+    const Step *step = open.step();
+    return step && step->save ? step->number : open.state().origin;
 }
 
 Result<std::shared_ptr<const store::State>> StepRef::state() const {
-    std::unique_lock lock(actor_.mutex_);
-    if (Status readable = survey_fields(lock); !readable.ok()) {
+    OpenStep::Access open(actor_.open_step(), number_);
+    if (Status readable = survey_fields(open); !readable.ok()) {
         return readable;
     }
-    actor_.of_state_.was_read = true;
-    return actor_.open_.empty() ? actor_.state_ : actor_.open_.front().step->save.value_or(actor_.state_);
+    open.state().was_read = true;
+    const Step *step = open.step();
+    return step && step->save ? *step->save : open.state().value;
 }
 
 Status StepRef::reject_state(std::string_view reason) const {
@@ -117,9 +89,9 @@ Status StepRef::reject_state(std::string_view reason) const {
         return present.ok() ? Status(Code::INVALID_STATE, name_in_text(actor_.id) + " has no state")
                             : std::move(present.status());
     }
-    const std::lock_guard lock(actor_.mutex_);
-    actor_.rejection_ = unfit(*present.value(), unreadable(reason));
-    return {actor_.rejection_.code(), actor_.rejection_.message()};
+    const OpenStep::Access open(actor_.open_step(), number_);
+    const Status &rejection = open.state().rejection = unfit(*present.value(), unreadable(reason));
+    return {rejection.code(), rejection.message()};
 }
 
 // A program must not overwrite a state that it cannot understand, such as one that a newer version has written. A
@@ -144,18 +116,16 @@ Status StepRef::check_replacement(const store::State &loaded, bool was_read, con
 
 // The numbers of a list that can be followed go on, or a follower that returns would take new rows for ones that it
 // has.
-void StepRef::delete_rows(Step &step) const {
+void StepRef::delete_rows(const OpenStep::Access &open) const {
     const Layout &layout = *actor_.partition->layout;
     for (size_t table = 0; table < layout.tables.size(); ++table) {
-        StepRows &rows = step.changed_rows();
+        StepRows &rows = open.step()->changed_rows();
         rows.clear(table, INT64_MAX);
         rows.has_long_clear = layout.has_collections();
         if (table < layout.settings.row_lists.size()) {
-            const store::Counter stored =
-                actor_.of_state_.counters ? actor_.of_state_.counters[table] : store::Counter();
-            store::Counter &counter = rows.counters.emplace(table, stored).first->second;
-            const int64_t last = layout.can_be_followed(layout.tables[table]->collection) ? counter.last : 0;
-            counter = {last, last};
+            const int64_t last =
+                layout.can_be_followed(layout.tables[table]->collection) ? open.counter(table).last : 0;
+            rows.counters[table] = {last, last};
         }
     }
 }
@@ -175,33 +145,32 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
     }
     const Layout &layout = *actor_.partition->layout;
     const auto published = next && layout.settings.publishes_state ? published_row(system(), *next) : nullptr;
-    std::unique_lock lock(actor_.mutex_);
-    if (Status readable = next ? survey_fields(lock) : check_readable(); !readable.ok()) {
+    OpenStep::Access open(actor_.open_step(), number_);
+    if (Status readable = next ? survey_fields(open) : check_readable(open); !readable.ok()) {
         return readable;
     }
-    const Step *open = open_step();
-    if (next && actor_.of_state_.kept && !(open && open->has_deleted())) {
-        actor_.of_state_.kept->add_to(*next);
+    const KnownState &known = open.state();
+    if (next && known.kept && !(open.step() && open.step()->has_deleted())) {
+        known.kept->add_to(*next);
     }
-    if (actor_.state_ && !actor_.of_state_.is_checked && (actor_.open_.empty() || !actor_.open_.front().step->save)) {
-        const std::shared_ptr<const store::State> loaded = actor_.state_;
-        const bool was_read = actor_.of_state_.was_read;
-        lock.unlock();
-        if (Status replaces = check_replacement(*loaded, was_read, next.get()); !replaces.ok()) {
+    if (known.value && !known.is_checked && !(open.step() && open.step()->save)) {
+        Status replaces = open.unlocked([&, loaded = known.value, was_read = known.was_read] {
+            return check_replacement(*loaded, was_read, next.get());
+        });
+        if (!replaces.ok()) {
             return replaces;
         }
-        lock.lock();
-        if (Status readable = check_readable(); !readable.ok()) {  // another thread can have rejected it meanwhile
+        if (Status readable = check_readable(open); !readable.ok()) {  // another thread can have rejected it meanwhile
             return readable;
         }
     }
-    const auto earlier = actor_.open_.empty() ? nullptr : actor_.open_.front().step->save.value_or(nullptr);
-    Result<Step *> step = writable(payload.size() - std::min(payload.size(), earlier ? earlier->data.size() : 0));
+    const auto earlier = open.step() ? open.step()->save.value_or(nullptr) : nullptr;
+    Result<Step *> step = open.writable(payload.size() - std::min(payload.size(), earlier ? earlier->data.size() : 0));
     if (step.ok() && !type) {  // a reminder would bring the actor back
         store::Reminder all{store::Reminder::Change::cancel, {}};
         all.message.actor = actor_.id;
         step.value()->reminders.push_back(std::move(all));
-        delete_rows(*step.value());
+        delete_rows(open);
         cancel_all_tasks(*step.value(), actor_.id);
     }
     if (step.ok() && published) {
@@ -246,7 +215,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     } else if (const EntityRef *entity = EntityRef::from(&target)) {
         const std::string path = host_path(entity->group().name());
         key = unescape_name(entity->escaped_key());
-        layout = actor_.queue_.find_layout(path);
+        layout = actor_.open_step().queue.find_layout(path);
         if (!layout && !entity->group().next_receiver(entity->escaped_key()) &&
             !system().extensions().entities()->lacks_store(entity->group().name())) {
             entity->group().look_up();
@@ -256,9 +225,9 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
             return {Code::NOT_FOUND, "a post needs a durable target, but " + entity->path() + " is not hosted as one"};
         }
     } else if (cell) {
-        layout = actor_.queue_.find_layout(cell->tree().local_path());
+        layout = actor_.open_step().queue.find_layout(cell->tree().local_path());
     } else if (const Result<ActorPath> path = ActorPath::parse(target.path()); path.ok()) {
-        layout = actor_.queue_.find_layout(path.value().local_text());
+        layout = actor_.open_step().queue.find_layout(path.value().local_text());
         if (layout && layout->is_plain() && !system().is_own(path.value().address.value_or(system().address()))) {
             layout = nullptr;  // that is another actor, which may have another store
         }
@@ -286,8 +255,8 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
         }
     }
     row.value().origin = origin.encode();
-    const std::lock_guard lock(actor_.mutex_);
-    Result<Step *> step = writable(size_of(row.value()));
+    const OpenStep::Access open(actor_.open_step(), number_);
+    Result<Step *> step = open.writable(size_of(row.value()));
     if (step.ok()) {
         step.value()->posts.push_back({std::move(row.value()), "", 0});
     }
@@ -302,8 +271,8 @@ Status StepRef::change_reminder(std::string_view name, store::Reminder change) c
     change.message.actor = actor_.id;
     change.message.count = actor_.partition->layout->count;
     change.message.name = name;
-    const std::lock_guard lock(actor_.mutex_);
-    Result<Step *> step = writable(size_of(change.message));
+    const OpenStep::Access open(actor_.open_step(), number_);
+    Result<Step *> step = open.writable(size_of(change.message));
     if (step.ok()) {
         step.value()->reminders.push_back(std::move(change));
     }
@@ -326,19 +295,15 @@ Status StepRef::cancel_reminder(std::string_view name) const {
     return change_reminder(name, {store::Reminder::Change::cancel, {}});
 }
 
-Step *StepRef::open_step() const {
-    return actor_.history_.is_current(number_) && !actor_.open_.empty() ? actor_.open_.front().step.get() : nullptr;
-}
-
 int32_t StepRef::attempt() const {
-    const std::lock_guard lock(actor_.mutex_);
-    const Step *step = open_step();
+    const OpenStep::Access open(actor_.open_step(), number_);
+    const Step *step = open.step();
     return step && step->handled ? step->handled->attempts + 1 : 0;
 }
 
 std::optional<store::State> StepRef::outcome(bool with_data) const {
-    const std::lock_guard lock(actor_.mutex_);
-    const Step *step = open_step();
+    const OpenStep::Access open(actor_.open_step(), number_);
+    const Step *step = open.step();
     if (!step || !step->handled || Origin::kind_of(*step->handled) != Origin::Kind::outcome) {
         return std::nullopt;
     }
@@ -347,60 +312,50 @@ std::optional<store::State> StepRef::outcome(bool with_data) const {
 }
 
 const char *StepRef::message_id() const {
-    const std::lock_guard lock(actor_.mutex_);
-    Step *step = open_step();
+    const OpenStep::Access open(actor_.open_step(), number_);
+    Step *step = open.step();
     if (step && step->handled && step->message_id.empty()) {
         step->message_id = message_id_of(*step->handled);
     }
     return step ? step->message_id.c_str() : "";
 }
 
-// A task that lives as long as its actor sends nothing but late messages. While no step is unconfirmed they go straight
-// to their target, so that the task learns of a full mailbox or a closed system as any other sender does.
-Code StepRef::tell(ActorRef &target, Envelope *message) const {
-    bool follows_its_step = false;
-    {
-        const std::lock_guard lock(actor_.mutex_);
-        follows_its_step = !actor_.history_.is_current(number_) && !actor_.history_.is_dropped(number_);
-    }
-    return message && follows_its_step && actor_.is_settled() ? target.deliver(message)
-                                                              : actor_.send_in(number_, &target, message);
-}
-
 // The reply to a post is a part of its step. As with an ask, only the first one counts.
 Code StepRef::reply(const ActorRef *asker, TypeId type, Bytes payload, const TraceContext &trace) const {
+    OpenStep &open_step = actor_.open_step();
     if (asker) {
-        return actor_.send_in(number_, asker, Envelope::make(type, payload, &actor_.cell_, trace));
+        return open_step.send(number_, asker, Envelope::make(type, payload, &open_step.cell, trace));
     }
-    std::unique_lock lock(actor_.mutex_);
-    Step *step = open_step();
+    const std::optional<Status> stored = store_reply(type, payload, trace);
+    if (!stored) {
+        return Context::answer(open_step.cell, nullptr, type, payload, trace);
+    }
+    if (!stored->ok()) {
+        drop("its reply cannot be stored: " + stored->message());
+    }
+    return stored->code();
+}
+
+// Returns nothing unless the step handles a stored message.
+std::optional<Status> StepRef::store_reply(TypeId type, Bytes payload, const TraceContext &trace) const {
+    const OpenStep::Access open(actor_.open_step(), number_);
+    Step *step = open.step();
     if (!step || !step->handled) {
-        lock.unlock();
-        return Context::answer(actor_.cell_, nullptr, type, payload, trace);
+        return std::nullopt;
     }
-    if (actor_.failure_.ok()) {
-        actor_.failure_ = refusal_in(type, payload);
-    }
+    open.note_reply(type, payload);
     Result<store::Message> row = step->reply ? store::Message() : make_reply(*step->handled, type, payload, trace);
-    if (!row.ok()) {
-        lock.unlock();
-        drop("its reply cannot be stored: " + row.status().message());
-    } else if (!row.value().type.empty()) {
+    if (row.ok() && !row.value().type.empty()) {
         step->bytes += size_of(row.value());
         step->reply = std::make_unique<store::Message>(std::move(row.value()));
     }
-    return row.status().code();
+    return std::move(row.status());
 }
 
 void StepRef::drop(std::string_view reason, bool has_unfit_state) const {
     Status dropped(Code::FAILED, std::string(reason.empty() ? code_text(Code::FAILED) : reason));
-    const std::lock_guard lock(actor_.mutex_);
-    if (actor_.history_.is_current(number_) && actor_.drop_reason_.ok()) {
-        actor_.drop_reason_ = std::move(dropped);
-        if (!actor_.open_.empty()) {
-            actor_.open_.front().has_unfit_state = has_unfit_state;
-        }
-    }
+    const OpenStep::Access open(actor_.open_step(), number_);
+    open.drop(std::move(dropped), has_unfit_state);
 }
 
 }  // namespace motet::durable

@@ -20,7 +20,9 @@ class StepRef {
         return actor ? std::optional<StepRef>(*actor) : std::nullopt;
     }
 
-    System &system() const { return actor_.cell_.system(); }
+    DurableActor &actor() const { return actor_; }
+    StepNumber number() const { return number_; }
+    System &system() const { return actor_.open_step().cell.system(); }
 
     Result<std::shared_ptr<const store::State>> state() const;  // nullptr: it has none
     Result<StepNumber> state_origin() const;
@@ -63,8 +65,10 @@ class StepRef {
     const char *message_id() const;  // valid until the handler ends
 
     // These take a message as DurableActor::send() does. They also fail with NOT_STORED after a dropped step.
-    Code tell(ActorRef &target, Envelope *message) const MOTET_OUTWARD;
-    Code publish(Envelope *event) const MOTET_OUTWARD { return actor_.send_in(number_, nullptr, event); }
+    Code tell(ActorRef &target, Envelope *message) const MOTET_OUTWARD {
+        return actor_.open_step().tell(number_, target, message);
+    }
+    Code publish(Envelope *event) const MOTET_OUTWARD { return actor_.open_step().send(number_, nullptr, event); }
     Code reply(const ActorRef *asker, TypeId type, Bytes payload, const TraceContext &trace) const MOTET_OUTWARD;
 
     // Makes the step fail at its end, without a failure of the actor. Has no effect after that end.
@@ -72,18 +76,14 @@ class StepRef {
     void drop(std::string_view reason, bool has_unfit_state = false) const;
 
   private:
-    friend class RowsRef;
-
-    Status has_ended() const;
     Status unfit(const store::State &state, const std::string &how) const;
-    void delete_rows(Step &step) const MOTET_REQUIRES(actor_.mutex_);
-    Result<Step *> writable(size_t more) const MOTET_REQUIRES(actor_.mutex_);
-    Step *open_step() const MOTET_REQUIRES(actor_.mutex_);  // nullptr: it has ended
-    Status check_readable() const MOTET_REQUIRES(actor_.mutex_);
-    Status survey_fields(std::unique_lock<std::mutex> &lock) const MOTET_REQUIRES(actor_.mutex_) MOTET_UNANALYZED;
+    void delete_rows(const OpenStep::Access &open) const;
+    Status check_readable(const OpenStep::Access &open) const;
+    Status survey_fields(OpenStep::Access &open) const;
     Status check_replacement(const store::State &loaded, bool was_read, const store::State *next) const;
     static Status set_callback(Origin::Callback &stored, const Callback &given);
     Status change_reminder(std::string_view name, store::Reminder change) const;
+    std::optional<Status> store_reply(TypeId type, Bytes payload, const TraceContext &trace) const;
 
     DurableActor &actor_;
     const StepNumber number_;

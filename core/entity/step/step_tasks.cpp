@@ -127,8 +127,8 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
                     start.timeout > 0 ? now + std::min(start.timeout, kLongestTaskWait) : 0};
     store::Task task = task_named(actor_, start.name);
     if (terms.id.empty()) {
-        const std::lock_guard lock(actor_.mutex_);
-        terms.id = repeatable_task_id(open_step(), task.name);
+        const OpenStep::Access open(actor_.open_step(), number_);
+        terms.id = repeatable_task_id(open.step(), task.name);
     }
     if (terms.id.empty()) {
         terms.id = half_of_id();
@@ -140,7 +140,7 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
         }
     }
     task.kind = start.kind;
-    task.serial = actor_.queue_.next_serial(system().secret_number());
+    task.serial = actor_.open_step().queue.next_serial(system().secret_number());
     task.started = now;
     task.due = now + std::min(start.delay, kLongestTaskWait);
     task.type = std::move(call.value().type);
@@ -154,8 +154,8 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
         timeout.trace = task.trace;
         timeout.origin = terms.origin_of(terms.failed);
     }
-    const std::lock_guard lock(actor_.mutex_);
-    Result<Step *> step = writable(sizeof task + task.data.size() + task.terms.size() + size_of(timeout));
+    const OpenStep::Access open(actor_.open_step(), number_);
+    Result<Step *> step = open.writable(sizeof task + task.data.size() + task.terms.size() + size_of(timeout));
     if (step.ok()) {
         change_task(*step.value(), std::move(task), std::move(timeout));
     }
@@ -166,8 +166,8 @@ Status StepRef::cancel_task(std::string_view name) const {
     if (Status valid = check_task_text("name", name); !valid.ok()) {
         return valid;
     }
-    const std::lock_guard lock(actor_.mutex_);
-    Result<Step *> step = writable(sizeof(store::Task) + sizeof(store::Message));
+    const OpenStep::Access open(actor_.open_step(), number_);
+    Result<Step *> step = open.writable(sizeof(store::Task) + sizeof(store::Message));
     if (step.ok()) {
         change_task(*step.value(), task_named(actor_, name));
     }
@@ -175,8 +175,8 @@ Status StepRef::cancel_task(std::string_view name) const {
 }
 
 const char *StepRef::task_id(std::string_view name) const {
-    const std::lock_guard lock(actor_.mutex_);
-    Step *step = open_step();
+    const OpenStep::Access open(actor_.open_step(), number_);
+    Step *step = open.step();
     if (!step) {
         return "";
     }

@@ -1,0 +1,166 @@
+// OpenStep is the step whose handler runs, and the state on which that step builds. DurableActor opens and ends it. The
+// handler acts on it from any thread, and can outlive it, so the handler names its step by a number with each call.
+//
+// Knows: whether a step still counts, and what its end does to the state. Must never know: which message comes next.
+#pragma once
+
+#include "core/entity/step/output.h"
+
+namespace motet::durable {
+
+struct KeptFields;
+
+// The state of an actor after the last step that has ended, and what the engine has found out about it.
+struct KnownState {
+    std::shared_ptr<const store::State> value;   // nullptr: it has none
+    StepNumber origin = 0;                       // the step that has saved it; 0: it was loaded
+    std::shared_ptr<const KeptFields> kept;      // each save gets them; nullptr: none
+    std::unique_ptr<store::Counter[]> counters;  // of its lists
+    Status rejection;                            // why the instance cannot read it
+    bool was_read = false;
+    bool is_surveyed = false;  // `kept` is set, and no field seems to be renamed
+    bool is_checked = false;   // a save may replace it
+
+    void apply(const Step &step);
+};
+
+class OpenStep {
+  public:
+    class Access;
+
+    OpenStep(Cell &actor, WriterQueue &of_node, const store::ActorId &its_id)
+        : cell(actor), queue(of_node), output(actor, of_node), id_(its_id) {}
+
+    Cell &cell;
+    WriterQueue &queue;
+    Output output;  // the steps that have ended
+
+    // ---- For any thread
+
+    uint32_t load() const { return load_.load(); }  // see Step::load
+
+    // Returns the number of the handler that has begun last. That handler acts through a StepRef.
+    // A handler in another language calls it when it begins, so this starts the time limit of a last step.
+    StepNumber last_step();
+
+    // Returns whether all that the instance knows is stored.
+    bool is_settled() const;
+
+    // These take a message as OutputGate::send() does. They also fail with NOT_STORED after a dropped step.
+    Code send(StepNumber step, const ActorRef *target, Envelope *message) MOTET_OUTWARD;
+    Code tell(StepNumber step, ActorRef &target, Envelope *message) MOTET_OUTWARD;
+
+    // Sends a message after the ended steps. Errors: QUEUE_FULL, with which the caller keeps it.
+    Code send_outside(const ActorRef *target, OwnedEnvelope &message) MOTET_OUTWARD;
+
+    // ---- For DurableActor
+
+    // The actor keeps its stored messages under this lock too. A message moves from there into the step and on into the
+    // output, and the writer must find it in one of these places at any time.
+    mutable std::mutex mutex;
+
+    enum class Phase : uint8_t { loading, loaded, started };
+    Phase phase() const MOTET_REQUIRES(mutex) { return phase_; }
+    size_t state_size() const MOTET_REQUIRES(mutex) { return state_.value ? state_.value->data.size() : 0; }
+    const Step *step() const MOTET_REQUIRES(mutex) { return held_.empty() ? nullptr : held_.front().step.get(); }
+
+    // Returns whether the instance knows steps that are lost.
+    bool is_stale() const MOTET_REQUIRES(mutex) { return is_cut_off_ || (phase_ != Phase::started && load() > 0); }
+
+    void loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters)
+        MOTET_REQUIRES(mutex);
+
+    // Makes each step void that is still open or queued, until the state has been loaded again.
+    void unload() MOTET_REQUIRES(mutex);
+
+    // Makes the instance stale if any of its steps is not stored yet.
+    void cut_off() MOTET_REQUIRES(mutex) { is_cut_off_ = is_cut_off_ || !held_.empty() || !output.is_empty(); }
+
+    // Opens the only step of the list. failure: unless it is OK, the step fails whatever its handler does.
+    void begin(HeldSteps &held, Status failure) MOTET_REQUIRES(mutex);
+
+    // Numbers a hook that gets no step, and so can only read.
+    void begin_without_step() MOTET_REQUIRES(mutex) { history_.begin(); }
+
+    // is_excused: see Step.
+    void fail(Status failure, bool is_excused) MOTET_REQUIRES(mutex);
+
+    // Notes that the handler has ended, and returns its step, if it has one. Either drop() follows, or conclude() and
+    // then move_to_output().
+    HeldStep *end_handler() MOTET_REQUIRES(mutex);
+    struct Conclusion {
+        Status failure;
+        bool is_unreported = false;  // the handler has dropped the step, and only the log can show why
+    };
+    Conclusion conclude() MOTET_REQUIRES(mutex);
+    void move_to_output() MOTET_REQUIRES(mutex) { output.append(held_); }
+
+    // Remove and return the open step, or the unconfirmed ones. Their handlers can send nothing afterwards.
+    HeldSteps drop() MOTET_REQUIRES(mutex);
+    HeldSteps drop_unconfirmed() MOTET_REQUIRES(mutex);
+
+  private:
+    HeldSteps note_dropped(HeldSteps steps) MOTET_REQUIRES(mutex);
+
+    const store::ActorId &id_;
+    std::atomic<uint32_t> load_{0};  // changed under the lock
+    Phase phase_ MOTET_GUARDED_BY(mutex) = Phase::loading;
+    bool is_cut_off_ MOTET_GUARDED_BY(mutex) = false;
+    KnownState state_ MOTET_GUARDED_BY(mutex);
+    HeldSteps held_ MOTET_GUARDED_BY(mutex);      // at most one; it moves to the output without an allocation
+    Status failure_ MOTET_GUARDED_BY(mutex);      // of that step
+    Status drop_reason_ MOTET_GUARDED_BY(mutex);  // its failure, unless it has another
+    StepHistory history_ MOTET_GUARDED_BY(mutex);
+    std::unique_ptr<Timer> last_step_limit_ MOTET_GUARDED_BY(mutex);
+};
+
+// The access of one handler to its step. It holds the lock while it exists, and it never gives out a later step.
+class MOTET_SCOPED_LOCK OpenStep::Access {
+  public:
+    Access(OpenStep &open, StepNumber number) MOTET_LOCKS : open_(open), number_(number), lock_(open.mutex) {}
+    ~Access() MOTET_UNLOCKS {}
+
+    // Errors: INVALID_STATE if the handler has ended.
+    Status check_running() const { return is_running() ? Status() : has_ended(); }
+
+    // Returns nullptr if the handler has ended, or can only read.
+    Step *step() const MOTET_UNANALYZED {
+        return is_running() && !open_.held_.empty() ? open_.held_.front().step.get() : nullptr;
+    }
+
+    // Returns the step, and adds to its size. Errors: INVALID_STATE, TOO_LARGE.
+    Result<Step *> writable(size_t more) const MOTET_UNANALYZED;
+
+    // The state without the changes of this step. No handler can read it before the first instance starts.
+    KnownState &state() const MOTET_UNANALYZED { return open_.state_; }
+    bool has_loaded() const MOTET_UNANALYZED { return open_.phase_ == Phase::started || open_.load() > 0; }
+
+    // Returns the counter of a list, with the changes of this step. table: see StepRows.
+    store::Counter counter(size_t table) const;
+
+    // Makes the step fail if this reply to its message is a refusal. REQUIRES: step().
+    void note_reply(TypeId type, Bytes payload) const MOTET_UNANALYZED;
+
+    // See StepRef::drop().
+    void drop(Status reason, bool has_unfit_state) const MOTET_UNANALYZED;
+
+    // Calls a slow function without the lock. The step can end meanwhile, and the state can be replaced.
+    template <typename Work> auto unlocked(Work work) MOTET_UNANALYZED {
+        lock_.unlock();
+        auto result = work();
+        lock_.lock();
+        return result;
+    }
+
+  private:
+    bool is_running() const MOTET_UNANALYZED { return open_.history_.is_current(number_); }
+    Status has_ended() const;
+
+    OpenStep &open_;
+    const StepNumber number_;
+    std::unique_lock<std::mutex> lock_;
+};
+
+void warn_of_dropped_step(Cell &actor, const std::string &reason);
+
+}  // namespace motet::durable
