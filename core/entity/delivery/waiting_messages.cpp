@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/text.h"
-#include "core/entity/step/data_faults.h"
+#include "core/entity/report/actor_names.h"
 
 namespace motet::durable {
 

@@ -4,8 +4,8 @@
 
 #include <map>
 
+#include "core/entity/report/store_report.h"
 #include "core/entity/step/layout.h"
-#include "core/entity/step/store_report.h"
 #include "core/store/store.h"
 
 namespace motet::durable {

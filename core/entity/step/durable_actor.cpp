@@ -2,8 +2,8 @@
 
 #include "core/base/assertion.h"
 #include "core/base/text.h"
+#include "core/entity/schedule/schedule.h"
 #include "core/entity/step/origin.h"
-#include "core/entity/step/schedule.h"
 #include "core/entity/step/step_tasks.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "core/entity/schedule/schedule.h"
 #include "core/entity/step/origin.h"
-#include "core/entity/step/schedule.h"
 #include "core/entity/step/step_tasks.h"
 #include "core/entity/step/stored_message.h"
 #include "core/entity/step/unknown_fields.h"

@@ -51,10 +51,6 @@ bool open_wrapper(TypeId &type, Bytes &payload) {
 
 }  // namespace
 
-std::string name_in_text(const store::ActorId &actor) {
-    return actor.key.empty() ? actor.path : actor.path.substr(actor.path.rfind('/') + 1) + '/' + name_of_key(actor.key);
-}
-
 Result<store::Message> make_row(TypeId type, Bytes payload) {
     const char *name = TypeTable::of_process().name(type);
     if (!name || type < types::first_user || is_engines(name)) {

@@ -2,6 +2,7 @@
 // Knows: which payloads can be stored, and how they name their key. Must never know: steps.
 #pragma once
 
+#include "core/entity/report/actor_names.h"
 #include "core/entity/step/layout.h"
 #include "core/local/actor/system.h"
 #include "core/store/store.h"
@@ -17,9 +18,6 @@ constexpr size_t kMaxStoredNameSize = 256;  // of a reminder, and of the id of a
 inline Bytes view_of(std::string_view data) { return {reinterpret_cast<const uint8_t *>(data.data()), data.size()}; }
 
 inline store::Millis wall_time(const System &system) { return system.clock().now().wall / kMillisecond; }
-
-// Returns "accounts/ada" for an entity, and the path of another actor.
-std::string name_in_text(const store::ActorId &actor);
 
 // Returns about how much memory a stored message takes.
 inline size_t size_of(const store::Message &message) {

@@ -6,10 +6,10 @@
 #include <mutex>
 #include <set>
 
-#include "core/entity/step/data_faults.h"
+#include "core/entity/report/data_faults.h"
+#include "core/entity/report/store_report.h"
 #include "core/entity/step/residents.h"
 #include "core/entity/step/step.h"
-#include "core/entity/step/store_report.h"
 #include "core/local/actor/cell.h"
 
 namespace motet::durable {

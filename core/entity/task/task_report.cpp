@@ -1,7 +1,7 @@
 #include "core/entity/task/task_report.h"
 
 #include "core/base/text.h"
-#include "core/entity/step/data_faults.h"
+#include "core/entity/report/actor_names.h"
 #include "core/entity/step/stored_message.h"
 
 namespace motet::durable {

@@ -5,7 +5,7 @@
 #include <map>
 #include <span>
 
-#include "core/entity/step/store_report.h"
+#include "core/entity/report/store_report.h"
 #include "core/store/store.h"
 
 namespace motet::durable {

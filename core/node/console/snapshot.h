@@ -9,7 +9,7 @@
 
 #include "core/base/log.h"
 #include "core/entity/partition/report.h"
-#include "core/entity/step/store_report.h"
+#include "core/entity/report/store_report.h"
 #include "core/local/actor/monitor/report.h"
 #include "core/node/console/history.h"
 

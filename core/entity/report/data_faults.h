@@ -16,9 +16,6 @@
 
 namespace motet::durable {
 
-// Returns the name under which the console knows a durable actor.
-ActorId id_in_console(const store::ActorId &actor);
-
 class DataFaults {
   public:
     // ---- A state that the program cannot read, or would damage. It stays a problem until it is replaced or deleted

@@ -1,4 +1,4 @@
-#include "core/entity/step/store_report.h"
+#include "core/entity/report/store_report.h"
 
 #include <algorithm>
 

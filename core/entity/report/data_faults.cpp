@@ -1,10 +1,10 @@
-#include "core/entity/step/data_faults.h"
+#include "core/entity/report/data_faults.h"
 
 #include <algorithm>
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
-#include "core/entity/step/stored_message.h"
+#include "core/entity/report/actor_names.h"
 
 namespace motet::durable {
 
@@ -18,8 +18,6 @@ uint64_t digest_of_state(const store::State &state) {
 }
 
 }  // namespace
-
-ActorId id_in_console(const store::ActorId &actor) { return {name_in_text(actor), actor.path, actor.key}; }
 
 void DataFaults::note_unreadable(const store::ActorId &actor, const store::State &state, std::string_view why,
                                  Nanos now) {

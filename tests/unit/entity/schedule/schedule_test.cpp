@@ -1,4 +1,4 @@
-#include "core/entity/step/schedule.h"
+#include "core/entity/schedule/schedule.h"
 
 #include <ctime>
 #include <string>
