@@ -40,7 +40,7 @@ target_link_libraries(test_allocations PRIVATE motet_warnings)
 
 # The thread sanitizer checks only tests with threads. Simulations, decoders and pure state machines are not built with it.
 set(single_threaded ON)
-set(without_threads base/config/ remote/detect/ local/message/ cluster/membership/ cluster/state/ "entity/(handover|partition|placement)/"
+set(without_threads base/config/ remote/detect/ local/message/ cluster/membership/ cluster/state/ "entity/(follow|handover|partition|placement)/"
     "cluster/downing/(downing|resolver)_" "features/contract/(exchange|soundness|verdict)_"
     "features/map/(counters|crdts|entries|last_changes|quorums|replica)_")
 if(MOTET_SANITIZE STREQUAL "thread")

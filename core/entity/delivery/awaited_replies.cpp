@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "core/base/assertion.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
@@ -54,8 +55,9 @@ std::vector<AwaitedReplies::Waiter> AwaitedReplies::take(std::pair<Waiters::iter
             taken.push_back(each->second);
         }
     }
-    queue_.add_awaited(-std::distance(range.first, range.second));
+    const int64_t of_node = queue_.add_awaited(-std::distance(range.first, range.second));
     waiters_.erase(range.first, range.second);
+    MOTET_ASSERT(of_node >= std::ssize(waiters_));
     return taken;
 }
 
@@ -109,7 +111,8 @@ void AwaitedReplies::sweep() {
         const Call *call = each.second.ask->call();
         return call && call->status() != Code::OK;
     });
-    queue_.add_awaited(-static_cast<int64_t>(ended));
+    const int64_t of_node = queue_.add_awaited(-static_cast<int64_t>(ended));
+    MOTET_ASSERT(of_node >= std::ssize(waiters_));
 }
 
 }  // namespace motet::durable

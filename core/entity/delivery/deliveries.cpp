@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/base/assertion.h"
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
@@ -296,6 +297,7 @@ bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Na
     }
     last_.has_started_actors = last_.has_started_actors && added.empty();
     while (!added.empty()) {
+        MOTET_ASSERT(!find_busy(added.begin()->first));  // no second delivery to a busy key
         auto &[key, busy] = *recent_.insert(added.extract(added.begin())).position;
         const bool must_start = !find_actor(key);
         last_.has_started_actors = last_.has_started_actors || must_start;
@@ -361,6 +363,7 @@ void Deliveries::blame(const store::Message &message) {
 }
 
 void Deliveries::record_start(Busy &busy, bool is_alone) {
+    MOTET_ASSERT(busy.waiting.size() == 1 && !busy.unrecorded);  // otherwise the wrong message could be blamed
     const store::Message &message = busy.waiting.front();
     busy.stage = Busy::Stage::recording;
     busy.unrecorded = std::make_unique<store::Attempt>(store::Attempt{
@@ -371,6 +374,8 @@ void Deliveries::record_start(Busy &busy, bool is_alone) {
 }
 
 void Deliveries::offer(const std::string &key, Busy &busy) {
+    MOTET_ASSERT(busy.stage == Busy::Stage::starting || busy.stage == Busy::Stage::recording);  // so not twice
+    MOTET_ASSERT(!busy.waiting.empty());
     DurableActor *actor = find_actor(key);
     busy.stage = actor ? Busy::Stage::offered : Busy::Stage::starting;
     if (actor) {
@@ -418,6 +423,7 @@ void Deliveries::review(Nanos now) {
             give_back(busy.waiting.front(), kFailedStartPause);
         } else if (busy.stage <= Busy::Stage::suspect ||
                    (busy.stage == Busy::Stage::offered && age >= kSlow && is_slow(wait_of(find_actor(key), true)))) {
+            MOTET_ASSERT(!held_.contains(key));
             hold(key, busy);
             held_.insert(recent_.extract(each));
         }
@@ -466,7 +472,9 @@ void Deliveries::forget(const std::string &key) {
     if (!busy) {
         busy = held_.extract(key);
     }
+    MOTET_ASSERT(!busy.empty() && !find_busy(busy.key()));  // it was in exactly one of the two
     bytes_ -= busy.mapped().bytes;
+    MOTET_ASSERT(recent_.empty() && held_.empty() ? bytes_ == 0 : bytes_ >= 0);
     if (busy.mapped().needs_read) {
         has_unread_posts_ = true;
         read_at(0);
@@ -519,6 +527,7 @@ bool Deliveries::is_idle(const std::string &key) const {
 }
 
 void Deliveries::deliver_unstored(store::Message message, store::Receipt receipt, Nanos now) {
+    MOTET_ASSERT(!find_busy(message.actor.key));  // no second delivery to a busy key
     auto &[key, busy] = *recent_.try_emplace(message.actor.key).first;
     busy.since = now;
     busy.bytes = store::row_size(message);
@@ -555,6 +564,7 @@ void Deliveries::add_changes(store::Batch &batch) {
 // A start is recorded only between two batches, so this one had them all.
 void Deliveries::confirm_changes() {
     const auto [attempts, backlogs, given_up] = std::exchange(sent_, {});
+    MOTET_ASSERT(attempts <= attempts_.size() && backlogs <= backlogs_.size() && given_up <= given_up_.size());
     if (std::exchange(gather_, 0) > 0 || backlogs > 0) {
         read_at(0);
     }
@@ -572,6 +582,7 @@ void Deliveries::confirm_changes() {
 // ---- Suspects
 
 std::optional<Deliveries::Trial> Deliveries::try_suspect(uint64_t random, bool is_alone) {
+    MOTET_ASSERT(has_suspect());
     std::swap(suspects_[random % suspects_.size()], suspects_.back());
     const std::string key = std::move(suspects_.back());
     suspects_.pop_back();

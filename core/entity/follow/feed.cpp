@@ -1,5 +1,6 @@
 #include "core/entity/follow/feed.h"
 
+#include "core/base/assertion.h"
 #include "core/base/hash.h"
 #include "core/base/random.h"
 
@@ -9,12 +10,18 @@ namespace {
 
 int64_t size_in_memory(const std::string &item) { return std::ssize(item) + int64_t{sizeof item}; }
 
+// An item is a map that begins with its id. Only the first byte, the size of that map, depends on its value.
+bool has_number(std::string_view item, int64_t number) {
+    return item.substr(1).starts_with(make_item(number, {}).substr(1));
+}
+
 // Adds the items that fit into one page, and moves the cursor behind them.
 void fill_page(News &news, auto first, auto last) {
     news.kind = News::Kind::page;
     for (int64_t bytes = 0; first != last && bytes < kMaxPageBytes && std::ssize(news.items) < kMaxPageItems; ++first) {
         bytes += std::ssize(news.items.emplace_back(*first));
         ++news.after;
+        MOTET_ASSERT(has_number(news.items.back(), news.after));  // no gap, and no item twice
     }
 }
 
@@ -101,12 +108,14 @@ void ListFeed::confirmed(const StepRows &rows, size_t table) {
     if (last != counter_->last) {
         shrink(0);
     }
+    MOTET_ASSERT(items_.empty() || has_number(items_.back(), counter_->last));
 }
 
 int64_t ListFeed::shrink(int64_t most) {
     for (; bytes_ > most; items_.pop_front()) {
         bytes_ -= size_in_memory(items_.front());
     }
+    MOTET_ASSERT(items_.empty() == (bytes_ == 0));
     return bytes_;
 }
 
@@ -138,6 +147,7 @@ int64_t StateFeed::shrink(int64_t most) {
 }
 
 News ProgressFeed::news(const FollowFields &cursor, bool is_complete) const {
+    MOTET_ASSERT(!has_ended_ || (!is_live_ && items_.empty()));
     const uint64_t mark = Random::mix(serial_ + static_cast<uint64_t>(run_.second)) | 1;
     News news{.after = cursor.after, .mark = cursor.mark, .type = type_};
     if (is_live_) {

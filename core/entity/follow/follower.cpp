@@ -2,6 +2,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/base/assertion.h"
 #include "core/entity/follow/followers.h"
 #include "core/entity/step/stored_message.h"
 #include "core/local/actor/ask/ask.h"
@@ -58,6 +59,7 @@ class Follower final : public RefCounted {
     }
 
     void take(OwnedEnvelope reply) {
+        MOTET_ASSERT(!page_ && items_.empty());  // the stream has got all of the page before
         std::optional<FollowPage> page =
             reply->type() == types::follow_page ? decode<FollowPage>(reply->payload()) : std::nullopt;
         type_ = page && !page->items.empty() ? learn_type(page->type) : 0;

@@ -2,6 +2,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/base/assertion.h"
 #include "core/entity/step/stored_message.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/open_asks.h"
@@ -51,11 +52,13 @@ Followers::~Followers() {
         load_.waiters -= std::ssize(entry.waiters);
     }
     load_.feeds -= std::ssize(entries_);
+    MOTET_ASSERT(load_.feeds > 0 || (load_.waiters == 0 && load_.cached == 0 && load_.progress == 0));
 }
 
 void Followers::account(Entry &entry, int64_t bytes) {
     (std::holds_alternative<ProgressFeed>(entry.feed) ? load_.progress : load_.cached) +=
         bytes - std::exchange(entry.bytes, bytes);
+    MOTET_ASSERT(load_.cached >= 0 && load_.progress >= 0);
 }
 
 // REQUIRES: it can be followed.
@@ -65,6 +68,7 @@ Followers::Entry &Followers::entry_of(const Name &name, Nanos now) {
         const std::string &what = name.second;
         const std::string entities = layout_.path.substr(layout_.path.rfind('/') + 1);
         const auto table = std::ranges::find(layout_.tables, what, &store::Table::collection);
+        MOTET_ASSERT(what[0] == kTaskPrefix || what == kFollowedState || table != layout_.tables.end());
         found =
             entries_
                 .emplace(name, what[0] == kTaskPrefix   ? Entry{ProgressFeed()}
@@ -188,6 +192,7 @@ bool Followers::tick(Nanos now) {
         const bool has_task = progress && progress->expire(now);
         load_.waiters -= static_cast<int64_t>(
             entry.waiters.remove_if([](const Waiter &waiter) { return !is_awaited(*waiter.question); }));
+        MOTET_ASSERT(load_.waiters >= std::ssize(entry.waiters) && load_.feeds >= std::ssize(entries_));
         if (entry.waiters.empty() && !has_task && now - entry.used_at >= kIdle) {
             account(entry, 0);
             --load_.feeds;

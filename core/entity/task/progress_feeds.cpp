@@ -2,6 +2,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/base/assertion.h"
 #include "core/entity/step/output.h"
 #include "core/entity/step/stored_message.h"
 #include "core/local/actor/ask/ask.h"
@@ -43,12 +44,14 @@ Status ProgressFeeds::add(Number number, const store::Task &task, bool is_of_ent
         found = feeds_.emplace(number, std::move(feed)).first;
     }
     Feed &feed = found->second;
-    if (feed.known == feed.items.size()) {  // otherwise an ask is under way, or has failed
+    MOTET_ASSERT(feed.stage == Feed::Stage::runs);  // no item follows the outcome
+    if (feed.known == feed.items.size()) {          // otherwise an ask is under way, or has failed
         schedule(number, feed, kAtOnce);
     }
     feed.items.push_back(std::move(item));
     feed.bytes += size;
     bytes_ += size;
+    MOTET_ASSERT(feed.bytes <= kMaxProgressBytes && feed.bytes <= bytes_ && bytes_ <= kProgressOfNode);
     return {};
 }
 
@@ -70,6 +73,7 @@ void ProgressFeeds::succeed(Number number) {
     if (found == feeds_.end() || !found->second.entity || found->second.known == found->second.items.size()) {
         return withdraw(number);
     }
+    MOTET_ASSERT(found->second.stage == Feed::Stage::runs);
     found->second.stage = Feed::Stage::has_succeeded;
     schedule(number, found->second, kAtOnce);
 }
@@ -82,6 +86,7 @@ void ProgressFeeds::fail(Number number, std::function<void()> then) {
         return then();
     }
     Feed &feed = found->second;
+    MOTET_ASSERT(feed.stage == Feed::Stage::runs);
     feed.stage = Feed::Stage::has_failed;
     feed.failed_at = system_.clock().mono();
     feed.then = std::move(then);
@@ -106,6 +111,8 @@ void ProgressFeeds::schedule(Number number, Feed &feed, Nanos time) {
 }
 
 void ProgressFeeds::ask(Number number, Feed &feed, bool is_withdrawn) {
+    MOTET_ASSERT(is_withdrawn || !feed.is_asking);  // one ask at a time
+    MOTET_ASSERT(feed.known <= feed.items.size());
     size_t end = feed.known;
     for (size_t bytes = 0; !is_withdrawn && end < feed.items.size() && bytes < kProgressOfAsk; ++end) {
         bytes += feed.items[end].size() + kBesideItem;
@@ -165,6 +172,7 @@ void ProgressFeeds::erase(Number number) {
         due_.erase({feed.mapped().at, number});
         bytes_ -= feed.mapped().bytes;
     }
+    MOTET_ASSERT(due_.size() <= feeds_.size() && (!feeds_.empty() || bytes_ == 0));
 }
 
 }  // namespace motet::durable

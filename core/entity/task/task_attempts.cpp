@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "core/base/assertion.h"
 #include "core/base/text.h"
 #include "core/entity/step/output.h"
 #include "core/entity/step/stored_message.h"
@@ -132,6 +133,7 @@ void TaskAttempts::on_item(Attempt &attempt, std::string item) {
 
 // A result that cannot be stored would be the same the next time, and its work has been done.
 void TaskAttempts::on_reply(Attempt &attempt, Result<store::Message> reply) {
+    MOTET_ASSERT(attempt.ask && !attempt.held);  // one outcome for each task
     attempt.server->note_outcome(true, system_.clock().mono());
     if (attempt.terms.is_stream && !attempt.terms.done.type.empty()) {
         reply = make_row(learn_type(attempt.task.type + ".page"), page_of_items(feeds_.items(attempt.number)));
@@ -146,6 +148,7 @@ void TaskAttempts::on_reply(Attempt &attempt, Result<store::Message> reply) {
 // A child that has stopped is like a process that has ended: another task can be to blame, or none.
 void TaskAttempts::on_failure(Attempt &attempt, const Status &failure) {
     constexpr size_t kMaxError = 1000;
+    MOTET_ASSERT(!attempt.held);
     const Now now = system_.clock().now();
     const Code code = failure.code();
     TaskServer &server = *attempt.server;
@@ -207,6 +210,7 @@ void TaskAttempts::end_ask(Attempt &attempt) {
 }
 
 void TaskAttempts::give_up(Attempt &attempt, const Status &failure) {
+    MOTET_ASSERT(!attempt.held);  // one outcome for each task
     if (attempt.terms.failed.type.empty()) {
         log(LogLevel::error, attempt, "has failed, and no method waits for that: " + printable(failure.message()));
     }
@@ -214,6 +218,7 @@ void TaskAttempts::give_up(Attempt &attempt, const Status &failure) {
     attempt.held = end_with(TaskThen::fails, attempt.terms, make_failure(failure.code(), failure.message()));
     feeds_.fail(attempt.number, [this, serial = attempt.task.serial, number = attempt.number] {
         if (const auto found = all_.find(serial); found != all_.end() && found->second.number == number) {
+            MOTET_ASSERT(found->second.held.has_value());
             end(found->second, std::move(*found->second.held));
         }
     });
@@ -221,10 +226,12 @@ void TaskAttempts::give_up(Attempt &attempt, const Status &failure) {
 
 void TaskAttempts::end(Attempt &attempt, store::TaskEnd end) {
     const store::Task &task = attempt.task;
+    MOTET_ASSERT(!attempt.held || end.then == TaskThen::fails);  // a failure that was decided stays the outcome
     end.serial = task.serial;
     end.run = attempt.run;
     ends_.push_back({std::move(end), {task.path, store::partition_of_key(task.key, task.count)}});
     erase(attempt);
+    MOTET_ASSERT(!has(ends_.back().end.serial));  // so it gets no second end
     on_news_();
 }
 
@@ -232,6 +239,7 @@ void TaskAttempts::erase(Attempt &attempt) {
     end_ask(attempt);
     suspects_ -= attempt.task.is_suspect() ? 1 : 0;
     all_.erase(int64_t{attempt.task.serial});
+    MOTET_ASSERT(suspects_ >= 0 && suspects_ <= std::ssize(all_));
 }
 
 void TaskAttempts::cancel(int64_t serial) {
@@ -253,6 +261,7 @@ void TaskAttempts::release(const TaskServer *server) {
 }
 
 void TaskAttempts::reconcile(std::span<const store::ExchangedTasks::Own> stored) {
+    MOTET_ASSERT(!has_ends());  // or a task that has ended would get a second end here
     std::unordered_set<int64_t> serials;
     for (const auto &[serial, run] : stored) {
         serials.insert(serial);
@@ -280,6 +289,7 @@ bool TaskAttempts::add_ends(store::TaskExchange &request) const {
 }
 
 void TaskAttempts::confirm_ends(size_t count, std::set<PartitionId> &posted) {
+    MOTET_ASSERT(count <= ends_.size());
     for (; count > 0; --count, ends_.pop_front()) {
         if (!ends_.front().end.type.empty()) {
             posted.insert(std::move(ends_.front().partition));

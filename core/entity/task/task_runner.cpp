@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/entity/step/stored_message.h"
 
 namespace motet::durable {
@@ -148,6 +149,7 @@ void TaskRunner::take(const store::TaskExchange &request, store::ExchangedTasks 
     if (poll_at_ == INT64_MAX) {
         return;
     }
+    MOTET_ASSERT(request.offers.size() == servers_.size());
     attempts_.confirm_ends(request.ends.size(), posted_);
     for (const int64_t serial : result.canceled) {
         attempts_.cancel(serial);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/system.h"
@@ -90,6 +91,7 @@ void TaskServer::give_back(Ptr<Cell> child) {
     if (!shares_child_) {
         idle_.push_back(std::move(child));
     }
+    MOTET_ASSERT(busy_ >= 0 && (shares_child_ || idle_.size() + static_cast<size_t>(busy_) <= created_));
 }
 
 // Such a failure has the code of any other, but it begins with the path of the child, and not with a text of a handler.

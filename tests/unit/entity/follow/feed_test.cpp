@@ -1,0 +1,114 @@
+#include "core/entity/follow/feed.h"
+
+#include <gtest/gtest.h>
+
+#include "core/entity/step/stored_message.h"
+
+namespace motet::durable {
+
+namespace {
+
+const std::string kRowOfFeed = "\x81\xa5value\x07";
+
+FollowFields cursor_after(int64_t after, uint64_t mark = 0) { return {"lines", after, "", mark, true}; }
+
+std::vector<std::string> items_numbered(int64_t first, int64_t last) {
+    std::vector<std::string> items;
+    for (int64_t number = first; number <= last; ++number) {
+        items.push_back(make_item(number, kRowOfFeed));
+    }
+    return items;
+}
+
+StepRows rows_appended(int64_t first, int64_t last) {
+    StepRows rows;
+    for (int64_t number = first; number <= last; ++number) {
+        rows.changes[{0, number}] = std::make_shared<const store::Row>(store::Row{kRowOfFeed, "7"});
+    }
+    rows.counters[0] = {last, 0};
+    return rows;
+}
+
+ListFeed list_with(store::Counter stored) {
+    ListFeed feed("row");
+    feed.take(feed.range({}), {.counter = stored});
+    return feed;
+}
+
+Progress progress_of_run(int64_t run, uint64_t first, size_t count) {
+    return {"task", "call", 1, 1000, run, first, std::vector<Bytes>(count, view_of(kRowOfFeed))};
+}
+
+}  // namespace
+
+TEST(ListFeed, ServesNewRowsFromMemoryAndOlderOnesFromTheStore) {
+    ListFeed feed = list_with({2, 0});
+    feed.confirmed(rows_appended(3, 5), 0);
+    EXPECT_EQ(feed.news(cursor_after(2)).items, items_numbered(3, 5));
+    EXPECT_EQ(feed.news(cursor_after(4)).items, items_numbered(5, 5));
+    EXPECT_EQ(feed.news(cursor_after(5)).kind, News::Kind::none);
+    EXPECT_EQ(feed.news(cursor_after(1)).kind, News::Kind::needs_store);
+    EXPECT_EQ(feed.range(cursor_after(1)).first, store::RowId(2));
+}
+
+TEST(ListFeed, ContinuesBehindAFullPage) {
+    ListFeed feed = list_with({});
+    feed.confirmed(rows_appended(1, kMaxPageItems + 1), 0);
+    const News first = feed.news(cursor_after(0));
+    EXPECT_EQ(first.items, items_numbered(1, kMaxPageItems));
+    EXPECT_EQ(feed.news(cursor_after(first.after)).items, items_numbered(kMaxPageItems + 1, kMaxPageItems + 1));
+}
+
+TEST(ListFeed, NeedsTheStoreIfAStepErasesOneOfItsNewRows) {
+    for (const int64_t erased : {3, 4, 5}) {
+        ListFeed feed = list_with({});
+        feed.confirmed(rows_appended(1, 2), 0);
+        StepRows rows = rows_appended(3, 5);
+        rows.changes[{0, erased}] = nullptr;
+        feed.confirmed(rows, 0);
+        EXPECT_EQ(feed.news(cursor_after(erased - 1)).kind, News::Kind::needs_store) << erased;
+        EXPECT_EQ(feed.news(cursor_after(erased)).items, items_numbered(erased + 1, 5)) << erased;
+    }
+}
+
+TEST(ListFeed, ReportsAGapForACursorOutsideOfItsRows) {
+    const ListFeed feed = list_with({9, 4});
+    EXPECT_EQ(feed.news(cursor_after(3)).kind, News::Kind::gap);
+    EXPECT_EQ(feed.news(cursor_after(4)).kind, News::Kind::needs_store);
+    EXPECT_EQ(feed.news(cursor_after(10)).kind, News::Kind::gap);
+}
+
+TEST(ListFeed, ShrinksByDroppingItsOldestRows) {
+    ListFeed feed = list_with({});
+    feed.confirmed(rows_appended(1, 3), 0);
+    feed.shrink(feed.shrink(INT64_MAX) - 1);
+    EXPECT_EQ(feed.news(cursor_after(0)).kind, News::Kind::needs_store);
+    EXPECT_EQ(feed.news(cursor_after(1)).items, items_numbered(2, 3));
+}
+
+TEST(ProgressFeed, TakesNoItemTwiceAndNoneBehindAGap) {
+    ProgressFeed feed;
+    EXPECT_EQ(feed.take(progress_of_run(1, 0, 2), true, 0).count, 2U);
+    EXPECT_EQ(feed.take(progress_of_run(1, 1, 2), true, 0).count, 3U);
+    EXPECT_EQ(feed.take(progress_of_run(1, 4, 2), true, 0).count, 3U);
+    EXPECT_EQ(feed.news(cursor_after(0), true).items, items_numbered(1, 3));
+}
+
+TEST(ProgressFeed, BeginsAgainWithANewRunAndIgnoresTheOldOne) {
+    ProgressFeed feed;
+    feed.take(progress_of_run(1, 0, 3), true, 0);
+    const News seen = feed.news(cursor_after(0), true);
+    feed.take(progress_of_run(2, 0, 1), true, 0);
+    feed.take(progress_of_run(1, 1, 3), true, 0);
+    EXPECT_EQ(feed.news(cursor_after(seen.after, seen.mark), true).items, items_numbered(1, 1));
+}
+
+TEST(ProgressFeed, TellsALateRunnerThatItsTaskHasEnded) {
+    ProgressFeed feed;
+    feed.take(progress_of_run(1, 0, 1), true, 0);
+    feed.end();
+    EXPECT_TRUE(feed.take(progress_of_run(2, 0, 1), true, 0).has_ended);
+    EXPECT_TRUE(feed.items().empty());
+}
+
+}  // namespace motet::durable
