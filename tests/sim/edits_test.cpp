@@ -72,6 +72,34 @@ class EditsTest : public testing::Test {
     Operator admin{notes};
 };
 
+// The edit makes the store refuse a batch that has taken the first call. If the next request fails, the writer builds
+// another batch before it has looked up the id of that call.
+TEST_F(EditsTest, SecondCallOfAKeyWaitsForTheFirstAfterARefusedBatch) {
+    notes.add("edited", "old");
+    for (int round = 0; round < 40; ++round) {
+        const std::string key = "k" + std::to_string(round);
+        (void)(notes.get(key) + notes.get("other"));
+        notes.store().set_away(true);
+        notes.run_for(2 * kSecond);
+        const Ptr<Future> calls[] = {notes.begin_request({key, "1"}, "x").value(),
+                                     notes.begin_request({key, "2"}, "y").value(), notes.ask({"other", "."})};
+        notes.run_for(kSecond);
+        notes.store().set_away(false);
+        admin.put("edited", "new");
+        notes.store().set_faults(0.4);  // until one request has failed
+        for (uint64_t errors = notes.report().errors, turn = 0; turn < 200 && notes.report().errors == errors; ++turn) {
+            notes.run_for(10 * kMillisecond);
+        }
+        notes.store().set_faults(0);
+        for (const Ptr<Future> &call : calls) {
+            (void)call->wait();
+        }
+        admin.finish("edited");
+        const std::string state = notes.get(key);
+        EXPECT_TRUE(state == "12" || state == "21") << state;  // a lost claim makes both callers repeat
+    }
+}
+
 TEST_F(EditsTest, PutDropsTheOpenStepOfItsKeyAndOfNoOther) {
     notes.add("a", "old");
     Follow state(notes.system(), "a", {"state"});

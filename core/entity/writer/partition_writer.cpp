@@ -175,6 +175,7 @@ void PartitionWriter::wake() {
 // part of the limit to it. An unstored post ends the turn, because it must reach its actor before the next is stored.
 bool PartitionWriter::add_changes(System &system, store::Batch &batch, int64_t bytes, uint64_t seed) {
     MOTET_ASSERT(claim);
+    put_back_unstored();  // an error has come between the last batch and its recall
     const int64_t share =
         std::min(bytes / std::max<int64_t>(std::ssize(posting), 1), partition->layout->settings.max_backlog / 16);
     deliveries->add_changes(batch);

@@ -78,7 +78,8 @@ class PartitionWriter {
     // Takes the answers for the first ones from the front of the span.
     void settle(std::span<store::Recalled> &answers, Nanos now);
 
-    // Follows a recall that has failed. The next batch must not take later posts before those that are not stored.
+    // Follows a recall that has failed or was skipped. The next batch must not take later posts before those that are
+    // not stored.
     void put_back_unstored();
 
     // Notes a step that is stored.
