@@ -124,6 +124,7 @@ nav:
   - Internals:
       - architecture.md
       - internals/ask.md
+      - internals/method.md
       - limits.md
       - reliability.md
       - performance.md
