@@ -104,15 +104,6 @@ std::string command_argument(const char *name, const std::string &value);
 // Drains a node, and prints the progress until it is empty or the timeout has passed.
 ExitCode drain_node(const ControlOptions &options);
 
-struct ReplaceOptions {
-    std::string path;
-    std::vector<std::string> command;    // empty: the same as before
-    std::vector<std::string> variables;  // NAME=VALUE
-    bool one_at_a_time = false;
-};
-// Replaces the worker processes of a pool, and prints the progress until that has ended.
-ExitCode replace_workers(const ReplaceOptions &replace, const ControlOptions &options);
-
 struct StateOptions {
     std::string path;
     std::string target;  // the path to which it moves

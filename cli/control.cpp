@@ -38,9 +38,7 @@ ExitCode control_node(const std::string &command, const ControlOptions &options)
     return print_reply(error, reply, options.json);
 }
 
-using Clock = std::chrono::steady_clock;
-
-// Returns the state in the reply to a long command: its field "state", or the first column of its text.
+// Returns the state in the reply about a drain: its field "state", or the first column of its text.
 static std::string state_in(const Reply &reply, bool is_json) {
     if (!is_json) {
         return reply.text.substr(0, reply.text.find('\t'));
@@ -49,14 +47,15 @@ static std::string state_in(const Reply &reply, bool is_json) {
     return fields.contains("state") && fields["state"].is_string() ? fields["state"].get<std::string>() : "";
 }
 
-// A node only begins a long command, so that its socket stays free for probes. This repeats a query, and prints each
-// new reply, until one has last_state.
-static ExitCode follow(std::string command, const std::string &query, const char *last_state,
-                       Clock::time_point deadline, const ControlOptions &options) {
-    for (std::string shown; Clock::now() < deadline; command = query) {
+// A node only begins its drain, so that its socket stays free for probes. So this repeats a query, and prints each new
+// reply, until the node is empty.
+ExitCode drain_node(const ControlOptions &options) {
+    using Clock = std::chrono::steady_clock;
+    const Clock::time_point deadline = Clock::now() + std::chrono::seconds(options.timeout);
+    for (std::string command = "drain", shown; Clock::now() < deadline; command = "drain-status") {
         Reply reply;
         motet_error_t *error = call_node(command, options, reply);
-        if (error != nullptr || !reply.done || state_in(reply, options.json) == last_state) {
+        if (error != nullptr || !reply.done || state_in(reply, options.json) == "drained") {
             return print_reply(error, reply, options.json);
         }
         if (!options.json && reply.text != shown) {
@@ -68,25 +67,6 @@ static ExitCode follow(std::string command, const std::string &query, const char
     const std::string late = "the node has not finished within " + std::to_string(options.timeout) +
                              " s, and continues; motet stuck shows what may hold it up";
     return report(Failure(MOTET_E_TIMEOUT, late), options.json, kTooLate);
-}
-
-ExitCode replace_workers(const ReplaceOptions &replace, const ControlOptions &options) {
-    const std::string path = command_argument("path", replace.path);
-    std::string command = "replace" + path + (replace.one_at_a_time ? " one-at-a-time=on" : "");
-    for (const std::string &word : replace.command) {
-        command += word.empty() ? " word=" : command_argument("word", word);
-    }
-    for (const std::string &variable : replace.variables) {
-        if (variable.find('=') == std::string::npos) {
-            throw UsageError("--env " + quote_argument(variable) + ": expected NAME=VALUE");
-        }
-        command += command_argument("variable", variable);
-    }
-    return follow(command, "replacement" + path, "done", Clock::time_point::max(), options);
-}
-
-ExitCode drain_node(const ControlOptions &options) {
-    return follow("drain", "drain-status", "drained", Clock::now() + std::chrono::seconds(options.timeout), options);
 }
 
 }  // namespace motet::cli

@@ -188,17 +188,6 @@ void add_edits(CLI::App &program, PutOptions &put, ControlOptions &options) {
     add("erase", "remove the state, rows, reminders, waiting messages, tasks and stored replies of one key");
 }
 
-void add_replace(CLI::App &program, ReplaceOptions &replace, ControlOptions &options) {
-    CLI::App *command =
-        program.add_subcommand("replace", "replace the worker processes of a pool, without a failed request");
-    add_option(command, "PATH", "", replace.path, "of the pool, such as /user/models")->required();
-    command->add_option("COMMAND", replace.command, "after --, a new program and its arguments; default: as before");
-    add_option(command, "--env", "NAME=VALUE", replace.variables, "a variable for the new processes; can be repeated");
-    command->add_flag("--one-at-a-time", replace.one_at_a_time,
-                      "each process exits before its successor starts, for models that do not fit twice");
-    add_access(command, options);
-}
-
 void add_top(CLI::App &command, ControlOptions &options, bool &once) {
     add_option(&command, "KEY", "", options.argument, "also show the partition and the node of this key");
     command.add_flag("--once", once, "print the screen once; so does --json, and output that is not a terminal");
@@ -292,7 +281,6 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     GenerateOptions generate;
     StateOptions state;
     PutOptions put;
-    ReplaceOptions replace;
     KeygenOptions keygen;
     WireOptions wire;
     bool once = false;
@@ -314,7 +302,6 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     add_ask(program, ask);
     add_state(program, state, control);
     add_edits(program, put, control);
-    add_replace(program, replace, control);
     add_keygen(program, keygen);
     add_wire(program, wire);
 
@@ -333,7 +320,6 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
                               ? control_state(chosen.get_subcommands().front()->get_name(), state, control)
                           : command == "put"           ? put_state(put, control)
                           : command == "erase"         ? erase_key(put.target, control)
-                          : command == "replace"       ? replace_workers(replace, control)
                           : command == "drain"         ? drain_node(control)
                           : command == "top"           ? show_console(once ? View::once : View::live, control)
                           : command == "stuck"         ? show_console(View::problems, control)

@@ -23,8 +23,7 @@ template <typename Call> motet_error_t *take_reply(Reply &out, const Call &call)
 
 bool concerns_one_node(const std::string &command, const ControlOptions &options) {
     const std::string word = command.substr(0, command.find(' '));
-    return generate::has_word("alive ready metrics log-level drain drain-status undrain replace replacement join",
-                              word) ||
+    return generate::has_word("alive ready metrics log-level drain drain-status undrain join", word) ||
            (word == "leave" && options.argument.empty());
 }
 

@@ -368,25 +368,6 @@ type ConsistentHashableEnvelope struct {
 	Message any `msgpack:"-"`
 }
 
-// ReplaceWorkers replaces the worker processes of a pool, or that of one actor, without a failed request. Only the
-// program of their own node can send it. An ask gets a WorkersReplaced, or fails if a new process cannot start. The old
-// ones then stay.
-type ReplaceWorkers struct {
-	// Command are the program of the new processes, and its arguments; empty: the same as before.
-	Command []string `msgpack:"command"`
-	// Environment are variables to add or change, as with the property process.environment.
-	Environment map[string]string `msgpack:"environment"`
-	// OneAtATime reports whether each process exits before its successor starts, one after the other. Otherwise all
-	// successors start beside the old processes, which needs memory for both.
-	OneAtATime bool `msgpack:"one_at_a_time"`
-}
-
-// WorkersReplaced is the reply to a ReplaceWorkers. All old processes have exited.
-type WorkersReplaced struct {
-	// Count is the number of processes that were replaced.
-	Count int64 `msgpack:"count"`
-}
-
 // PutEntry stores a message under a key of a replicated map. The reply is the Entry. It comes when all other nodes that
 // can be reached have stored it.
 type PutEntry struct {
@@ -787,7 +768,6 @@ var received = map[int]reflect.Type{
 	raw.TYPE_REMOTING_SHUT_DOWN:            reflect.TypeOf(RemotingShutDown{}),
 	raw.TYPE_REMOTING_ERROR:                reflect.TypeOf(RemotingError{}),
 	raw.TYPE_ROUTEES:                       reflect.TypeOf(Routees{}),
-	raw.TYPE_WORKERS_REPLACED:              reflect.TypeOf(WorkersReplaced{}),
 	raw.TYPE_ENTRY:                         reflect.TypeOf(Entry{}),
 	raw.TYPE_ENTRIES:                       reflect.TypeOf(Entries{}),
 	raw.TYPE_DATA_UPDATED:                  reflect.TypeOf(DataUpdated{}),
@@ -816,8 +796,6 @@ var sent = map[reflect.Type]int{
 	reflect.TypeOf(AdjustPoolSize{}):             raw.TYPE_ADJUST_POOL_SIZE,
 	reflect.TypeOf(Broadcast{}):                  raw.TYPE_BROADCAST,
 	reflect.TypeOf(ConsistentHashableEnvelope{}): raw.TYPE_CONSISTENT_HASHABLE_ENVELOPE,
-	reflect.TypeOf(ReplaceWorkers{}):             raw.TYPE_REPLACE_WORKERS,
-	reflect.TypeOf(WorkersReplaced{}):            raw.TYPE_WORKERS_REPLACED,
 	reflect.TypeOf(PutEntry{}):                   raw.TYPE_PUT_ENTRY,
 	reflect.TypeOf(GetEntry{}):                   raw.TYPE_GET_ENTRY,
 	reflect.TypeOf(GetEntries{}):                 raw.TYPE_GET_ENTRIES,

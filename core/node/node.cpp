@@ -21,7 +21,6 @@
 #include "core/node/manage/metrics.h"
 #include "core/node/manage/node_store.h"
 #include "core/node/manage/prometheus.h"
-#include "core/node/manage/replace_command.h"
 #include "core/node/manage/trends.h"
 #include "core/node/modules.h"
 #include "core/remote/peer/remoting.h"
@@ -238,8 +237,7 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
         control_.open(config, system_->log(), cluster_, *health_,
                       {[this] { return metrics(); }, [this] { return Contracts::of(*system_).catalog(); },
                        [this](std::string_view key) { return console_->snapshot(key); },
-                       [this](const StateCommand &command) { return run_on_node(command, *system_); },
-                       [this](const ReplaceCommand &command) { return command.run(*system_); }, system_.get(),
+                       [this](const StateCommand &command) { return run_on_node(command, *system_); }, system_.get(),
                        [this](const StateCommand &command) { return console_->show(command); }});
     if (opened.ok() && cluster_ && table_keys_ && !system_->driver()) {
         control_.serve_operators(*system_, *remoting_, table_keys_);

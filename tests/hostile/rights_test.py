@@ -23,7 +23,7 @@ TYPES = {
         ConsistentHashableEnvelope StopAfterCalls Flush Flushed partition.Recall SetPartitionShare partition.Question
         partition.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry AddToCounter AddToSet
         RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum cluster.Packet Subscribe
-        ListKeys KeyPage WorkersReplaced
+        ListKeys KeyPage
         Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
         FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake
         durable.Witness task.Progress entities.Answer""",
@@ -35,7 +35,7 @@ TYPES = {
         cluster.MemberReadyForShutdown cluster.RoleLeaderChanged cluster.ConvergenceBlocked cluster.MemberDataChanged
         cluster.ShuttingDown remote.Error remote.Associated remote.Disassociated remote.AssociationError
         remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown durable.Start
-        PostFailed ReplaceWorkers""",
+        PostFailed""",
 }
 NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in names.split()} | {
     "hostile.Question": CLIENT

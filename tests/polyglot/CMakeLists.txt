@@ -43,11 +43,11 @@ if(MOTET_BINDINGS)
     endforeach()
     set_tests_properties(polyglot/worker-pools/Processes polyglot/worker-pools/Health polyglot/worker-pools/Sicknesses
         polyglot/worker-pools/Room PROPERTIES LABELS extended)
-    set(rollouts /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rollouts_test.py ${PROJECT_BINARY_DIR})
-    add_test(NAME polyglot/rollouts COMMAND ${rollouts} Replacing Closing)
-    add_test(NAME polyglot/rollouts/failures COMMAND ${rollouts} Recovering Trying BehindAMappedPort)
-    set_tests_properties(polyglot/rollouts polyglot/rollouts/failures PROPERTIES TIMEOUT 600 COST 20)
-    set_tests_properties(polyglot/rollouts/failures PROPERTIES LABELS extended)
+    set(service /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/worker_service_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME polyglot/worker-service/closing COMMAND ${service} Closing)
+    add_test(NAME polyglot/worker-service/lifetimes COMMAND ${service} Lifetimes BehindAMappedPort)
+    set_tests_properties(polyglot/worker-service/closing polyglot/worker-service/lifetimes PROPERTIES TIMEOUT 600 COST 20)
+    set_tests_properties(polyglot/worker-service/lifetimes PROPERTIES LABELS extended)
 endif()
 
 # A rolling update over three releases.

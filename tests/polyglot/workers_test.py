@@ -143,7 +143,7 @@ class Languages(Fixture):
         )
 
     async def test_a_worker_in_each_language_leaves_signals_to_its_parent(self):
-        for language in "go", "java":  # rollouts_test.py has Python
+        for language in "go", "java":  # worker_service_test.py has Python
             with self.subTest(language):
                 worker = self.spawn(command(language=language))
                 first = await ask(worker)

@@ -49,11 +49,6 @@ typedef struct motet_control_reply motet_control_reply_t;
  *   drain-status                          returns draining or drained, and the number of partitions and singletons that
  *                                         still move. It is refused if the rest has no other host, or without a drain
  *   state VERB [NAME=VALUE...]            reads or changes its store: see motet_control_call_store()
- *   replace path=PATH [NAME=VALUE...]     begins to replace the worker processes of a pool, as a ReplaceWorkers does.
- *                                         word=WORD is one word of a new command, and variable=NAME=VALUE sets a
- *                                         variable; both can be repeated. one-at-a-time=on stops each process first
- *   replacement path=PATH                 returns replacing, rolling-back or done, and the numbers of replaced workers
- *                                         and of all. It is refused with FAILED if the replacement has failed
  *
  * Put "json " in front of a command, except for metrics, to get the reply as JSON.
  *

@@ -291,22 +291,6 @@
  */
 #define MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE 54
 
-/* Replaces the worker processes of a pool, or that of one actor, without a failed request. Only the program of their
- * own node can send it. An ask gets a WorkersReplaced, or fails if a new process cannot start. The old ones then stay.
- *
- *   command        list of texts: the program of the new processes, and its arguments; empty: the same as before
- *   environment    map of texts: variables to add or change, as with the property process.environment
- *   one_at_a_time  boolean: whether each process exits before its successor starts, one after the other. Otherwise all
- *                  successors start beside the old processes, which needs memory for both
- */
-#define MOTET_TYPE_REPLACE_WORKERS 85
-
-/* The reply to a ReplaceWorkers. All old processes have exited.
- *
- *   count  integer: the number of processes that were replaced
- */
-#define MOTET_TYPE_WORKERS_REPLACED 86
-
 /* Replicated maps. Programs and replicated maps exchange these messages. */
 
 /* Stores a message under a key of a replicated map. The reply is the Entry. It comes when all other nodes that can be

@@ -6,7 +6,6 @@
 
 #include "core/features/router/pools.h"
 #include "core/features/router/protocol.h"
-#include "core/features/worker/rollouts.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
@@ -99,9 +98,6 @@ Code RouterActor::receive(Context &context, const Envelope &envelope) {
         return remove(context, envelope);
     case types::adjust_pool_size:
         return adjust(context, envelope);
-    case types::replace_workers:
-        replace_workers(self_, envelope);
-        return Code::OK;
     case types::loads:
         if (std::optional<MetricValues> values = decode_loads(envelope.payload())) {
             router_.set_loads(std::move(*values));

@@ -120,22 +120,6 @@ void GivenJobs::note_outcome(const JobReport &report) {
     }
 }
 
-GivenJobs::Pending GivenJobs::pending() const {
-    Pending pending;
-    const auto count = [&pending](const ActorRef *sender) {
-        const Call *call = Call::of(sender);
-        ++(call && is_given_up(call->status()) ? pending.given_up : pending.wanted);
-    };
-    const std::lock_guard lock(mutex_);
-    for (const auto &[number, job] : unfinished_) {
-        count(job.message->sender());
-    }
-    for (const auto &[number, ask] : kept_) {
-        count(ask.get());
-    }
-    return pending;
-}
-
 std::vector<JobOutcome> GivenJobs::take_outcomes() {
     const std::lock_guard lock(mutex_);
     return std::exchange(outcomes_, {});

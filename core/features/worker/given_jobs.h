@@ -57,13 +57,6 @@ class GivenJobs {
     };
     Streams streams() const;
 
-    // The jobs without an outcome: those that are still wanted, and those whose callers have given up.
-    struct Pending {
-        int64_t wanted = 0;
-        int64_t given_up = 0;
-    };
-    Pending pending() const;
-
     // Adds the senders of the asks that the process has not answered.
     void list_asks(std::vector<Ref> &asks) const;
 

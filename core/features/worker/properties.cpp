@@ -3,7 +3,6 @@
 #include <set>
 
 #include "core/base/config/keys.h"
-#include "core/features/worker/rollouts.h"
 #include "core/features/worker/worker.h"
 #include "core/features/worker/worker_processes.h"
 #include "core/features/worker/worker_proxy.h"
@@ -55,6 +54,16 @@ int free_index(const Cell &parent) {
         ++index;
     }
     return index;
+}
+
+void set_index(WorkerSettings &settings, int index) {
+    constexpr std::string_view kPlaceholder = "{index}";
+    settings.index = index;
+    for (auto &[name, value] : settings.command.environment) {
+        for (size_t at; (at = value.find(kPlaceholder)) != std::string::npos;) {
+            value.replace(at, kPlaceholder.size(), std::to_string(index));
+        }
+    }
 }
 
 // Returns nullptr outside of a pool.
@@ -109,11 +118,11 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
         return Status(idle.code(), "actor \"" + name.text() + "\": " + idle.message());
     }
     WorkerSettings settings = worker;
-    settings.index = free_index(parent);
+    set_index(settings, free_index(parent));
     settings.grace_period = system.config().duration("actor.grace-period");
     Status valid = check_worker(system, props);
     if (valid.ok()) {
-        valid = system.extensions().get<Rollouts>().changes_of(parent).apply(settings);
+        valid = settings.command.resolve();
     }
     if (!valid.ok()) {
         return Status(valid.code(), "actor \"" + name.text() + "\": process.command: " + valid.message());
@@ -127,9 +136,6 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
     }
     const auto offload = std::make_shared<Worker>(std::move(settings), health_of_pool(parent));
     Result<Ptr<Cell>> proxy = system.spawner().create(parent, worker_proxy_props(props, offload), std::move(name));
-    if (proxy.ok()) {
-        offload->set_owner(*proxy.value());
-    }
     if (proxy.ok() && worker.affects_readiness) {
         system.extensions().find<WorkerProcesses>()->add_proxy(*proxy.value(),
                                                                [offload] { return offload->problem(); });

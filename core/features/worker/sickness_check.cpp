@@ -21,9 +21,6 @@ SicknessCheck::Finding SicknessCheck::update(const Ptr<WorkerProcess> &process, 
     }
     const WorkerProcess::State state = process->state();
     OutlierDetector::Sample sample{.has_room = has_room, .outcomes = process->jobs().take_outcomes()};
-    for (const JobOutcome &job : sample.outcomes) {
-        tally_ = tally_ + JobTally{job.outcome == CallOutcome::success, job.outcome != CallOutcome::success};
-    }
     sample.given = process->jobs().given();
     sample.runs = state.intake && state.failing.empty() && state.report.empty() && evidence_.empty();
     sample.starts = !state.intake && !state.ended && state.failing.empty();
@@ -71,7 +68,6 @@ void SicknessCheck::follow(const Ptr<WorkerProcess> &process) {
     process_ = process;
     preference_.store(Preference::normal);
     evidence_.clear();
-    tally_ = {};
     sick_since_ = 0;
     is_due_ = false;
     is_proven_ = is_paused_ = false;

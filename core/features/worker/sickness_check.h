@@ -7,7 +7,6 @@
 // Knows: what a process reports. Must never know: how it is replaced.
 #pragma once
 
-#include <algorithm>
 #include <atomic>
 #include <map>
 #include <memory>
@@ -19,19 +18,6 @@
 #include "core/features/worker/worker_process.h"
 
 namespace motet {
-
-// The outcomes of the jobs of some workers. Unlike for their health, a job has also failed if it was refused, or if its
-// caller has given up, because a new model can cause that too.
-struct JobTally {
-    int64_t succeeded = 0;
-    int64_t failed = 0;
-
-    int64_t all() const { return succeeded + failed; }
-    double failure_rate() const {
-        return static_cast<double>(failed) / static_cast<double>(std::max<int64_t>(all(), 1));
-    }
-    JobTally operator+(const JobTally &other) const { return {succeeded + other.succeeded, failed + other.failed}; }
-};
 
 // What the workers of one pool share.
 struct PoolHealth {
@@ -50,22 +36,13 @@ class SicknessCheck {
     SicknessCheck &operator=(const SicknessCheck &) = delete;
 
     const std::shared_ptr<PoolHealth> &pool() const { return pool_; }
-    Preference preference() const {
-        const Preference standing = preference_.load();
-        return standing == Preference::normal && wants_job_.load() ? Preference::next : standing;
-    }
-
-    // While this is set, the process should get the next job of its pool, unless it is avoided.
-    void request_job(bool wants_job) { wants_job_.store(wants_job); }
+    Preference preference() const { return preference_.load(); }
 
     // Returns whether the process is in a pool, and no job has ended well in it yet.
     bool is_unproven() const { return pool_ && !is_proven_; }
 
     // Returns whether a suspect must not even take the messages that wait for it, because no peer could take them over.
     bool is_paused() const { return is_paused_; }
-
-    // Returns the outcomes of a process, which has none unless it gets the jobs.
-    JobTally tally(const WorkerProcess *process) const { return process == process_.get() ? tally_ : JobTally(); }
 
     // Returns why a process with this state is sick; empty: it is not.
     std::string sickness(const WorkerProcess *process, const WorkerProcess::State &state) const;
@@ -95,8 +72,6 @@ class SicknessCheck {
     std::atomic<Preference> preference_{Preference::normal};
     Ptr<WorkerProcess> process_;
     std::string evidence_;  // against it
-    JobTally tally_;
-    std::atomic<bool> wants_job_{false};
     Nanos sick_since_ = 0;  // 0: it is not sick
     Nanos crash_counts_until_ = 0;
     bool is_due_ = false;

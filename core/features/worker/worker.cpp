@@ -5,8 +5,6 @@
 #include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/features/worker/relay.h"
-#include "core/features/worker/rollouts.h"
-#include "core/features/worker/trial.h"
 #include "core/features/worker/worker_processes.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/remote_ref.h"
@@ -23,19 +21,8 @@ void Worker::catch_up() {
     {
         const std::lock_guard lock(mutex_);
         catching_up_at_ = catching_up_at_ > 0 ? catching_up_at_ : clock_.mono();
-        fail_replacement("the actor stops");
     }
     update();
-}
-
-// The request cannot wait in the mailbox, which is closed while the process fails. A new one may be the cure for that.
-bool Worker::intercept(Envelope *message) {
-    Cell *const proxy = message->type() == types::replace_workers ? owner_.load() : nullptr;
-    if (proxy) {
-        replace_workers(*proxy, *message);
-        message->destroy();
-    }
-    return proxy != nullptr;
 }
 
 std::string Worker::problem() const {
@@ -43,57 +30,7 @@ std::string Worker::problem() const {
     return is_available() ? "" : failure_.empty() ? "it is starting" : failure_;
 }
 
-std::shared_ptr<const WorkerSettings> Worker::launch_settings() const {
-    const std::lock_guard lock(mutex_);
-    return launch_;
-}
-
-bool Worker::replace(std::shared_ptr<const WorkerSettings> settings, bool exits_first) {
-    const std::lock_guard lock(mutex_);
-    if (replacement_.is_under_way()) {
-        return false;
-    }
-    replacement_ = {.progress = {Stage::waiting}, .settings = std::move(settings), .exits_first = exits_first};
-    return true;
-}
-
-JobTally Worker::tally() const {
-    const std::lock_guard lock(mutex_);
-    return health_.tally(current_.get());
-}
-
-Worker::Progress Worker::follow_replacement(Permission permission) {
-    {
-        const std::lock_guard lock(mutex_);
-        replacement_.may_keep = permission == Permission::keep;
-        if (permission != Permission::start && replacement_.is(Stage::ready) &&
-            !std::exchange(replacement_.may_take_over, true)) {
-            replacement_.since = clock_.mono();
-        }
-    }
-    update();
-    const std::lock_guard lock(mutex_);
-    if (replacement_.is(Stage::trying)) {
-        const GivenJobs::Pending pending = current_->jobs().pending();
-        replacement_.progress.after = health_.tally(current_.get()) + JobTally{.failed = pending.given_up};
-        replacement_.progress.is_busy = pending.wanted > 0;
-    }
-    return replacement_.progress;
-}
-
-void Worker::cancel_replacement() {
-    {
-        const std::lock_guard lock(mutex_);
-        if (replacement_.starts_in_place()) {
-            retired_.take(current_);
-        }
-        fail_replacement("it was canceled");
-    }
-    update();
-}
-
 void Worker::attach(Cell &proxy) {
-
     {
         const std::lock_guard lock(mutex_);
         proxy_ = Ptr<Cell>(&proxy);
@@ -249,9 +186,7 @@ Worker::Effects Worker::decide() {
     Effects effects;
     const Nanos now = clock_.mono();
     remove_ended(effects, now);
-    if (replacement_.is_under_way()) {
-        continue_replacement(effects, now);
-    } else if (phase_ == Phase::active && current_) {
+    if (phase_ == Phase::active && current_) {
         recycle(effects, current_->state(), now);
     }
     retired_.stop_finished(now);
@@ -267,16 +202,6 @@ Worker::Effects Worker::decide() {
 
 void Worker::remove_ended(Effects &effects, Nanos now) {
     retired_.remove_ended([&](const std::string &failure) { effects.log.emplace_back(LogLevel::warning, failure); });
-    if (replacement_.is(Stage::trying) && current_->state().ended) {
-        const std::string failure = current_->state().failure;
-        fail_replacement(failure.empty() ? "its actor has stopped" : failure);
-    }
-    Ptr<WorkerProcess> &tried = replacement_.starts_in_place() ? current_ : successor_;
-    if ((replacement_.starts_in_place() || replacement_.has_successor()) && tried && tried->state().ended) {
-        const std::string failure = tried->state().failure;
-        tried = nullptr;
-        fail_replacement(failure.empty() ? "its actor has stopped" : failure);
-    }
     if (successor_ && successor_->state().ended) {
         effects.log.emplace_back(LogLevel::warning,
                                  "the worker process is not recycled yet, because its successor has ended: " +
@@ -304,12 +229,8 @@ void Worker::remove_ended(Effects &effects, Nanos now) {
 }
 
 // A successor gets its first job when the old process has finished its last one, so that jobs stay in order.
-static bool is_between_jobs(WorkerProcess &process, bool holds_message) {
-    return !holds_message && process.jobs().unfinished() == 0;
-}
-
 void Worker::recycle(Effects &effects, const WorkerProcess::State &current, Nanos now) {
-    if (successor_ && successor_->state().intake && is_between_jobs(*current_, holds_message_)) {
+    if (successor_ && successor_->state().intake && !holds_message_ && current_->jobs().unfinished() == 0) {
         retired_.take(current_, now + kLongestRetirement);
         current_ = std::exchange(successor_, nullptr);
     } else if (!successor_ && retired_.empty() && current.intake && !current.wear.empty() && now >= recycle_at_ &&
@@ -324,112 +245,18 @@ static bool takes_jobs(const Ptr<WorkerProcess> &process) {
     return state.intake && state.failing.empty();
 }
 
-// A process that does not run has no work that its successor could overlap with. A dormant worker starts one too,
-// because only that shows whether the new settings work.
-void Worker::begin_replacement(Effects &effects, Nanos now) {
-    if (phase_ == Phase::dormant && failure_.empty()) {
-        phase_ = Phase::active;
-    }
-    if (phase_ != Phase::active) {
-        return;
-    }
-    drop_successor();  // one for recycling has the old settings
-    replacement_.progress.before = health_.tally(current_.get());
-    if (!takes_jobs(current_)) {
-        retired_.take(current_, now + settings_->grace_period);
-        replacement_.exits_first = true;
-        replacement_.progress.stage = Stage::starting;
-    } else if (replacement_.exits_first) {
-        replacement_.progress.stage = Stage::draining;
-        replacement_.since = now;
-        replacement_.last_job = INT64_MAX;
-    } else if (retired_.empty()) {
-        replacement_.progress.stage = Stage::starting;
-        successor_ = create(effects, now);
-    }
-}
-
-void Worker::continue_replacement(Effects &effects, Nanos now) {
-    Stage &stage = replacement_.progress.stage;
-    if (phase_ == Phase::poisoned && replacement_.is_undecided()) {
-        drop_successor();
-        stage = Stage::needless;
-    } else if (stage == Stage::waiting) {
-        begin_replacement(effects, now);
-    } else if (stage == Stage::draining && has_drained(now)) {
-        replacement_.progress.before = health_.tally(current_.get());  // outcomes come later than their replies
-        retired_.take(current_, now + kLongestRetirement);
-        stage = Stage::starting;
-    } else if (replacement_.starts_in_place() && takes_jobs(current_)) {
-        stage = Stage::trying;
-    } else if (stage == Stage::starting && takes_jobs(successor_)) {
-        stage = Stage::ready;
-    } else if (stage == Stage::ready && replacement_.may_take_over &&
-               (is_between_jobs(*current_, holds_message_) ||
-                now - replacement_.since >= settings_->grace_period)) {  // a handler can hang
-        replacement_.progress.before = health_.tally(current_.get());
-        replacement_.previous = std::exchange(current_, std::exchange(successor_, nullptr));
-        stage = Stage::trying;
-    } else if (stage == Stage::trying && (replacement_.may_keep || phase_ == Phase::poisoned)) {
-        retired_.take(replacement_.previous, now + kLongestRetirement);
-        launch_ = replacement_.settings;
-        stage = Stage::retiring;
-
-    } else if (stage == Stage::retiring && retired_.empty()) {
-        stage = Stage::done;
-    }
-}
-
-// A message that is left in the mailbox would wait until the next model has loaded. A router may have chosen this
-// routee just before it became unavailable, so the mailbox counts only after a moment. Messages that come even later
-// are from senders without a choice, and must not delay the replacement for ever.
-bool Worker::has_drained(Nanos now) {
-    constexpr Nanos kForRouters = 100 * kMillisecond;
-    if (now - replacement_.since < kForRouters) {
-        return false;
-    }
-    const int64_t given = current_->jobs().given();
-    const bool is_idle = proxy_->inbox().mailbox().is_idle();  // otherwise it may have taken a message
-    const int64_t waiting = proxy_->locked_mailbox()->waiting() + (holds_message_ || !is_idle ? 1 : 0);
-    replacement_.last_job = std::min(replacement_.last_job, given + waiting);
-    return given >= replacement_.last_job || now - replacement_.since >= settings_->grace_period;
-}
-
-void Worker::fail_replacement(std::string failure) {
-    if (replacement_.is(Stage::trying)) {
-        retired_.take(current_, clock_.mono() + settings_->grace_period);
-        current_ = std::exchange(replacement_.previous, nullptr);
-    } else if (replacement_.is_undecided()) {
-        drop_successor();
-    } else {
-        return;
-    }
-    replacement_.progress = {Stage::failed, std::move(failure), replacement_.progress.before};
-}
-
 // Retires the process at once, because it is sick. A new one starts when it has exited.
 void Worker::eject(Effects &effects, const std::string &reason, Nanos now) {
-    if (replacement_.is(Stage::trying)) {
-        fail_replacement(reason);
-    } else if (phase_ == Phase::active && takes_jobs(current_)) {
+    if (takes_jobs(current_)) {
         effects.log.emplace_back(LogLevel::warning, "the worker process gets no more work, and is replaced: " + reason);
-        drop_successor();
+        retired_.take(successor_);
         retired_.take(current_, now + settings_->grace_period);
-    }
-}
-
-// A replacement that has not been decided yet begins again, with whichever process runs then.
-void Worker::drop_successor() {
-    retired_.take(successor_);
-    if (replacement_.is_undecided()) {
-        replacement_.progress.stage = Stage::waiting;
-        replacement_.may_take_over = false;
     }
 }
 
 void Worker::end_if_unneeded(Effects &effects, Nanos now) {
     const bool runs = state() == State::running;
-    if (!runs || unfinished() > 0 || !retired_.empty() || replacement_.is_under_way() ||
+    if (!runs || unfinished() > 0 || !retired_.empty() ||
         (settings_->idle_timeout > 0 && current_->jobs().has_open_asks())) {
         busy_at_ = now;
     }
@@ -457,8 +284,7 @@ void Worker::check_health(Effects &effects, Nanos now) {
     effects.resume |= was_avoided && !is_avoided() && accepts();
     effects.gives_back = has_waiting && catching_up_at_ == 0 &&
                          (state() == State::failed || !effects.finding.sickness.empty() || is_avoided());
-    // A rollout that is starting its successor takes the sick process out anyway.
-    if (effects.finding.is_due && phase_ == Phase::active && catching_up_at_ == 0 && !replacement_.has_successor()) {
+    if (effects.finding.is_due && phase_ == Phase::active && catching_up_at_ == 0) {
         failure_ = effects.finding.sickness;  // until the next process runs
         eject(effects, failure_, now);
     }
@@ -482,16 +308,11 @@ void Worker::publish(Effects &effects, Nanos now) {
                            current_->jobs().unfinished_bytes() < current.most_bytes;
     const bool accepting =
         phase_ == Phase::dormant || (phase_ == Phase::active && runs && has_space && !is_queue_full_.load());
-    if (current_ && jobs + streams > 0 &&
-        (!(accepting && settings_->is_plain) ||
-         replacement_.is(Stage::trying))) {  // a pool compares the work of its routees
-        current_->watch_jobs();
+    if (current_ && jobs + streams > 0 && !(accepting && settings_->is_plain)) {
+        current_->watch_jobs();  // a pool compares the work of its routees
     }
-    // A pool with little traffic can give all of it to one worker, and the new model would then pass without a job.
-    health_.request_job(replacement_.is(Stage::trying) && jobs + streams == 0 &&
-                        current_->jobs().given() < ModelTrial::kEnough);
-    const State next = runs                ? (replacement_.is(Stage::draining) ? State::starting : State::running)
-                       : !failure_.empty() ? State::failed
+    const State next = runs                       ? State::running
+                       : !failure_.empty()        ? State::failed
                        : phase_ == Phase::dormant ? State::dormant
                                                   : State::starting;
     const bool has_changed = state_.exchange(next) != next;
@@ -507,8 +328,7 @@ int64_t Worker::capacity(const WorkerProcess::State &current, Nanos now) {
     if (health_.is_paused() && catching_up_at_ == 0) {
         return 0;
     }
-    const bool may_take_over = !replacement_.has_successor() || replacement_.may_take_over;
-    if (catching_up_at_ > 0 || (successor_ && successor_->state().intake && may_take_over)) {
+    if (catching_up_at_ > 0 || (successor_ && successor_->state().intake)) {
         return 1;
     }
     if (current.batch_size > 1 && health_.is_unproven()) {  // a broken device would fail two whole batches
@@ -525,25 +345,19 @@ int64_t Worker::capacity(const WorkerProcess::State &current, Nanos now) {
 // Returns the streams of all processes whose handlers have returned. An actor that is about to stop cuts its streams,
 // so they do not count then.
 int64_t Worker::open_streams() {
-    const int64_t count = (current_ ? current_->jobs().streams().producing : 0) +
-                          (replacement_.previous ? replacement_.previous->jobs().streams().producing : 0) +
-                          retired_.open_streams();
+    const int64_t count = (current_ ? current_->jobs().streams().producing : 0) + retired_.open_streams();
     return catching_up_at_ > 0 ? 0 : count;
 }
 
 Ptr<WorkerProcess> Worker::create(Effects &effects, Nanos now) {
     const double chance = Random::keyed(proxy_->incarnation(), static_cast<uint64_t>(now)).unit();
-    effects.start =
-        make_counted<WorkerProcess>(replacement_.is(Stage::starting) ? replacement_.settings : launch_, chance);
+    effects.start = make_counted<WorkerProcess>(settings_, chance);
     return effects.start;
 }
 
 // spares_retired: the answers of an earlier process must not be cut because its successor has crashed.
 void Worker::stop_all(bool spares_retired) {
-    if (replacement_.is(Stage::trying)) {
-        fail_replacement("its actor has stopped or restarted");
-    }
-    drop_successor();
+    retired_.take(successor_);
     retired_.take(current_);
     retired_.stop_finished(spares_retired ? clock_.mono() : INT64_MAX);
 }

@@ -1,9 +1,9 @@
 // Worker is the Offload of one proxy, and outlasts its instances. It decides which process runs, and gives it jobs
-// while it has capacity. It ends an idle process, and replaces one that is worn, sick or outdated.
+// while it has capacity. It ends an idle process, and replaces one that is worn or sick.
 //
-// A process is replaced in one of two orders. Its successor can start beside it, and take over when it is ready. Or it
-// exits first, because only one model fits on its device. Either way it is retired: it gets no further job, and is
-// asked to exit when it has answered those that it has.
+// The successor of a worn process starts beside it, and takes over when it is ready. That of a sick process starts only
+// after it has exited. Either way the old process is retired: it gets no further job, and is asked to exit when it has
+// answered those that it has.
 //
 // A proxy takes no message while its worker accepts none. So the threads of the processes make these decisions, and
 // reach the proxy with system messages.
@@ -32,36 +32,10 @@ namespace motet {
 
 class Worker final : public Offload, public std::enable_shared_from_this<Worker> {
   public:
-    // The progress of replace().
-    enum class Stage {
-        none,
-        waiting,   // until the proxy may start a process
-        draining,  // routers avoid the old process, which still takes the messages that wait for the proxy
-        starting,
-        ready,     // the successor runs beside the old process
-        trying,    // the new process gets the jobs, and the old one is kept in case these fail
-        retiring,  // the old process finishes its work
-        done,
-        failed,    // the worker continues with its earlier settings
-        needless,  // the proxy stops
-    };
-    struct Progress {
-        Stage stage = Stage::none;
-        std::string failure = {};
-        JobTally before = {};  // of the old process, from the stage trying on
-        JobTally after = {};   // of the new one
-        bool is_busy = false;  // that one
-    };
-
-    // How far a replacement may go.
-    enum class Permission { start, take_over, keep };
-
     // pool: see SicknessCheck.
     Worker(WorkerSettings settings, std::shared_ptr<PoolHealth> pool)
-        : settings_(std::make_shared<const WorkerSettings>(std::move(settings))), health_(std::move(pool)),
-          launch_(settings_) {}
+        : settings_(std::make_shared<const WorkerSettings>(std::move(settings))), health_(std::move(pool)) {}
 
-    // Returns those of its first process. A replacement changes only the command; see launch_settings().
     const WorkerSettings &settings() const { return *settings_; }
     const std::shared_ptr<PoolHealth> &pool_health() const { return health_.pool(); }
 
@@ -74,30 +48,9 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     Inbox::Popped take(Cell &cell) override;
     void on_accepting(std::function<void()> listener) override;
     void catch_up() override;
-    bool intercept(Envelope *message) override;
-
-    // Called once, after the creation of the proxy.
-    void set_owner(Cell &proxy) { owner_.store(&proxy); }
 
     // Returns why no process runs; empty: one does, or none is needed now.
     std::string problem() const;
-
-    // ---- For a Rollout
-
-    // Returns the settings with which the next process would start.
-    std::shared_ptr<const WorkerSettings> launch_settings() const;
-
-    // Returns the outcomes of the jobs of the present process.
-    JobTally tally() const;
-
-    // Begins to replace the process by one with these settings. Returns false if another replacement is under way.
-    bool replace(std::shared_ptr<const WorkerSettings> settings, bool exits_first);
-
-    // Must be called often until the replacement has ended.
-    Progress follow_replacement(Permission permission);
-
-    // Has no effect once the new process has passed its trial.
-    void cancel_replacement();
 
     // ---- In a turn of the proxy
 
@@ -125,24 +78,6 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
         poisoned,
     };
 
-    struct Replacement {
-        Progress progress = {};
-        std::shared_ptr<const WorkerSettings> settings = {};
-        bool exits_first = false;
-        bool may_take_over = false;
-        bool may_keep = false;
-        Nanos since = 0;                   // the begin of the stage draining, or of may_take_over
-        int64_t last_job = INT64_MAX;      // that the old process takes while it drains
-        Ptr<WorkerProcess> previous = {};  // in the stage trying, unless it had to exit first
-
-        bool is(Stage stage) const { return progress.stage == stage; }
-        bool is_undecided() const { return progress.stage >= Stage::waiting && progress.stage <= Stage::ready; }
-        bool is_under_way() const { return is_undecided() || is(Stage::trying) || is(Stage::retiring); }
-        bool has_successor() const { return !exits_first && (is(Stage::starting) || is(Stage::ready)); }
-        // The current process is the new one.
-        bool starts_in_place() const { return exits_first && is(Stage::starting); }
-    };
-
     // What must be done after the lock is released.
     struct Effects {
         Ptr<WorkerProcess> start;
@@ -160,13 +95,7 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     Effects decide() MOTET_REQUIRES(mutex_);
     void remove_ended(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     void recycle(Effects &effects, const WorkerProcess::State &current, Nanos now) MOTET_REQUIRES(mutex_);
-    void begin_replacement(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
-    void continue_replacement(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
-    bool has_drained(Nanos now) MOTET_REQUIRES(mutex_);
-    void fail_replacement(std::string failure) MOTET_REQUIRES(mutex_);
-
     void eject(Effects &effects, const std::string &reason, Nanos now) MOTET_REQUIRES(mutex_);
-    void drop_successor() MOTET_REQUIRES(mutex_);
     void end_if_unneeded(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     void check_health(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     void publish(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
@@ -178,7 +107,6 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
 
     const std::shared_ptr<const WorkerSettings> settings_;
     const SystemClock clock_{};
-    std::atomic<Cell *> owner_{nullptr};  // the proxy, which owns this object
     std::atomic<State> state_{State::starting};
     std::atomic<int64_t> unfinished_{0};
     std::atomic<bool> accepts_{false};
@@ -190,8 +118,6 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     Ptr<Cell> proxy_ MOTET_GUARDED_BY(mutex_);  // while it has an instance
     std::shared_ptr<const std::function<void()>> listener_ MOTET_GUARDED_BY(mutex_);
     Phase phase_ MOTET_GUARDED_BY(mutex_) = Phase::detached;
-    std::shared_ptr<const WorkerSettings> launch_ MOTET_GUARDED_BY(mutex_);  // of new processes
-    Replacement replacement_ MOTET_GUARDED_BY(mutex_);
     Ptr<WorkerProcess> current_ MOTET_GUARDED_BY(mutex_);    // gets the jobs
     Ptr<WorkerProcess> successor_ MOTET_GUARDED_BY(mutex_);  // starts meanwhile
 

@@ -17,27 +17,6 @@ Nanos WorkerSettings::heartbeat_interval() const {
     return std::max(interval, 10 * kMillisecond);
 }
 
-void WorkerChanges::add(const WorkerChanges &later) {
-    command = later.command.empty() ? command : later.command;
-    for (const auto &[name, value] : later.environment) {
-        environment[name] = value;
-    }
-}
-
-Status WorkerChanges::apply(WorkerSettings &settings) const {
-    constexpr std::string_view kPlaceholder = "{index}";
-    WorkerChanges all{settings.command.words, settings.command.environment};
-    all.add(*this);
-    for (auto &[name, value] : all.environment) {
-        for (size_t at; (at = value.find(kPlaceholder)) != std::string::npos;) {
-            value.replace(at, kPlaceholder.size(), std::to_string(settings.index));
-        }
-    }
-    settings.command.words = std::move(all.command);
-    settings.command.environment = std::move(all.environment);
-    return settings.command.resolve();
-}
-
 bool is_behind_nat(const Config &config) {
     return config.boolean("remote.tcp") &&
            (!config.text("remote.bind-host").empty() || config.integer("remote.bind-port") >= 0);

@@ -2,7 +2,6 @@
 // Knows: which settings a worker takes from its parent. Must never know: running processes.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
@@ -34,18 +33,6 @@ struct WorkerSettings {
 
     // Returns the time between two heartbeats, and between two checks of the limits.
     Nanos heartbeat_interval() const;
-};
-
-// What a rollout changes in the settings of workers.
-struct WorkerChanges {
-    std::vector<std::string> command;  // empty: it stays
-    std::map<std::string, std::string> environment;
-
-    bool empty() const { return command.empty() && environment.empty(); }
-    void add(const WorkerChanges &later);
-
-    // Also inserts the index, and finds the program. Errors: those of Command::resolve().
-    Status apply(WorkerSettings &settings) const;
 };
 
 // Returns keys and values, in turn, that replace those of the worker's own configuration. The worker has the name,

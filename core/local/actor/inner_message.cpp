@@ -58,7 +58,7 @@ Code make_inner(const Envelope &wrapper, std::string_view type, Bytes payload, S
         system.types().release(number.value());
     }
     // A protocol trusts the sender of its messages, and the sender of a wrapper is not checked.
-    if (!number.ok() || engines || !may_cross_nodes(number.value()) ||
+    if (!number.ok() || engines || !is_sendable(number.value()) ||
         (number.value() < types::first_user && is_protocol(number.value()))) {
         return Code::MALFORMED;
     }

@@ -57,12 +57,9 @@ constexpr bool is_event(TypeId type) { return group_of(type) == TypeGroup::event
 // Returns the rights that the sender of this type needs on this node.
 Rights rights_needed(TypeId type);
 
-// Returns whether other nodes may send this type: types of programs, and those that every actor or an actor of the
-// engine understands.
-inline bool may_cross_nodes(TypeId type) { return type >= types::first_user || rights_needed(type) != Rights::self; }
-
-// Returns whether the program of this node may send this type. Some requests are only for that program.
-inline bool is_sendable(TypeId type) { return may_cross_nodes(type) || group_of(type) == TypeGroup::request; }
+// Returns whether programs and other nodes may send this type: types of programs, and those that every actor or an
+// actor of the engine understands.
+inline bool is_sendable(TypeId type) { return type >= types::first_user || rights_needed(type) != Rights::self; }
 
 // Returns whether a type belongs to a protocol between nodes. There, each node can send messages only in its own name.
 bool is_protocol(TypeId type);

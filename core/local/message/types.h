@@ -94,8 +94,6 @@ constexpr TypeId entities_answer = 81;                // motet.entities.Answer
 constexpr TypeId list_keys = 82;                      // motet.ListKeys
 constexpr TypeId key_page = 83;                       // motet.KeyPage
 constexpr TypeId post_failed = 84;                    // motet.PostFailed
-constexpr TypeId replace_workers = 85;                // motet.ReplaceWorkers
-constexpr TypeId workers_replaced = 86;               // motet.WorkersReplaced
 constexpr TypeId follow = 87;                         // motet.Follow
 constexpr TypeId follow_page = 88;                    // motet.follow.Page
 constexpr TypeId task_progress = 89;                  // motet.task.Progress
@@ -225,8 +223,6 @@ constexpr EngineType kEngineTypes[] = {
     {types::list_keys, "motet.ListKeys", TypeGroup::request, Rights::member, Sender::any},
     {types::key_page, "motet.KeyPage", TypeGroup::reply, Rights::member, Sender::any},
     {types::post_failed, "motet.PostFailed", TypeGroup::signal, Rights::self, Sender::any},
-    {types::replace_workers, "motet.ReplaceWorkers", TypeGroup::request, Rights::self, Sender::any},
-    {types::workers_replaced, "motet.WorkersReplaced", TypeGroup::reply, Rights::member, Sender::any},
     {types::follow, "motet.Follow", TypeGroup::request, Rights::client, Sender::any},
     {types::follow_page, "motet.follow.Page", TypeGroup::reply, Rights::client, Sender::any},
     {types::task_progress, "motet.task.Progress", TypeGroup::request, Rights::member, Sender::any},

@@ -62,8 +62,7 @@ ControlReply ControlPort::answer(std::string_view command, const std::string &ke
         return ControlService::refusal(command, {Code::UNTRUSTED, "the key " + key + " was refused: " + reason});
     }
     if (ControlService::needs_local_user(command)) {
-        const std::string reason = "the port for operators shows no payloads, deletes no data and writes no files, and "
-                                   "does not choose the programs of workers";
+        const std::string reason = "the port for operators shows no payloads, deletes no data and writes no files";
         warn("refused " + describe(command.substr(0, 256)) + ": " + reason);
         return ControlService::refusal(command, {Code::UNTRUSTED, reason + "; use --socket or --store"});
     }

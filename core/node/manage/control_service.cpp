@@ -11,7 +11,6 @@
 #include "core/local/actor/system.h"
 #include "core/node/manage/drain_command.h"
 #include "core/node/manage/log_command.h"
-#include "core/node/manage/replace_command.h"
 #include "core/node/manage/state_command.h"
 
 namespace motet {
@@ -172,18 +171,12 @@ ControlReply ControlService::answer_at_store(std::string_view line, const std::s
 
 bool ControlService::needs_local_user(std::string_view line) {
     const Result<StateCommand> command = state_command_of(line);
-    const std::string_view first = take_word(line);
-    if ((first == "json" ? take_word(line) : first) == "replace") {
-        const Result<ReplaceCommand> replace = ReplaceCommand::parse("replace", line, false);
-        return replace.ok() && replace.value().needs_local_user();
-    }
     return command.ok() && command.value().needs_local_user();
 }
 
 bool ControlService::only_reads(std::string_view line) {
-    constexpr std::string_view kReading[] = {"status",       "members",  "leader",      "unreachable",
-                                             "is-singleton", "alive",    "ready",       "metrics",
-                                             "types",        "snapshot", "replacement", "drain-status"};
+    constexpr std::string_view kReading[] = {"status", "members", "leader", "unreachable", "is-singleton", "alive",
+                                             "ready",  "metrics", "types",  "snapshot",    "drain-status"};
     const std::string_view first = take_word(line);
     const std::string_view command = first == "json" ? take_word(line) : first;
     return std::ranges::count(kReading, command) > 0 || (command == "log-level" && line.empty());
@@ -212,10 +205,6 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         Result<StateCommand> state = StateCommand::parse(argument, json);
         return state.ok() ? sources_.state(state.value()) : std::move(state.status());
     }
-    if (command == "replace" || command == "replacement") {
-        Result<ReplaceCommand> replace = ReplaceCommand::parse(command, argument, json);
-        return replace.ok() ? sources_.replace(replace.value()) : std::move(replace.status());
-    }
     if (command == "log-level") {
         std::string_view category = argument;
         const std::string_view level = take_word(category);
@@ -228,7 +217,7 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         return Status(Code::INVALID_STATE,
                       "command " + excerpt(command) +
                           ": this node cannot be a member, because cluster.enabled or remote.enabled is off or it is a "
-                          "client; expected alive, ready, metrics, types, snapshot, show, log-level, state or replace");
+                          "client; expected alive, ready, metrics, types, snapshot, show, log-level or state");
     }
     return carry_out_in_cluster(command, argument, json);
 }
@@ -279,7 +268,7 @@ Result<std::string> ControlService::carry_out_in_cluster(std::string_view comman
         return Status(Code::INVALID,
                       "command \"" + std::string(command.substr(0, 64)) +
                           "\": expected status, members, leader, unreachable, is-singleton, alive, ready, metrics, "
-                          "types, snapshot, show, state, replace, log-level, drain, drain-status, undrain, join, "
+                          "types, snapshot, show, state, log-level, drain, drain-status, undrain, join, "
                           "leave, down, dead or prepare-for-full-shutdown");
     }
     return confirmation(std::move(status), json);

@@ -12,7 +12,6 @@
 
 namespace motet {
 
-struct ReplaceCommand;
 struct StateCommand;
 
 // The longest command, with its line feed.
@@ -33,7 +32,6 @@ class ControlService {
         std::function<contract::Catalog()> types;
         std::function<Result<std::string>(std::string_view key)> snapshot = {};
         std::function<Result<std::string>(const StateCommand &)> state = {};
-        std::function<Result<std::string>(const ReplaceCommand &)> replace = {};
         System *system = nullptr;  // for its log and its partitions
         std::function<Result<std::string>(const StateCommand &)> show = {};
     };

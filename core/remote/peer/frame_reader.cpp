@@ -279,7 +279,7 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
     // Only this thread writes the counter. An atomic addition would wait until the envelope has reached the cache.
     std::atomic<uint64_t> &count = node_.counters.envelopes_in;
     count.store(count.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
-    if (!target || !may_cross_nodes(envelope->type())) {
+    if (!target || !is_sendable(envelope->type())) {
         node_.system.dead_letters().take(envelope, Code::MALFORMED, node_.text + path);
     } else if (const std::string_view why = why_untrusted(*envelope, target, path); !why.empty()) {
         const bool for_members = is_protocol(envelope->type()) && rights_needed(envelope->type()) > rights_;

@@ -12,11 +12,6 @@ int main(int argc, char **argv) {
     program_check(motet_system_spawn(system, props, "worker", NULL, 0, &worker));
 
     motet_future_t *future = NULL;
-    static const uint8_t no_changes[] = {0x80};
-    program_check(motet_ref_ask(worker, MOTET_TYPE_REPLACE_WORKERS, no_changes, 1, 60000, NULL, 0, &future));
-    program_check(motet_future_wait(future));
-    motet_future_free(future);
-
     const motet_type_t request = motet_system_type(system, "test.Request");
     program_check(motet_ref_ask(worker, request, payload, sizeof payload, 60000, NULL, 0, &future));
     program_check(motet_future_wait(future));

@@ -20,9 +20,6 @@ MOTET_MESSAGE(Reply, "test.Reply");
 int main(int argc, char **argv) {
     motet::System system;
     const motet::Ref worker = system.spawn(motet::Props::of_type("test.Worker").set("process.command", argv[argc - 1]));
-    (void)worker
-        .ask<motet::router::WorkersReplaced>(motet::router::ReplaceWorkers{.environment = {{"MODEL", "new"}}}, 60s)
-        .get();
     std::cout << worker.ask<Reply>(Request{}, 60s).get().text << "\n";
     system.close(60s);
 }

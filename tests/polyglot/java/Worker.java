@@ -3,11 +3,7 @@ import dev.motet.ActorSystem;
 import dev.motet.Config;
 import dev.motet.MessageType;
 import dev.motet.Props;
-import dev.motet.router.ReplaceWorkers;
-import dev.motet.router.WorkersReplaced;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 
 /** The Java program of workers_test.py. python/worker.py describes its arguments. */
 public class Worker {
@@ -23,11 +19,6 @@ public class Worker {
             if (arguments[0].equals("parent")) {
                 ActorRef worker =
                         system.spawn(Props.ofType("test.Worker", null).with("process.command", arguments[1]), "worker");
-                worker.ask(
-                                new ReplaceWorkers(List.of(), Map.of("MODEL", "new")),
-                                Duration.ofSeconds(60),
-                                WorkersReplaced.class)
-                        .join();
                 System.out.println(worker.ask(new Request(""), Duration.ofSeconds(60), Reply.class)
                         .join()
                         .text());

@@ -63,8 +63,6 @@ class Model(motet.Actor):
         done = Done(self.instance, os.getpid(), job.number, os.environ.get("DEVICE", ""))
         if job.action == "report":
             self.report(context.system, "release", True)
-        if (self.folder / f"mute.{done.device}").exists():
-            return None
         if (self.folder / f"broken.{done.device}").exists() and job.action != "stream":
             raise RuntimeError("the device is lost")
         if job.action in ("stream", "block", "long"):

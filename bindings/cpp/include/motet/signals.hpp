@@ -449,30 +449,6 @@ struct AdjustPoolSize {
     MOTET_DEFAULTS(change)
 };
 
-// Replaces the worker processes of a pool, or that of one actor, without a failed request. Only the program of their
-// own node can send it. An ask gets a WorkersReplaced, or fails if a new process cannot start. The old ones then stay.
-//
-//   command        the program of the new processes, and its arguments; empty: the same as before
-//   environment    variables to add or change, as with the property process.environment
-//   one_at_a_time  whether each process exits before its successor starts, one after the other. Otherwise all
-//                  successors start beside the old processes, which needs memory for both
-struct ReplaceWorkers {
-    std::vector<std::string> command;
-    std::map<std::string, std::string> environment;
-    bool one_at_a_time = false;
-    MOTET_FIELDS(command, environment, one_at_a_time)
-    MOTET_DEFAULTS(command, environment, one_at_a_time)
-};
-
-// The reply to a ReplaceWorkers. All old processes have exited.
-//
-//   count  the number of processes that were replaced
-struct WorkersReplaced {
-    std::int64_t count = 0;
-    MOTET_FIELDS(count)
-    MOTET_DEFAULTS(count)
-};
-
 }  // namespace motet::router
 
 namespace motet::map {
@@ -927,8 +903,6 @@ MOTET_DETAIL_MESSAGE(motet::router::Routees, "motet.Routees", MOTET_TYPE_ROUTEES
 MOTET_DETAIL_MESSAGE(motet::router::AddRoutee, "motet.AddRoutee", MOTET_TYPE_ADD_ROUTEE);
 MOTET_DETAIL_MESSAGE(motet::router::RemoveRoutee, "motet.RemoveRoutee", MOTET_TYPE_REMOVE_ROUTEE);
 MOTET_DETAIL_MESSAGE(motet::router::AdjustPoolSize, "motet.AdjustPoolSize", MOTET_TYPE_ADJUST_POOL_SIZE);
-MOTET_DETAIL_MESSAGE(motet::router::ReplaceWorkers, "motet.ReplaceWorkers", MOTET_TYPE_REPLACE_WORKERS);
-MOTET_DETAIL_MESSAGE(motet::router::WorkersReplaced, "motet.WorkersReplaced", MOTET_TYPE_WORKERS_REPLACED);
 MOTET_DETAIL_MESSAGE(motet::map::GetEntry, "motet.GetEntry", MOTET_TYPE_GET_ENTRY);
 MOTET_DETAIL_MESSAGE(motet::map::GetEntries, "motet.GetEntries", MOTET_TYPE_GET_ENTRIES);
 MOTET_DETAIL_MESSAGE(motet::map::SubscribeEntries, "motet.SubscribeEntries", MOTET_TYPE_SUBSCRIBE_ENTRIES);

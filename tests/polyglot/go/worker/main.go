@@ -46,9 +46,6 @@ func run(ctx context.Context, role, argument string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := motet.Ask[motet.WorkersReplaced](ctx, child, motet.ReplaceWorkers{OneAtATime: true}); err != nil {
-		return err
-	}
 	answer, err := motet.Ask[reply](ctx, child, request{})
 	fmt.Println(answer.Text)
 	return err

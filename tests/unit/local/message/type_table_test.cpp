@@ -27,7 +27,6 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::add_routee,
                                    types::remove_routee,
                                    types::adjust_pool_size,
-                                   types::workers_replaced,
                                    types::set_partition_share,
                                    types::partition_share,
                                    types::child_envelope,
@@ -84,8 +83,7 @@ TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
                                 : kForMembers.contains(type)  ? Rights::member
                                                               : Rights::self;
         EXPECT_EQ(rights_needed(type), expected) << type;
-        EXPECT_EQ(may_cross_nodes(type), expected != Rights::self) << type;
-        EXPECT_EQ(is_sendable(type), expected != Rights::self || type == types::replace_workers) << type;
+        EXPECT_EQ(is_sendable(type), expected != Rights::self) << type;
         EXPECT_TRUE(expected == Rights::self || table.name(type)) << type;
         named += table.name(type) ? 1 : 0;
     }

@@ -46,7 +46,6 @@ final class SignalTable {
             Map.entry(Motet.TYPE_REMOTING_SHUT_DOWN, dev.motet.remoting.RemotingShutDown.class),
             Map.entry(Motet.TYPE_REMOTING_ERROR, dev.motet.remoting.RemotingError.class),
             Map.entry(Motet.TYPE_ROUTEES, dev.motet.router.Routees.class),
-            Map.entry(Motet.TYPE_WORKERS_REPLACED, dev.motet.router.WorkersReplaced.class),
             Map.entry(Motet.TYPE_ENTRY, dev.motet.map.Entry.class),
             Map.entry(Motet.TYPE_ENTRIES, dev.motet.map.Entries.class),
             Map.entry(Motet.TYPE_DATA_UPDATED, dev.motet.map.DataUpdated.class),
@@ -75,8 +74,6 @@ final class SignalTable {
             Map.entry(dev.motet.router.AdjustPoolSize.class, Motet.TYPE_ADJUST_POOL_SIZE),
             Map.entry(dev.motet.router.Broadcast.class, Motet.TYPE_BROADCAST),
             Map.entry(dev.motet.router.ConsistentHashableEnvelope.class, Motet.TYPE_CONSISTENT_HASHABLE_ENVELOPE),
-            Map.entry(dev.motet.router.ReplaceWorkers.class, Motet.TYPE_REPLACE_WORKERS),
-            Map.entry(dev.motet.router.WorkersReplaced.class, Motet.TYPE_WORKERS_REPLACED),
             Map.entry(dev.motet.map.PutEntry.class, Motet.TYPE_PUT_ENTRY),
             Map.entry(dev.motet.map.GetEntry.class, Motet.TYPE_GET_ENTRY),
             Map.entry(dev.motet.map.GetEntries.class, Motet.TYPE_GET_ENTRIES),
@@ -124,10 +121,6 @@ final class SignalTable {
         } else if (message instanceof dev.motet.router.ConsistentHashableEnvelope each) {
             fields.put("key", each.key());
             fields.putAll(wrap.apply(each.message()));
-        } else if (message instanceof dev.motet.router.ReplaceWorkers each) {
-            fields.put("command", each.command());
-            fields.put("environment", each.environment());
-            fields.put("one_at_a_time", each.oneAtATime());
         } else if (message instanceof dev.motet.map.PutEntry each) {
             fields.put("key", each.key());
             if (each.value() != null) fields.putAll(wrap.apply(each.value()));

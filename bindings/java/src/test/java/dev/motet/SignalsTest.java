@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.internal.ffi.Motet;
-import dev.motet.router.ReplaceWorkers;
+import dev.motet.store.ListKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,7 +78,7 @@ class SignalsTest {
     @Test
     void aKeyOfSeveralWordsIsSentInTheSpellingOfTheEngine() {
         assertEquals(
-                Map.of("command", List.of(), "environment", Map.of(), "one_at_a_time", true),
-                SignalTable.fieldsOf(new ReplaceWorkers(List.of(), Map.of(), true), null));
+                Map.of("prefix", "a", "page_token", "b", "limit", 3L),
+                SignalTable.fieldsOf(new ListKeys("a", "b", 3), null));
     }
 }
