@@ -13,7 +13,7 @@ struct Chat : motet::Entity {
 
     std::int64_t say(const std::string &author, const std::string &text) { return lines.append({author, text}); }
 
-    motet::Task<std::vector<Line>> recent(int count) const {
+    motet::Coroutine<std::vector<Line>> recent(int count) const {
         std::vector<Line> found;
         for (const auto &row : co_await lines.last(count)) {
             found.push_back(row.value);

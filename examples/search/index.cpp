@@ -20,7 +20,7 @@ class Index {
     explicit Index(motet::Ref models) : models_(std::move(models)) {}
 
     // Only saves time for the next query, so the message can be lost.
-    motet::Task<> receive(motet::Context &context, const Changed &) {
+    motet::Coroutine<> receive(motet::Context &context, const Changed &) {
         context.interleave();
         if (std::exchange(reading_, true)) {
             co_return;
@@ -61,7 +61,7 @@ class Index {
     }
 
     // Returns whether the customer had further documents.
-    motet::Task<bool> add_page(motet::Context &context) {
+    motet::Coroutine<bool> add_page(motet::Context &context) {
         const motet::Ref customer = context.system().entity("customers", context.self().name());
         const Read read{std::ssize(documents_)};
         const Page page = co_await customer.ask<Page>(read, 1min);

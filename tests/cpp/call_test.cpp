@@ -63,7 +63,7 @@ class Model {
 
     explicit Model(motet::Context &context) : silent_(context.spawn(silent())) {}
 
-    motet::Task<> receive(motet::Context &context, const Work &) {
+    motet::Coroutine<> receive(motet::Context &context, const Work &) {
         context.interleave();
         const Running running(done_);
         done_.nanoseconds_left = context.call().time_left().value().count();
@@ -316,7 +316,7 @@ TEST_F(CppCall, WithinChangesTheInheritedCall) {
         context.reply(Ping{});
     }));
     const motet::Ref outer = system.spawn(motet::actor(
-        [&](motet::Context &context, const Ping &) -> motet::Task<> {
+        [&](motet::Context &context, const Ping &) -> motet::Coroutine<> {
             const auto ask = [&] { return inner.ask<Ping>(Ping{}, 1h); };
             auto alone = motet::within({}, ask);
             auto inheriting = ask();
@@ -324,7 +324,7 @@ TEST_F(CppCall, WithinChangesTheInheritedCall) {
             co_await std::move(inheriting);
             context.reply(Ping{});
         },
-        [&](motet::Context &, const motet::Batch<Square> &batch) -> motet::Task<> {
+        [&](motet::Context &, const motet::Batch<Square> &batch) -> motet::Coroutine<> {
             const auto ask = [&] { return inner.ask<Ping>(Ping{}, 1h); };
             co_await ask();
             co_await ask();
@@ -465,7 +465,7 @@ TEST_F(CppCall, BatchLeavesOutBadAndCanceledMembers) {
 
 TEST_F(CppCall, ActorThatResumesRepeatsEachAskOfAFailedCoroutineAlone) {
     std::vector<std::size_t> sizes;
-    const auto square = [&](motet::Context &context, const motet::Batch<Square> &batch) -> motet::Task<> {
+    const auto square = [&](motet::Context &context, const motet::Batch<Square> &batch) -> motet::Coroutine<> {
         sizes.push_back(batch.size());
         context.interleave();
         (void)co_await context.resolve(context.self().path(), patience);
@@ -497,7 +497,7 @@ TEST_F(CppCall, FailedBatchFailsItsAsksAndTheActorOnce) {
         batch.at(1).call.reply(Number{1});
         throw std::runtime_error("no device");
     };
-    const auto later = [&](motet::Context &context, const motet::Batch<Square> &batch) -> motet::Task<> {
+    const auto later = [&](motet::Context &context, const motet::Batch<Square> &batch) -> motet::Coroutine<> {
         context.interleave();
         (void)co_await context.resolve(context.self().path(), patience);
         at_once(context, batch);

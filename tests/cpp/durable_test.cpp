@@ -47,7 +47,7 @@ class CppDurable : public testing::Test {
                                       script(context);
                                       context.reply(Ping{});
                                   },
-                                  [this](Context &context, const Text &text) -> motet::Task<> {
+                                  [this](Context &context, const Text &text) -> motet::Coroutine<> {
                                       context.save(Number{100});
                                       co_await probe->ref().ask<Ping>(text, patience);
                                       script(context);
@@ -311,7 +311,7 @@ TEST_F(CppDurable, EntityThatPoisonsItselfDuringACoroutineLosesNoMessage) {
     crash();
     system.reset(new motet::System(kit.start(motet::Config().set("log.level", "off"))));
     probe.emplace(*system);
-    const auto wait = [this](Context &context, const Text &text) -> motet::Task<> {
+    const auto wait = [this](Context &context, const Text &text) -> motet::Coroutine<> {
         context.interleave();
         context.self().tell(motet::PoisonPill{});
         co_await probe->ref().ask<Ping>(text, std::chrono::seconds(5));

@@ -28,7 +28,7 @@ TEST(CppEventLoop, CoroutineContinuesInTheLoopAndCanCloseTheSystem) {
     const motet::Ref echo = system.spawn(motet::actor([](motet::Context &, const Text &text) { return text; }));
     const motet::Ref silent = system.spawn(motet::actor([](motet::Context &, const Ping &) {}));
     const auto handler = [&, thread = std::this_thread::get_id()](motet::Context &context,
-                                                                  const Text &text) -> motet::Task<> {
+                                                                  const Text &text) -> motet::Coroutine<> {
         seen = (co_await echo.ask<Text>(text, patience)).text;
         EXPECT_EQ(std::this_thread::get_id(), thread);
         EXPECT_PRED2(contains, error_of([&] { return silent.ask<Ping>(Ping{}).get(); }), "must not block");

@@ -56,7 +56,9 @@ TEST_F(CppHandler, EachInstanceHasItsOwnCapturesOfAMutableLambda) {
 
 TEST_F(CppHandler, MessageByValueIsMovedAndHasNoUnsentMembers) {
     const auto open = [](Context &, Parcel parcel) { return Number{*parcel.content + parcel.cached}; };
-    const auto later = [](Context &, Parcel parcel) -> motet::Task<Number> { co_return Number{*parcel.content + 7}; };
+    const auto later = [](Context &, Parcel parcel) -> motet::Coroutine<Number> {
+        co_return Number{*parcel.content + 7};
+    };
     for (const motet::Props &props : {motet::actor(open), motet::actor(later)}) {
         EXPECT_EQ(system.spawn(props).ask<Number>(Parcel{std::make_unique<int>(30), 0}).get().number, 37);
     }
@@ -173,7 +175,7 @@ TEST_F(CppHandler, CopyOfPropsHasItsOwnProperties) {
 // Passes each Text on as an ask, and replies with its reply.
 motet::Props relay(const motet::Ref &to) {
     return motet::actor(
-        [to](Context &, const Text &text) -> motet::Task<Text> { co_return co_await to.ask<Text>(text, 1h); },
+        [to](Context &, const Text &text) -> motet::Coroutine<Text> { co_return co_await to.ask<Text>(text, 1h); },
         [](Context &, const Ping &) { return Number{}; });
 }
 
@@ -194,9 +196,10 @@ TEST_F(CppHandler, NoMessageRunsWhileAHandlerWaits) {
 }
 
 TEST_F(CppHandler, ActorThatAwaitsItselfFailsAtOnce) {
-    const motet::Ref actor = system.spawn(motet::actor([](Context &context, const Ping &ping) -> motet::Task<Ping> {
-        co_return co_await context.self().ask<Ping>(ping);
-    }));
+    const motet::Ref actor =
+        system.spawn(motet::actor([](Context &context, const Ping &ping) -> motet::Coroutine<Ping> {
+            co_return co_await context.self().ask<Ping>(ping);
+        }));
     EXPECT_PRED2(contains, error_of([&] { return actor.ask<Ping>(Ping{}).get(); }), "awaits its own reply");
 }
 
@@ -225,13 +228,14 @@ TEST_F(CppHandler, DestructorOfTheSystemLetsAWaitingHandlerAndItsMailboxFinish) 
     {
         const motet::System closing = kit.start(quiet().set("log.level", "off"), 2);
         const motet::Ref silent = closing.spawn(motet::actor([](Context &, const Ping &) {}));
-        const motet::Ref actor = closing.spawn(motet::actor([&, silent](Context &, const Text &text) -> motet::Task<> {
-            try {
-                co_await silent.ask<Ping>(Ping{}, 3s);
-            } catch (const motet::Error &error) {
-                log.push_back(text.text + " " + error.name());
-            }
-        }));
+        const motet::Ref actor =
+            closing.spawn(motet::actor([&, silent](Context &, const Text &text) -> motet::Coroutine<> {
+                try {
+                    co_await silent.ask<Ping>(Ping{}, 3s);
+                } catch (const motet::Error &error) {
+                    log.push_back(text.text + " " + error.name());
+                }
+            }));
         actor.tell(Text{"a"});
         actor.tell(Text{"b"});
         kit.run();

@@ -133,7 +133,7 @@ TEST(CppMap, HandlersChangeItUntilTheClose) {
     motet::System second = start(2);
     const auto visits = first.replicated_map("shop").counter("visits");
     const motet::Ref visitor = second.spawn(motet::actor(
-        [](motet::Context &context, const Text &text) -> motet::Task<> {
+        [](motet::Context &context, const Text &text) -> motet::Coroutine<> {
             const auto shop = context.system().replicated_map("shop");
             co_await shop.counter("visits").add(1, Consistency::all);
             co_await shop.put_ephemeral("till", text);

@@ -53,7 +53,7 @@ struct Hosted : Account {
     std::int64_t get_Balance() const { return balance; }
     void run() { script->run(*this, context()); }
 
-    motet::Task<std::int64_t> run_after(const motet::Ref &asked) {
+    motet::Coroutine<std::int64_t> run_after(const motet::Ref &asked) {
         balance += 100;
         co_await asked.ask<Ping>(Ping{}, patience);
         run();

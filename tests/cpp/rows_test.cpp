@@ -21,7 +21,7 @@ struct Line {
 
 // Each test decides what run() does.
 struct Chat;
-using Script = std::function<motet::Task<std::string>(Chat &, Context &)>;
+using Script = std::function<motet::Coroutine<std::string>(Chat &, Context &)>;
 Script script;
 
 struct Chat : motet::Entity {
@@ -33,7 +33,7 @@ struct Chat : motet::Entity {
 
     std::int64_t say(const std::string &author) { return lines.append({author}); }
     void rename(const std::string &to) { topic = to; }
-    motet::Task<std::string> run() { return script(*this, context()); }
+    motet::Coroutine<std::string> run() { return script(*this, context()); }
 
     MOTET_METHODS(Chat, "chats", (say, author), (rename, to), (run))
 };
@@ -49,7 +49,7 @@ template <class Row> std::string text_of(const std::vector<Row> &rows) {
     return text;
 }
 
-motet::Task<std::string> read_all(Chat &chat, Context &) {
+motet::Coroutine<std::string> read_all(Chat &chat, Context &) {
     const std::string lines = text_of(co_await chat.lines.range());
     co_return lines + text_of(co_await chat.member_ages.range());
 }
@@ -78,7 +78,7 @@ class CppRows : public testing::Test {
     }
 
     void change(const std::function<void(Chat &, Context &)> &body) {
-        run([&](Chat &chat, Context &context) -> motet::Task<std::string> {
+        run([&](Chat &chat, Context &context) -> motet::Coroutine<std::string> {
             body(chat, context);
             co_return "";
         });
@@ -94,7 +94,7 @@ TEST_F(CppRows, ReadsSeeTheirOwnStepAndRowsOutliveTheObject) {
     EXPECT_EQ(stored_keys(), 1);
     say("b");
     say("c");
-    const std::string all = run([](Chat &chat, Context &context) -> motet::Task<std::string> {
+    const std::string all = run([](Chat &chat, Context &context) -> motet::Coroutine<std::string> {
         EXPECT_EQ(chat.lines.append({"d"}), 4);
         chat.lines.append({"e"});
         chat.lines.trim(1);

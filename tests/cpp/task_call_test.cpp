@@ -15,7 +15,7 @@ MOTET_REFUSAL(Declined);
 
 // What the two classes have seen.
 struct Journal {
-    std::function<motet::Task<>(Context &)> run;
+    std::function<motet::Coroutine<>(Context &)> run;
     Texts attempts, outcomes, ids;
     bool was_canceled = false;
 } journal;
@@ -52,7 +52,7 @@ struct Provider : motet::Entity {
 };
 
 struct Order : motet::Entity {
-    motet::Task<> run() { return journal.run(context()); }
+    motet::Coroutine<> run() { return journal.run(context()); }
     void charged() { note(std::to_string(context().outcome<int>().value())); }
     void failed() { note(context().outcome().error().name()); }
     void spoken() { journal.outcomes = context().outcome<motet::Stream<std::string>>().value(); }
@@ -72,7 +72,7 @@ class CppTaskCall : public testing::Test {
         system.host<Order>({.store = {.followed = {"progress"}}});
     }
 
-    void run(std::function<motet::Task<>(Context &)> body) {
+    void run(std::function<motet::Coroutine<>(Context &)> body) {
         journal.run = std::move(body);
         order.call<&Order::run>().ask(patience).get();
     }
@@ -83,7 +83,7 @@ class CppTaskCall : public testing::Test {
         }
         options.failed = order.call<&Order::failed>();
         std::string id;
-        run([&](Context &context) -> motet::Task<> {
+        run([&](Context &context) -> motet::Coroutine<> {
             EXPECT_EQ(context.task_id(), "");
             id = context.start("job", task, options);
             co_return;
@@ -150,7 +150,7 @@ TEST_F(CppTaskCall, CancelKeepsTheProgressAndTellsTheMethodAndTheFollowers) {
     EXPECT_EQ(next(), "2b");
 
     Texts words;
-    run([&](Context &context) -> motet::Task<> {
+    run([&](Context &context) -> motet::Coroutine<> {
         context.cancel("job");
         words = co_await context.progress<std::string>("job");
     });

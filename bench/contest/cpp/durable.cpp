@@ -89,7 +89,7 @@ class Callers {
         : saves_(scenario == "scattered" ? kScattered : kCallers), posts_(scenario == "posts"),
           has_ids_(scenario.ends_with("replies")) {}
 
-    motet::Task<> receive(motet::Context &context, const Start &start) {
+    motet::Coroutine<> receive(motet::Context &context, const Start &start) {
         context.interleave();
         const auto own_keys = static_cast<std::int64_t>(saves_.size() / kCallers);
         const bool fills = saves_[start.caller] == 0;  // the first round saves each state once

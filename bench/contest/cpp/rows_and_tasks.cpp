@@ -72,7 +72,7 @@ struct WithState : motet::Entity {
 struct Helper : motet::Entity {
     void help() {}
 
-    motet::Task<> linger() {
+    motet::Coroutine<> linger() {
         ++slow_tasks;
         co_await context().system().ref("/user/silent").ask<Unanswered>(Unanswered{}, 1h);
     }

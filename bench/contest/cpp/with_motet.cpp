@@ -85,7 +85,7 @@ class Asker {
 
     explicit Asker(motet::Ref echo) : echo_(std::move(echo)) {}
 
-    motet::Task<> receive(motet::Context &context, const Start &start) {
+    motet::Coroutine<> receive(motet::Context &context, const Start &start) {
         context.interleave();
         const Question question;
         Count asks;

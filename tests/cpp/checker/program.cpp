@@ -29,7 +29,7 @@ void messages(const motet::Ref &ref) {
 
 struct Account : motet::Entity {
     int deposit(int amount, const std::string &note, std::optional<int> fee) noexcept;
-    motet::Task<> close();
+    motet::Coroutine<> close();
     motet::Generator<int> history() const;
     motet::Generator<bool> changes();
     motet::Generator<float> rates();
@@ -43,7 +43,7 @@ struct Bank : motet::Entity {
     MOTET_METHODS(Bank, "banks", (close))
 };
 
-motet::Task<> calls(motet::Context &context, motet::RefTo<Account> ada) {
+motet::Coroutine<> calls(motet::Context &context, motet::RefTo<Account> ada) {
     [[maybe_unused]] int balance = co_await ada.call<&Account::deposit>(1).ask({.idempotency_key = "key"});
     co_await ada.call<&Account::deposit>(short{1}, "rent", 2).post();
     co_await ada.call<&Account::close>().ask(1s);
@@ -136,7 +136,7 @@ struct TakesAll {
 struct Unnamed {};
 struct AwaitsAtItsEnd {
     using Messages = motet::Messages<motet::PostStop>;
-    motet::Task<> receive(Context &, const motet::PostStop &) { co_return; }
+    motet::Coroutine<> receive(Context &, const motet::PostStop &) { co_return; }
 };
 struct HasHookMethod {
     using Messages = motet::Messages<Stop>;

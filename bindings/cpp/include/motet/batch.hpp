@@ -9,7 +9,8 @@
 //     }
 //
 // MailboxOptions::batch_size is the largest number of members; its default is 1. The actor does not wait for further
-// messages. The handler can be a coroutine (motet/task.hpp), and can return a std::vector with a reply for each member.
+// messages. The handler can be a coroutine (motet/coroutine.hpp), and can return a std::vector with a reply for each
+// member.
 //
 // - A message that does not fit its struct, or whose caller has given up, is left out.
 // - If the handler throws, the actor fails once, and so do all asks without a reply. But if the actor resumes, as it

@@ -34,8 +34,8 @@ namespace motet {
 // each message M, which can also take it by value. An entry motet::Batch<M> takes several M at once (motet/batch.hpp).
 //
 // The function returns void, or its reply: a message, a std::variant of messages, or a std::optional that is empty if
-// there is no reply yet. If it waits with co_await, it returns a motet::Task of that (motet/task.hpp). To reply with a
-// stream, it returns a motet::Generator (motet/generator.hpp).
+// there is no reply yet. If it waits with co_await, it returns a motet::Coroutine of that (motet/coroutine.hpp). To
+// reply with a stream, it returns a motet::Generator (motet/generator.hpp).
 //
 // After a restart, the new instance gets PreStart, unless PostRestart is in the list. The failed instance
 // gets PostStop, unless PreRestart is in the list.
@@ -212,13 +212,13 @@ template <class Object, class M> class HandlingOf final : public Handling {
     using ThisTurn = Turn<is_entity<Object>>;
     using Streamed = typename ForCaller<ResultOf<Object, M>>::type;
 
-    // This is a turn too, because a plain function can change fields before it returns the task of another one.
+    // This is a turn too, because a plain function can change fields before it returns the coroutine of another.
     ResultOf<Object, M> create(Object &object) {
         ThisTurn turn(fields_, context_, context_.context_);
         const auto call = [&] { return call_handler(object, context_, message_); };
-        auto task = is_call<M> ? run_method(context_.context_, call) : call();
+        auto coroutine = is_call<M> ? run_method(context_.context_, call) : call();
         turn.pause();
-        return task;
+        return coroutine;
     }
 
     template <class Item> static bool try_send(const Call &call, const Item &item) {
@@ -382,7 +382,7 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
                 return is_ask;
             }
         }
-        if constexpr (is_task<Result>) {
+        if constexpr (is_coroutine<Result>) {
             std::make_shared<HandlingOf<Class, T>>(object_, fields_, raw, read_entry<T>(raw, message), keep)
                 ->begin(raw);
         } else {

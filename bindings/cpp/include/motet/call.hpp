@@ -35,7 +35,7 @@
 namespace motet {
 
 namespace detail {
-template <class Value> class TaskPromiseOf;
+template <class Value> class CoroutinePromiseOf;
 template <class Object, class M> class HandlingOf;
 }  // namespace detail
 
@@ -122,7 +122,7 @@ class Call {
     Code finish() const { return static_cast<Code>(motet_call_finish(sender_.get())); }
 
   private:
-    template <class Value> friend class detail::TaskPromiseOf;
+    template <class Value> friend class detail::CoroutinePromiseOf;
     template <class Object, class M> friend class detail::HandlingOf;
 
     // Encodes a message, and passes it to a function of the C interface that has the parameters of motet_ref_tell().

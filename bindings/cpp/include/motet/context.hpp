@@ -11,6 +11,7 @@
 
 #include <motet/actor.h>
 #include <motet/call.hpp>
+#include <motet/coroutine.hpp>
 #include <motet/durable.hpp>
 #include <motet/duration.hpp>
 #include <motet/exception.hpp>
@@ -19,7 +20,6 @@
 #include <motet/stored_fields.hpp>
 #include <motet/system.hpp>
 #include <motet/task.h>
-#include <motet/task.hpp>
 #include <motet/task_call.hpp>
 
 #include <optional>
@@ -123,7 +123,7 @@ class Context {
     // Returns a reference to the actor that exists at a path on any node: `co_await context.resolve(path)`. For a
     // pattern, it is the first actor that replies. Throws Code::not_found if there is none.
     template <class Identity = ActorIdentity>
-    Task<Ref> resolve(std::string path, Duration timeout = detail::usual_timeout) {
+    Coroutine<Ref> resolve(std::string path, Duration timeout = detail::usual_timeout) {
         const Ref candidates = system().ref(path);
         const Identity identity = co_await candidates.ask<Identity>(Identify{}, timeout);
         if (!identity.ref) {

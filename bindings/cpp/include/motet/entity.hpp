@@ -33,9 +33,9 @@
 //
 //     MOTET_METHODS(Account, "accounts", (deposit, amount), (get_balance), (transfer, to, amount))
 //
-// A method takes its parameters by value or by const reference. It returns a value or nothing, a motet::Task of that if
-// it waits with co_await, or a motet::Generator for a stream. A program that only calls methods need not define them.
-// A derived class inherits this list, and its methods replace those with the same names.
+// A method takes its parameters by value or by const reference. It returns a value or nothing, a motet::Coroutine of
+// that if it waits with co_await, or a motet::Generator for a stream. A program that only calls methods need not define
+// them. A derived class inherits this list, and its methods replace those with the same names.
 #define MOTET_METHODS(Type, name, ...)                                                                                 \
     [[maybe_unused]] static constexpr std::string_view motet_name = name;                                              \
     [[maybe_unused]] static constexpr std::string_view motet_signatures[] = {                                          \

@@ -3,7 +3,7 @@
 //     motet::Future<Price> future = shop.ask<Price>(GetPrice{});
 //     Price price = future.get(); // waits; throws an Error if there is no reply
 //
-// In a coroutine of an actor, wait with co_await (motet/task.hpp).
+// In a coroutine of an actor, wait with co_await (motet/coroutine.hpp).
 //
 // Threads: use a future in one thread at a time.
 #pragma once
@@ -118,7 +118,7 @@ template <class Reply> class Future {
         }
     }
 
-    // Only a motet::Task can wait for a future with co_await.
+    // Only a motet::Coroutine can wait for a future with co_await.
     void operator co_await() const = delete;
 
   private:
@@ -156,7 +156,7 @@ template <class Reply> class Future {
 namespace detail {
 
 // GCC before 13 copies a temporary aggregate in an expression with co_await, and destroys both copies (GCC bug 99576).
-// For such a message, ask() returns a future of another type, which a motet::Task cannot wait for.
+// For such a message, ask() returns a future of another type, which a motet::Coroutine cannot wait for.
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
 template <class T>
 inline constexpr bool breaks_in_co_await =

@@ -7,7 +7,7 @@
 //     }
 //
 // co_yield sends an item, and waits until the reader can take another one. At each co_yield, the actor handles its
-// other messages. A generator can also use co_await, and the rules of motet/task.hpp apply.
+// other messages. A generator can also use co_await, and the rules of motet/coroutine.hpp apply.
 //
 // - The end of the coroutine is the end of the stream.
 // - If the reader has left, co_yield throws Code::canceled or Code::timeout.
@@ -19,25 +19,25 @@
 #pragma once
 
 #include <motet/call.hpp>
+#include <motet/coroutine.hpp>
 #include <motet/durable.h>
-#include <motet/task.hpp>
 
 #include <coroutine>
 
 namespace motet {
 
 // The result of a handler that yields the items of a stream.
-template <class Item> using Generator = Task<detail::Yields<Item>>;
+template <class Item> using Generator = Coroutine<detail::Yields<Item>>;
 
 namespace detail {
 
 template <class T> inline constexpr bool is_generator = false;
 template <class Item> inline constexpr bool is_generator<Generator<Item>> = true;
 
-template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
+template <class Item> class CoroutinePromiseOf<Yields<Item>> : public CoroutinePromise {
   public:
     Generator<Item> get_return_object() {
-        return Generator<Item>(std::coroutine_handle<TaskPromiseOf>::from_promise(*this));
+        return Generator<Item>(std::coroutine_handle<CoroutinePromiseOf>::from_promise(*this));
     }
     void return_void() const noexcept {}
 
@@ -51,7 +51,7 @@ template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
     void begin(Handling &handling, TrySend try_send) {
         call_ = &handling.call();
         try_send_ = try_send;
-        TaskPromise::begin(handling);
+        CoroutinePromise::begin(handling);
     }
 
     // Ends the stream. Calls finish() before that, unless the step is undone. A method fails only with Code::failed.
@@ -75,7 +75,7 @@ template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
 
   private:
     // Waits also if the reader keeps up. Otherwise a fast reader would keep the actor from its other messages.
-    Task<> send(const Item &item) const {
+    Coroutine<> send(const Item &item) const {
         for (bool sent = false; !sent;) {
             sent = try_send_(*call_, item);
             co_await call_->writable();

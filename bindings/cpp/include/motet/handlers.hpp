@@ -69,7 +69,7 @@ template <class M, class Result> constexpr bool check_hook() {
     static_assert(can_end, "nothing continues after PostStop or PreRestart, so their handlers return void; send with "
                            "tell() or post() instead of co_await");
     constexpr bool can_start = !Sendable<Result> || !(std::is_same_v<M, PreStart> || std::is_same_v<M, PostRestart>);
-    static_assert(can_start, "PreStart and PostRestart have no sender to reply to; return void or motet::Task<>");
+    static_assert(can_start, "PreStart and PostRestart have no sender to reply to; return void or motet::Coroutine<>");
     return can_end && can_start;
 }
 

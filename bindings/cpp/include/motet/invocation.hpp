@@ -142,7 +142,7 @@ class PostedCall;
 
 // A call that is not sent yet; RefTo::call() makes one. It has a copy of the arguments, and can be sent many times.
 // Result: the value of the method, void, or a Stream of its items. The second parameter serves a check for GCC before
-// 13 (motet/task.hpp).
+// 13 (motet/coroutine.hpp).
 template <class Result, bool has_temporary = false> class [[nodiscard]] Invocation {
   public:
     // The result or item; std::monostate for a method without a result.

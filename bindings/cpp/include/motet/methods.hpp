@@ -2,9 +2,9 @@
 // motet/entity.hpp describes such classes.
 #pragma once
 
+#include <motet/coroutine.hpp>
 #include <motet/message.hpp>
 #include <motet/stream.hpp>
-#include <motet/task.hpp>
 
 #include <array>
 #include <cstddef>
@@ -30,8 +30,8 @@ template <class Class> using RowsOf = typename Class::template MotetRows<Class>;
 
 // What the caller of a method gets: a value, void, or a Stream.
 template <class Returned> struct ForCaller { using type = Returned; };
-template <class Value> struct ForCaller<Task<Value>> { using type = Value; };
-template <class Item> struct ForCaller<Task<Yields<Item>>> { using type = Stream<Item>; };
+template <class Value> struct ForCaller<Coroutine<Value>> { using type = Value; };
+template <class Item> struct ForCaller<Coroutine<Yields<Item>>> { using type = Stream<Item>; };
 
 // The value in a reply to such a caller.
 template <class Result> struct InReply { using type = Result; };

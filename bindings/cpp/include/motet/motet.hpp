@@ -23,7 +23,7 @@
 //
 //   for                   read
 //   the basics            system.hpp, entity.hpp, invocation.hpp, context.hpp
-//   messages and actors   actor.hpp, message.hpp, ref.hpp, future.hpp, task.hpp, signals.hpp
+//   messages and actors   actor.hpp, message.hpp, ref.hpp, future.hpp, coroutine.hpp, signals.hpp
 //   calls                 call.hpp, stream.hpp, generator.hpp, batch.hpp
 //   values in messages    fields.hpp, array.hpp
 //   settings              config.hpp, props.hpp, log.hpp, keys.hpp
@@ -45,6 +45,7 @@
 #include <motet/codec.hpp>
 #include <motet/config.hpp>
 #include <motet/context.hpp>
+#include <motet/coroutine.hpp>
 #include <motet/dead_letters.hpp>
 #include <motet/discovery.hpp>
 #include <motet/durable.hpp>
@@ -74,7 +75,6 @@
 #include <motet/signals.hpp>
 #include <motet/stream.hpp>
 #include <motet/system.hpp>
-#include <motet/task.hpp>
 #include <motet/task_call.hpp>
 #include <motet/topic.hpp>
 #include <motet/trace.hpp>

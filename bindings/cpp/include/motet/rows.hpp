@@ -6,7 +6,7 @@
 //         MOTET_ROWS(lines, members)
 //
 //         std::int64_t say(const Line &line) { return lines.append(line); }
-//         motet::Task<std::vector<motet::Row<Line>>> recent() const { co_return co_await lines.last(20); }
+//         motet::Coroutine<std::vector<motet::Row<Line>>> recent() const { co_return co_await lines.last(20); }
 //
 //         MOTET_METHODS(Chat, "chats", (say, line), (recent))
 //     };
@@ -64,7 +64,7 @@ struct CollectionNames {
 
 // The functions that RowList and RowMap share.
 template <class Value, class Id> class Collection {
-    // A view has no destructor, so GCC before 13 accepts it in an expression with co_await (motet/task.hpp).
+    // A view has no destructor, so GCC before 13 accepts it in an expression with co_await (motet/coroutine.hpp).
     using GivenId = std::conditional_t<std::is_same_v<Id, std::string>, std::string_view, Id>;
 
   public:

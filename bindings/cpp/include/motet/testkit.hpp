@@ -265,7 +265,7 @@ class Probe {
     // those of motet::actor(). The probe keeps the messages too. Without functions, it ends this. Do not call it in one
     // of these functions.
     template <detail::Handler... Handlers> void auto_reply(Handlers... handlers) {
-        static_assert((!detail::is_task<typename detail::HandlerOf<Handlers>::Returned> && ...),
+        static_assert((!detail::is_coroutine<typename detail::HandlerOf<Handlers>::Returned> && ...),
                       "a pilot answers at once: its functions cannot be coroutines");
         if constexpr (sizeof...(Handlers) == 0) {
             motet_probe_auto_reply(probe_.get(), nullptr, nullptr);

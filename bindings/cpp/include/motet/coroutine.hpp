@@ -1,13 +1,12 @@
-// Task: a handler that waits for replies without blocking, as a coroutine. For the slow work that an entity starts
-// beside its steps, see motet/task_call.hpp.
+// Coroutine: the result of a handler that waits for replies without blocking its thread.
 //
-//     motet::Task<Greeting> receive(motet::Context &, const Visit &visit) {
+//     motet::Coroutine<Greeting> receive(motet::Context &, const Visit &visit) {
 //         const Greet greet{visit.name};
 //         co_return co_await visit.host.ask<Greeting>(greet); // the value of the handler is its reply
 //     }
 //
-// A handler that returns a motet::Task can use co_await for a Future and for another Task. For a future, it returns the
-// reply or throws the Error.
+// A handler that returns a motet::Coroutine can use co_await for a Future and for another Coroutine. For a future, it
+// returns the reply or throws the Error.
 //
 // While the coroutine waits:
 //
@@ -24,8 +23,8 @@
 // (motet/call.hpp).
 //
 // GCC before 13 destroys temporary aggregates twice in an expression with co_await. So the message needs a name there,
-// as `greet` above. An ask with a temporary message does not compile. Other calls in such an expression, also of tasks,
-// are not checked. Newer compilers accept `co_await visit.host.ask<Greeting>(Greet{visit.name})`.
+// as `greet` above. An ask with a temporary message does not compile. Other calls in such an expression, also of
+// coroutines, are not checked. Newer compilers accept `co_await visit.host.ask<Greeting>(Greet{visit.name})`.
 //
 // A lambda that is a coroutine can use its captures: the lambda lives as long as its actors.
 #pragma once
@@ -42,17 +41,17 @@
 namespace motet {
 
 class Call;
-template <class Value = void> class Task;
+template <class Value = void> class Coroutine;
 
 namespace detail {
 
 template <class Object, class M> class HandlingOf;
 template <class Item> struct Yields {};  // the value of a motet::Generator
 
-template <class T> inline constexpr bool is_task = false;
-template <class Value> inline constexpr bool is_task<Task<Value>> = true;
+template <class T> inline constexpr bool is_coroutine = false;
+template <class Value> inline constexpr bool is_coroutine<Coroutine<Value>> = true;
 
-// A message that a coroutine handles. The future or task for which the coroutine waits owns this object.
+// A message that a coroutine handles. Whatever that waits for, a future or another coroutine, owns this object.
 class Handling : public std::enable_shared_from_this<Handling> {
   public:
     Handling() = default;
@@ -125,14 +124,14 @@ template <class Reply> class Answer {
     std::optional<Outcome<Reply>> outcome_;
 };
 
-// The common part of the promises of all tasks.
-class TaskPromise {
+// The common part of the promises of all coroutines.
+class CoroutinePromise {
   public:
     struct Final {
         [[nodiscard]] bool await_ready() const noexcept { return false; }
         template <class Promise>
         [[nodiscard]] std::coroutine_handle<> await_suspend(std::coroutine_handle<Promise> ended) const noexcept {
-            TaskPromise &promise = ended.promise();
+            CoroutinePromise &promise = ended.promise();
             return promise.caller_ ? promise.caller_ : std::noop_coroutine();
         }
         void await_resume() const noexcept {}
@@ -142,13 +141,15 @@ class TaskPromise {
     [[nodiscard]] Final final_suspend() const noexcept { return {}; }
     void unhandled_exception() noexcept { failure_ = std::current_exception(); }
 
-    // A task can wait only for a future or another task. Anything else could continue it outside of its actor.
+    // A coroutine can wait only for a future or another one. Anything else could continue it outside of its actor.
     template <class Reply> Answer<Reply> await_transform(Future<Reply> &&future) {
         return Answer<Reply>(std::move(future), *handling_);
     }
     template <class Reply> void await_transform(FutureOfTemporary<Reply> &&) = delete;  // name the message before
-    template <class Value> auto await_transform(Task<Value> &&task) { return std::move(task).part_of(*handling_); }
-    template <class Item> void await_transform(Task<Yields<Item>> &&) = delete;  // a generator is only a handler
+    template <class Value> auto await_transform(Coroutine<Value> &&other) {
+        return std::move(other).part_of(*handling_);
+    }
+    template <class Item> void await_transform(Coroutine<Yields<Item>> &&) = delete;  // a generator is only a handler
     template <class Other> void await_transform(Other &&) = delete;
 
     void begin(Handling &handling, std::coroutine_handle<> caller = {}) {
@@ -169,9 +170,9 @@ class TaskPromise {
     std::exception_ptr failure_;
 };
 
-template <class Value> class TaskPromiseOf : public TaskPromise {
+template <class Value> class CoroutinePromiseOf : public CoroutinePromise {
   public:
-    Task<Value> get_return_object();
+    Coroutine<Value> get_return_object();
     void return_value(Value value) { value_.emplace(std::move(value)); }
     Value result() {
         check();
@@ -182,26 +183,26 @@ template <class Value> class TaskPromiseOf : public TaskPromise {
     std::optional<Value> value_;
 };
 
-template <> class TaskPromiseOf<void> : public TaskPromise {
+template <> class CoroutinePromiseOf<void> : public CoroutinePromise {
   public:
-    Task<void> get_return_object();
+    Coroutine<void> get_return_object();
     void return_void() const noexcept {}
     void result() const { check(); }
 };
 
 }  // namespace detail
 
-// A coroutine that has not begun. An actor begins it as its handler, or another task by waiting for it.
-template <class Value> class [[nodiscard]] Task {
+// A coroutine that has not begun. An actor begins it as its handler, or another one by waiting for it.
+template <class Value> class [[nodiscard]] Coroutine {
   public:
-    using promise_type = detail::TaskPromiseOf<Value>;
+    using promise_type = detail::CoroutinePromiseOf<Value>;
 
-    Task(Task &&other) noexcept : coroutine_(std::exchange(other.coroutine_, {})) {}
-    Task &operator=(Task &&other) noexcept {
+    Coroutine(Coroutine &&other) noexcept : coroutine_(std::exchange(other.coroutine_, {})) {}
+    Coroutine &operator=(Coroutine &&other) noexcept {
         std::swap(coroutine_, other.coroutine_);
         return *this;
     }
-    ~Task() {
+    ~Coroutine() {
         if (coroutine_) {
             coroutine_.destroy();
         }
@@ -209,27 +210,27 @@ template <class Value> class [[nodiscard]] Task {
 
   private:
     template <class Object, class M> friend class detail::HandlingOf;
-    friend class detail::TaskPromise;
+    friend class detail::CoroutinePromise;
     friend promise_type;
 
-    // Waits for another task.
+    // Waits for another coroutine.
     struct Part {
-        Task task;
+        Coroutine awaited;
         detail::Handling &handling;
 
         [[nodiscard]] bool await_ready() const noexcept { return false; }
         [[nodiscard]] std::coroutine_handle<> await_suspend(std::coroutine_handle<> caller) const noexcept {
-            task.coroutine_.promise().begin(handling, caller);
-            return task.coroutine_;
+            awaited.coroutine_.promise().begin(handling, caller);
+            return awaited.coroutine_;
         }
-        Value await_resume() const { return task.coroutine_.promise().result(); }
+        Value await_resume() const { return awaited.coroutine_.promise().result(); }
     };
 
-    explicit Task(std::coroutine_handle<promise_type> coroutine) : coroutine_(coroutine) {}
+    explicit Coroutine(std::coroutine_handle<promise_type> coroutine) : coroutine_(coroutine) {}
 
     Part part_of(detail::Handling &handling) && { return {std::move(*this), handling}; }
 
-    // Functions for a task that is a handler: they begin it, and return its value or throw its exception.
+    // Functions for a coroutine that is a handler: they begin it, and return its value or throw its exception.
     std::coroutine_handle<> begin(detail::Handling &handling, auto... more) {
         coroutine_.promise().begin(handling, more...);
         return coroutine_;
@@ -242,12 +243,12 @@ template <class Value> class [[nodiscard]] Task {
 
 namespace detail {
 
-template <class Value> Task<Value> TaskPromiseOf<Value>::get_return_object() {
-    return Task<Value>(std::coroutine_handle<TaskPromiseOf>::from_promise(*this));
+template <class Value> Coroutine<Value> CoroutinePromiseOf<Value>::get_return_object() {
+    return Coroutine<Value>(std::coroutine_handle<CoroutinePromiseOf>::from_promise(*this));
 }
 
-inline Task<void> TaskPromiseOf<void>::get_return_object() {
-    return Task<void>(std::coroutine_handle<TaskPromiseOf>::from_promise(*this));
+inline Coroutine<void> CoroutinePromiseOf<void>::get_return_object() {
+    return Coroutine<void>(std::coroutine_handle<CoroutinePromiseOf>::from_promise(*this));
 }
 
 }  // namespace detail

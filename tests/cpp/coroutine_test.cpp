@@ -30,27 +30,27 @@ MOTET_MESSAGE(Visit, "test.Visit");
 
 namespace {
 
-// Forbidden combinations of a task and an awaited object are refused at compile time.
-template <class Task, class Awaited>
-concept Waits = requires(typename Task::promise_type promise, Awaited &&awaited) {
+// Forbidden combinations of a coroutine and an awaited object are refused at compile time.
+template <class Coroutine, class Awaited>
+concept Waits = requires(typename Coroutine::promise_type promise, Awaited &&awaited) {
     promise.await_transform(std::forward<Awaited>(awaited));
 };
 template <class Awaited>
 concept WaitsAnywhere = requires(Awaited &&awaited) {
     std::forward<Awaited>(awaited).operator co_await();
 };
-static_assert(Waits<motet::Task<>, motet::Future<Text>>);
-static_assert(Waits<motet::Task<int>, motet::Task<Text>>);
-static_assert(!Waits<motet::Task<>, motet::Future<Text> &>, "it is moved into the wait");
-static_assert(!Waits<motet::Task<>, motet::Task<> &>);
-static_assert(!Waits<motet::Task<>, std::suspend_always>, "what might go on outside of the actor");
-static_assert(!WaitsAnywhere<motet::Future<Text>>, "outside of a motet::Task");
-static_assert(!WaitsAnywhere<motet::Task<>>);
+static_assert(Waits<motet::Coroutine<>, motet::Future<Text>>);
+static_assert(Waits<motet::Coroutine<int>, motet::Coroutine<Text>>);
+static_assert(!Waits<motet::Coroutine<>, motet::Future<Text> &>, "it is moved into the wait");
+static_assert(!Waits<motet::Coroutine<>, motet::Coroutine<> &>);
+static_assert(!Waits<motet::Coroutine<>, std::suspend_always>, "what might go on outside of the actor");
+static_assert(!WaitsAnywhere<motet::Future<Text>>, "outside of a motet::Coroutine");
+static_assert(!WaitsAnywhere<motet::Coroutine<>>);
 
 // Some compilers break temporary aggregates. There, an ask with one cannot be awaited.
-static_assert(Waits<motet::Task<>, motet::detail::Asked<Text, const Greet &>>);
-static_assert(Waits<motet::Task<>, motet::detail::Asked<Text, Ping>>);
-static_assert(Waits<motet::Task<>, motet::detail::Asked<Text, Greet>> != motet::detail::breaks_in_co_await<Greet>);
+static_assert(Waits<motet::Coroutine<>, motet::detail::Asked<Text, const Greet &>>);
+static_assert(Waits<motet::Coroutine<>, motet::detail::Asked<Text, Ping>>);
+static_assert(Waits<motet::Coroutine<>, motet::detail::Asked<Text, Greet>> != motet::detail::breaks_in_co_await<Greet>);
 
 // Alive counts objects, such as the variables of coroutines.
 struct Alive {
@@ -104,7 +104,7 @@ class Guest {
 
     explicit Guest(std::shared_ptr<int> alive) : alive_(std::move(alive)) {}
 
-    motet::Task<> receive(motet::Context &context, const Visit &visit) {
+    motet::Coroutine<> receive(motet::Context &context, const Visit &visit) {
         context.interleave();
         EXPECT_FALSE(std::exchange(inside_, true));
         const Alive alive(alive_);
@@ -133,7 +133,7 @@ class Guest {
     std::int64_t visits_ = 0;
 };
 
-TEST(CppTask, AHandlerWaitsForAnAnswer) {
+TEST(CppCoroutine, AHandlerWaitsForAnAnswer) {
     in_both([](World &world) {
         auto alive = std::make_shared<int>(0);
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(alive));
@@ -147,7 +147,7 @@ TEST(CppTask, AHandlerWaitsForAnAnswer) {
     });
 }
 
-TEST(CppTask, ManyAreUnderWayAtOnce) {
+TEST(CppCoroutine, ManyAreUnderWayAtOnce) {
     in_both([](World &world) {
         auto alive = std::make_shared<int>(0);
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(alive));
@@ -174,11 +174,11 @@ TEST(CppTask, ManyAreUnderWayAtOnce) {
     });
 }
 
-TEST(CppTask, AnErrorIsThrownWhereItWaits) {
+TEST(CppCoroutine, AnErrorIsThrownWhereItWaits) {
     in_both([](World &world) {
         motet::Ref nobody = world.system.ref("/user/nobody");
         motet::Ref guest = world.system.spawn(motet::actor(
-            [](motet::Context &context, const Visit &visit) -> motet::Task<> {
+            [](motet::Context &context, const Visit &visit) -> motet::Coroutine<> {
                 try {
                     const Greet greet{visit.name, {}};
                     const std::chrono::milliseconds within = visit.name == "hasty" ? 30ms : patience;
@@ -187,7 +187,7 @@ TEST(CppTask, AnErrorIsThrownWhereItWaits) {
                     context.reply(Text{std::string(error.name()) + ": " + error.what()});
                 }
             },
-            [](motet::Context &context, const Ping &) -> motet::Task<> {  // refused before it waits
+            [](motet::Context &context, const Ping &) -> motet::Coroutine<> {  // refused before it waits
                 try {
                     const Greet greet{"", {}};
                     (void)co_await context.self().ask<Greeting>(greet, -1s);
@@ -214,11 +214,11 @@ TEST(CppTask, AnErrorIsThrownWhereItWaits) {
     });
 }
 
-TEST(CppTask, WhatItThrowsIsAFailureOfItsActor) {
+TEST(CppCoroutine, WhatItThrowsIsAFailureOfItsActor) {
     in_both([](World &world) {
         motet::Probe restarts(world.system);
         motet::Ref guest = world.system.spawn(motet::actor<int>(
-            [](int &, motet::Context &, const Visit &visit) -> motet::Task<> {
+            [](int &, motet::Context &, const Visit &visit) -> motet::Coroutine<> {
                 const Greet greet{visit.name, {}};
                 auto greeting = co_await visit.host.ask<Greeting>(greet, patience);
                 throw std::out_of_range("no " + greeting.text);
@@ -242,7 +242,7 @@ TEST(CppTask, WhatItThrowsIsAFailureOfItsActor) {
     });
 }
 
-TEST(CppTask, ItEndsWithItsInstance) {
+TEST(CppCoroutine, ItEndsWithItsInstance) {
     in_both([](World &world) {
         auto alive = std::make_shared<int>(0);
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(alive));
@@ -278,7 +278,7 @@ template <class Reply> std::string failure(motet::Future<Reply> future) {
     }
 }
 
-TEST(CppTask, AnAskFailsAtOnceAtTheEndOfItsInstance) {
+TEST(CppCoroutine, AnAskFailsAtOnceAtTheEndOfItsInstance) {
     in_both([](World &world) {
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(std::make_shared<int>(0)), "guest");
         auto visit = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
@@ -292,7 +292,7 @@ TEST(CppTask, AnAskFailsAtOnceAtTheEndOfItsInstance) {
     });
 }
 
-TEST(CppTask, APoisonPillTakesEffectAfterIt) {
+TEST(CppCoroutine, APoisonPillTakesEffectAfterIt) {
     in_both([](World &world) {
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(std::make_shared<int>(0)));
         auto visit = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
@@ -308,7 +308,7 @@ TEST(CppTask, APoisonPillTakesEffectAfterIt) {
 }
 
 // An actor that is about to stop does not restart after a failure.
-TEST(CppTask, AFailureAfterAPoisonPillStopsItsActor) {
+TEST(CppCoroutine, AFailureAfterAPoisonPillStopsItsActor) {
     in_both([](World &world) {
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(std::make_shared<int>(0)));
         auto first = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
@@ -335,11 +335,11 @@ struct Farewell {
     }
 };
 
-TEST(CppTask, ItsVariablesAreDestroyedWithoutAContext) {
+TEST(CppCoroutine, ItsVariablesAreDestroyedWithoutAContext) {
     in_both([](World &world) {
         auto codes = std::make_shared<std::vector<motet::Code>>();
         motet::Ref guest =
-            world.system.spawn(motet::actor([codes](motet::Context &context, const Visit &visit) -> motet::Task<> {
+            world.system.spawn(motet::actor([codes](motet::Context &context, const Visit &visit) -> motet::Coroutine<> {
                 const Farewell farewell{context, visit.host, codes};
                 const Greet greet{visit.name, {}};
                 (void)co_await visit.host.ask<Greeting>(greet, patience);
@@ -352,8 +352,8 @@ TEST(CppTask, ItsVariablesAreDestroyedWithoutAContext) {
     });
 }
 
-// Tasks can call other tasks, which may return values, throw, and wait.
-motet::Task<std::string> greeting_of(motet::Context &, motet::Ref host, std::string name) {
+// Coroutines can call other coroutines, which may return values, throw, and wait.
+motet::Coroutine<std::string> greeting_of(motet::Context &, motet::Ref host, std::string name) {
     const Greet greet{name, {}};
     auto greeting = co_await host.ask<Greeting>(greet, patience);
     if (greeting.text.empty()) {
@@ -361,15 +361,15 @@ motet::Task<std::string> greeting_of(motet::Context &, motet::Ref host, std::str
     }
     co_return greeting.text;
 }
-motet::Task<> greet_twice(motet::Context &context, const Visit &visit, std::vector<std::string> &greetings) {
+motet::Coroutine<> greet_twice(motet::Context &context, const Visit &visit, std::vector<std::string> &greetings) {
     greetings.push_back(co_await greeting_of(context, visit.host, visit.name + " 1"));
     greetings.push_back(co_await greeting_of(context, visit.host, visit.name + " 2"));
 }
 
-TEST(CppTask, APartMayWaitToo) {
+TEST(CppCoroutine, APartMayWaitToo) {
     in_both([](World &world) {
         motet::Ref guest = world.system.spawn(motet::actor<std::vector<std::string>>(
-            [](std::vector<std::string> &greetings, motet::Context &context, const Visit &visit) -> motet::Task<> {
+            [](std::vector<std::string> &greetings, motet::Context &context, const Visit &visit) -> motet::Coroutine<> {
                 try {
                     co_await greet_twice(context, visit, greetings);
                 } catch (const std::invalid_argument &error) {
@@ -387,14 +387,14 @@ TEST(CppTask, APartMayWaitToo) {
     });
 }
 
-TEST(CppTask, WithoutWaitingItIsAnOrdinaryHandler) {
+TEST(CppCoroutine, WithoutWaitingItIsAnOrdinaryHandler) {
     in_both([](World &world) {
         motet::Ref ref = world.system.spawn(motet::actor(
-            [](motet::Context &context, const Text &text) -> motet::Task<> {
+            [](motet::Context &context, const Text &text) -> motet::Coroutine<> {
                 context.reply(Text{text.text + "!"});
                 co_return;
             },
-            [](motet::Context &, const Ping &) -> motet::Task<> {
+            [](motet::Context &, const Ping &) -> motet::Coroutine<> {
                 throw std::runtime_error("at once");
                 co_return;
             }));
@@ -403,12 +403,12 @@ TEST(CppTask, WithoutWaitingItIsAnOrdinaryHandler) {
     });
 }
 
-TEST(CppTask, ItForwardsWithinItsTrace) {
+TEST(CppCoroutine, ItForwardsWithinItsTrace) {
     in_both([](World &world) {
         const std::string traceparent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00";
         motet::Probe other(world.system);
         motet::Ref guest = world.system.spawn(
-            motet::actor([ref = other.ref()](motet::Context &context, const Visit &visit) -> motet::Task<> {
+            motet::actor([ref = other.ref()](motet::Context &context, const Visit &visit) -> motet::Coroutine<> {
                 const Greet greet{visit.name, {}};
                 (void)co_await visit.host.ask<Greeting>(greet, patience);
                 context.forward(ref);
@@ -426,11 +426,11 @@ TEST(CppTask, ItForwardsWithinItsTrace) {
 }
 
 // A coroutine continues although its actor has changed back to its previous behavior.
-TEST(CppTask, ContinuesAfterUnbecome) {
+TEST(CppCoroutine, ContinuesAfterUnbecome) {
     in_both([](World &world) {
         motet::Ref ref = world.system.spawn(motet::actor([](motet::Context &context, const Ping &) {
             context.become([kept = std::string("kept by the function of the handler")](
-                               motet::Context &inner, const Visit &visit) -> motet::Task<> {
+                               motet::Context &inner, const Visit &visit) -> motet::Coroutine<> {
                 EXPECT_EQ(inner.unbecome(), motet::Code::ok);
                 inner.interleave();
                 const Greet greet{visit.name, {}};
@@ -448,10 +448,10 @@ TEST(CppTask, ContinuesAfterUnbecome) {
     });
 }
 
-TEST(CppTask, ItFindsAndStopsOthers) {
+TEST(CppCoroutine, ItFindsAndStopsOthers) {
     in_both([](World &world) {
         motet::Ref ref =
-            world.system.spawn(motet::actor([](motet::Context &context, const Text &path) -> motet::Task<> {
+            world.system.spawn(motet::actor([](motet::Context &context, const Text &path) -> motet::Coroutine<> {
                 std::string said;
                 try {
                     const motet::Ref found = co_await context.resolve(path.text, patience);
@@ -481,7 +481,7 @@ std::string order(std::uint64_t seed) {
             motet::Probe end(world.system);
             for (int actor = 0; actor < 4; ++actor) {
                 motet::Ref guest = world.system.spawn(
-                    motet::actor([ref = end.ref()](motet::Context &, const Visit &visit) -> motet::Task<> {
+                    motet::actor([ref = end.ref()](motet::Context &, const Visit &visit) -> motet::Coroutine<> {
                         for (int i = 0; i < 3; ++i) {
                             const Greet greet{visit.name, {}};
                             auto greeting = co_await visit.host.ask<Greeting>(greet, patience);
@@ -498,7 +498,7 @@ std::string order(std::uint64_t seed) {
     return seen;
 }
 
-TEST(CppTask, ItIsAFunctionOfTheSeedInAKit) {
+TEST(CppCoroutine, ItIsAFunctionOfTheSeedInAKit) {
     int different = 0;
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         const std::string once = order(seed);
