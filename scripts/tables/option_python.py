@@ -139,8 +139,8 @@ from datetime import timedelta
 
 from motet._actors import properties as _properties
 from motet._actors.actor import Behavior, Props
-from motet._actors.entity import Entity
 from motet._actors.options import AllocationStrategy
+from motet._entities.entity import Entity
 from motet._refs.refs import ActorRef
 from motet._system.hosts import Hosts
 

@@ -29,21 +29,21 @@ from motet import _native, cluster, load, partition, remoting, router, routing, 
 from motet import map as map
 from motet._actors.actor import Actor, Props, group, handles, pool
 from motet._actors.context import Context
-from motet._actors.entity import Entity, blocking
-from motet._actors.follow import follow, follow_progress, follow_state
 from motet._actors.kinds import durable, partitions, singleton, worker_process
 from motet._actors.options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
-from motet._actors.results import UNHANDLED
-from motet._actors.rows import RowList, RowMap
-from motet._actors.tasks import task
 from motet._base.codes import Code
 from motet._base.config import settings_of
 from motet._base.errors import ClosedError, ConstraintViolation, Error, FailedError, InvalidError, Refusal, TimeoutError
+from motet._entities.entity import Entity, blocking
+from motet._entities.follow import follow, follow_progress, follow_state
+from motet._entities.rows import RowList, RowMap
+from motet._entities.tasks import task
 from motet._features.discovery import Discovery
 from motet._features.events import Events
 from motet._features.keys import create_keys
 from motet._features.shutdown import Shutdown, ShutdownReason, ShutdownTask
 from motet._features.trace import Span, TraceBridge, current_traceparent
+from motet._handlers.results import UNHANDLED
 from motet._messages.arrays import Array
 from motet._messages.codecs import Codec, register_codec
 from motet._messages.fields import (
@@ -64,7 +64,7 @@ from motet._messages.fields import (
 )
 from motet._messages.messages import Message, message, register_message
 from motet._messages.pages import Row
-from motet._refs.methods import call, post, stream, tell, typed, untyped
+from motet._refs.invocations import call, post, stream, tell, typed, untyped
 from motet._refs.refs import ActorRef
 from motet._refs.streams import Stream, detached
 from motet._system.system import Peer, System

@@ -8,11 +8,11 @@ from typing import Any, Literal, TypeAlias
 
 from motet._actors.cell import Cell
 from motet._actors.context import Context
-from motet._actors.step import Step
 from motet._base.codes import Code
 from motet._c_api import *  # noqa: F403
 from motet._c_api import motet_dispatcher_t as DispatcherHandle
 from motet._c_api import motet_ref_t as RefHandle
+from motet._entities.step import Step
 from motet._refs.asks import Asks
 from motet._refs.refs import ActorRef
 from motet._refs.scope import Scope

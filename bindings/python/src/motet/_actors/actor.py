@@ -8,12 +8,12 @@ from typing import Any, ClassVar, Generic, TypeAlias, TypeVar
 
 from motet._actors.context import Context
 from motet._actors.context import Handler as Handler
-from motet._actors.entity import Entity
 from motet._actors.options import PropsOptions
-from motet._actors.results import UNHANDLED, Batch
 from motet._actors.routing import Logic, Resizer
 from motet._base.codes import Code
 from motet._base.errors import make_error
+from motet._entities.entity import Entity
+from motet._handlers.results import UNHANDLED, Batch
 from motet._messages.messages import Message
 from motet._refs.refs import R, R_co
 from motet.signals import PostRestart, PreRestart

@@ -10,9 +10,9 @@ from inspect import isawaitable
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._actors import calls
 from motet._actors.context import Context
 from motet._base.errors import code_of, describe, refusal_in, sayable
+from motet._handlers import calls
 from motet.signals import Failure
 
 if TYPE_CHECKING:

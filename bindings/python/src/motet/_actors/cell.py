@@ -14,15 +14,16 @@ from inspect import isawaitable
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._actors import batches, calls, release
+from motet._actors import batches, release
 from motet._actors.actor import Actor, Behavior, FunctionActor, Handler, props_of
 from motet._actors.context import Context, StepContext
 from motet._actors.instances import Instance
-from motet._actors.results import UNHANDLED, Batch, is_stream
-from motet._actors.step import Step
 from motet._actors.timers import Timers
 from motet._base.codes import Code
 from motet._base.errors import Error, code_of, describe, make_error, refusal_in, sayable
+from motet._entities.step import Step
+from motet._handlers import calls
+from motet._handlers.results import UNHANDLED, Batch, is_stream
 from motet._refs.refs import ActorRef
 from motet._refs.scope import HandlerScope, current
 from motet.signals import PostRestart, Terminated

@@ -13,14 +13,15 @@ from zoneinfo import ZoneInfo
 
 import motet  # only for annotations: typing.get_type_hints() must find System, Actor and Props
 from motet import _native
-from motet._actors import calls, tasks
-from motet._actors.step import Step, milliseconds, schedule
 from motet._base.codes import Code
 from motet._base.errors import Error, make_error
+from motet._entities import tasks
+from motet._entities.step import Step, milliseconds, schedule
+from motet._handlers import calls
 from motet._messages import methods
 from motet._messages.messages import Message, type_named
 from motet._messages.pages import read_page
-from motet._refs.methods import Invocation, handled, invocation_of, own_message
+from motet._refs.invocations import Invocation, handled, invocation_of, own_message
 from motet._refs.refs import ActorRef, R, outcome, refusal
 from motet._refs.scope import current
 from motet.signals import Failure

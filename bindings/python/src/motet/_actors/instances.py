@@ -13,19 +13,20 @@ from inspect import isawaitable
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._actors import calls, tasks
 from motet._actors.actor import Actor
-from motet._actors.entity import Entity
-from motet._actors.results import UNHANDLED
 from motet._base.codes import Code
 from motet._base.errors import Error, describe, make_error, sayable
+from motet._entities import tasks
+from motet._entities.entity import Entity
+from motet._handlers import calls
+from motet._handlers.results import UNHANDLED
 from motet._messages.messages import Message, is_registered, type_of
 from motet._messages.values import fold
-from motet._refs.methods import Activity, Invocation, handled
+from motet._refs.invocations import Activity, Invocation, handled
 
 if TYPE_CHECKING:
     from motet._actors.context import Context
-    from motet._actors.step import Step
+    from motet._entities.step import Step
     from motet._messages.methods import Method
     from motet.signals import PreRestart
 

@@ -15,9 +15,9 @@ from typing import Any, Generic, TypeVar
 
 from motet._actors.actor import Actor, Props
 from motet._actors.context import Context
-from motet._actors.results import UNHANDLED
 from motet._base.codes import Code
 from motet._base.errors import Error, make_error
+from motet._handlers.results import UNHANDLED
 from motet._refs.refs import ActorRef
 from motet._refs.scope import running_loop
 from motet.signals import Failure, Terminated

@@ -56,7 +56,7 @@ from motet._messages.values import (
     within_key,
 )
 from motet._native import has_entries, have_types, is_plain
-from motet._refs.methods import Reference
+from motet._refs.invocations import Reference
 from motet._refs.refs import ActorRef
 
 Shape = dict[type, Any]

@@ -13,7 +13,7 @@ from motet._refs.streams import Stream
 if TYPE_CHECKING:
     import typing_extensions  # `typing` has defaults only from Python 3.13 on
 
-    from motet._actors.entity import Entity
+    from motet._entities.entity import Entity
     from motet._runtime.node import Node
 
     #: The type of the references to an actor: its class if that has methods, and otherwise ActorRef.

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from motet import _native
 
 if TYPE_CHECKING:
-    from motet._actors.step import Step
+    from motet._entities.step import Step
     from motet._runtime.node import Node
 
 

@@ -38,7 +38,7 @@ from motet._messages.messages import (
     type_of,
 )
 from motet._messages.values import TypeMismatch, plain, shown, within
-from motet._refs.methods import Reference
+from motet._refs.invocations import Reference
 from motet._refs.refs import ActorRef
 from motet._signals.convert import TOPICS, read_signal, signal_types, write_signal
 from motet.signals import Signal

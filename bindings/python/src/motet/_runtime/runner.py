@@ -12,7 +12,7 @@ from motet import _native
 from motet._actors.actor import Behavior, Props, props_of
 from motet._actors.cell import Cell
 from motet._base.codes import Code
-from motet._refs.methods import typed
+from motet._refs.invocations import typed
 from motet._refs.refs import ActorRef
 
 if TYPE_CHECKING:

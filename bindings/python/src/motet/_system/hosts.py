@@ -9,13 +9,13 @@ import copy
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from motet._actors import entity
 from motet._actors.actor import Behavior, Props, props_of
 from motet._base.codes import Code
 from motet._base.errors import make_error
+from motet._entities import entity
 from motet._messages.messages import is_same_class
 from motet._messages.values import fold
-from motet._refs.methods import untyped
+from motet._refs.invocations import untyped
 from motet._refs.refs import ActorRef
 
 if TYPE_CHECKING:

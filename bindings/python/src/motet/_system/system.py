@@ -22,16 +22,16 @@ from typing import Any, TypeVar, overload
 
 from motet import _native
 from motet._actors.actor import Behavior, Props, props_of
-from motet._actors.entity import Entity
 from motet._actors.kinds import tasks
 from motet._base.codes import Code
 from motet._base.config import make_config
 from motet._base.errors import Error, make_error
+from motet._entities.entity import Entity
 from motet._features.events import Events
 from motet._features.shutdown import Shutdown, ShutdownReason
 from motet._features.trace import Span, TraceBridge
 from motet._messages.messages import all_types, read
-from motet._refs.methods import typed, untyped
+from motet._refs.invocations import typed, untyped
 from motet._refs.refs import LOOK, TIMEOUT, ActorRef, R
 from motet._refs.scope import outside_spans, running_loop
 from motet._runtime.log import LogReader

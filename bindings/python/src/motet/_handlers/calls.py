@@ -17,7 +17,7 @@ from motet import _native
 from motet._base.codes import RETRIABLE, Code
 from motet._base.errors import Error, code_of, describe, make_error, refusal_in, sayable
 from motet._messages.messages import Message, is_registered
-from motet._refs.methods import Reference
+from motet._refs.invocations import Reference
 from motet._refs.refs import ActorRef
 from motet._refs.streams import Stream
 from motet.signals import Failure, Signal

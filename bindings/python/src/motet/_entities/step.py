@@ -15,10 +15,10 @@ from inspect import isawaitable
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from motet import _native
-from motet._actors import calls
-from motet._actors.results import Batch, is_stream
 from motet._base.codes import Code
 from motet._base.errors import Error, describe, make_error, sayable
+from motet._handlers import calls
+from motet._handlers.results import Batch, is_stream
 from motet._messages.messages import Message, MessageType
 from motet._messages.pages import Row, read_page
 from motet._refs.refs import ActorRef, outcome

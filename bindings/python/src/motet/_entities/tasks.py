@@ -11,7 +11,7 @@ from typing import Any, NoReturn, TypeVar
 import msgpack
 
 import motet  # only for annotations: typing.get_type_hints() must find Entity
-from motet._refs.methods import Invocation
+from motet._refs.invocations import Invocation
 
 _E = TypeVar("_E", bound="motet.Entity")
 

@@ -10,12 +10,12 @@ import math
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from motet._actors.entity import Entity
-from motet._actors.rows import RowList
+from motet._entities.entity import Entity
+from motet._entities.rows import RowList
 from motet._messages import methods
 from motet._messages.messages import completed
 from motet._messages.pages import Row, read_row
-from motet._refs.methods import untyped
+from motet._refs.invocations import untyped
 from motet._refs.streams import Stream
 from motet.store import Follow
 

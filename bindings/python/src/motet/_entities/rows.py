@@ -14,10 +14,10 @@ from motet._base.errors import make_error
 from motet._messages import methods
 from motet._messages.pages import Row
 from motet._messages.values import fold
-from motet._refs.methods import handled
+from motet._refs.invocations import handled
 
 if TYPE_CHECKING:
-    from motet._actors.step import Step
+    from motet._entities.step import Step
 
 _Id = TypeVar("_Id", int, str)
 _T = TypeVar("_T")

@@ -17,11 +17,11 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Gener
 from typing import TYPE_CHECKING, Any, ClassVar, Concatenate, ParamSpec, TypeVar, overload
 
 import motet  # only for annotations: typing.get_type_hints() must find Context
-from motet._actors import calls
-from motet._actors.results import UNHANDLED
-from motet._actors.rows import Collection
 from motet._base.codes import Code
 from motet._base.errors import make_error
+from motet._entities.rows import Collection
+from motet._handlers import calls
+from motet._handlers.results import UNHANDLED
 from motet._messages import methods
 from motet._messages.classes import own_annotations
 from motet._messages.fields import names_of
@@ -29,7 +29,7 @@ from motet._messages.forms import TypedReference
 from motet._messages.messages import check_names
 from motet._messages.methods import Method
 from motet._messages.values import fold
-from motet._refs.methods import Activity, Call, Invocation, Reference, StreamCall, handled
+from motet._refs.invocations import Activity, Call, Invocation, Reference, StreamCall, handled
 from motet._refs.refs import ActorRef
 
 _P = ParamSpec("_P")
