@@ -54,7 +54,7 @@ nav:
       - Develop and test:
           - developing.md
           - testkit.md
-          - services.md
+          - web-servers.md
       - Examples:
           - source/examples/README.md
           - source/examples/search/README.md

@@ -2,7 +2,7 @@
 //
 //	system, err := motet.Start(ctx, motet.Config{TraceBridge: motetotel.Bridge{}})
 //
-// See docs/services.md.
+// See docs/web-servers.md.
 package motetotel
 
 import (

@@ -2,7 +2,7 @@
 
     system = motet.System(trace_bridge=motet.opentelemetry.Bridge())
 
-See docs/services.md.
+See docs/web-servers.md.
 """
 
 from __future__ import annotations

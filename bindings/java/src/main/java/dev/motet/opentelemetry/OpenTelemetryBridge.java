@@ -13,7 +13,7 @@ import java.util.Map;
 
 /**
  * Messages get the current span and baggage of OpenTelemetry. In a handler, those of its message are current. Set it
- * with {@code config.setTraceBridge(new OpenTelemetryBridge())}. See docs/services.md.
+ * with {@code config.setTraceBridge(new OpenTelemetryBridge())}. See docs/web-servers.md.
  */
 public final class OpenTelemetryBridge implements TraceBridge {
     private static final TextMapPropagator W3C =
