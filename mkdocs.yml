@@ -57,7 +57,7 @@ nav:
           - web-servers.md
       - Examples:
           - source/examples/README.md
-          - source/examples/search/README.md
+          - source/examples/apps/search/README.md
   - Actors:
       - Actors and messages:
           - actors.md

@@ -43,7 +43,7 @@ add_custom_target(motet_jar DEPENDS ${jar})
 # The programs over it, each a script that becomes the JVM.
 set(programs_dir ${java_build}/programs)
 file(GLOB_RECURSE program_sources CONFIGURE_DEPENDS
-    ${PROJECT_SOURCE_DIR}/examples/cluster/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/java/*.java
+    ${PROJECT_SOURCE_DIR}/examples/actors/cluster/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/java/*.java
     ${PROJECT_SOURCE_DIR}/tests/console/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/methods/*.java)
 add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${programs_dir}

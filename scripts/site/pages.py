@@ -12,7 +12,7 @@ TITLES = {"cpp": "C++", "python": "Python", "java": "Java", "go": "Go"}
 # A Git host cannot include files. So a page has links to a program in each language, and a copy of one. The site
 # replaces both with tabs. A page can have several such examples.
 EXAMPLE = re.compile(
-    r"^Source: (?P<links>\[C\+\+\]\((?:\.\./)*(?P<folder>examples/[\w-]+)/(?:[^\n]+\n)+)\n"
+    r"^Source: (?P<links>\[C\+\+\]\((?:\.\./)*(?P<folder>examples/[\w-]+/[\w-]+)/(?:[^\n]+\n)+)\n"
     r"```python\n(?P<copy>.*?)^```\n(?=\nIt prints\n\n```text\n(?P<output>.*?)^```|)",
     re.DOTALL | re.MULTILINE,
 )

@@ -324,7 +324,7 @@ class Cluster(Browser):
         return bank, bank.stdout.readline().strip().partition("@")[2]
 
     def test_a_kill_and_a_hot_key_are_seen(self):
-        demo = self.start(ROOT / "examples/demo/driver/main.py", "--build", sys.build, "--stay")
+        demo = self.start(ROOT / "examples/apps/demo/driver/main.py", "--build", sys.build, "--stay")
         output = ""
         while "Ctrl-C" not in output:
             output += (line := demo.stdout.readline())

@@ -6,7 +6,7 @@ build_programs.py BUILD_FOLDER
 import pathlib
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "examples/demo/driver"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "examples/apps/demo/driver"))
 
 import programs
 

@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from collections import Counter
 
-DEMO = pathlib.Path(__file__).resolve().parents[2] / "examples/demo"
+DEMO = pathlib.Path(__file__).resolve().parents[2] / "examples/apps/demo"
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 sys.path[:0] = f"{DEMO}/driver", str(DEMO), f"{BUILD}/python"
 

@@ -1,4 +1,4 @@
-"""Runs servers of examples/chat, and makes the requests of a browser. PYTHONPATH must have Motet and FastAPI."""
+"""Runs servers of examples/apps/chat, and makes the requests of a browser. PYTHONPATH must have Motet and FastAPI."""
 
 import asyncio
 import json
@@ -9,7 +9,7 @@ import sys
 import tempfile
 import unittest
 
-EXAMPLE = pathlib.Path(__file__).resolve().parents[2] / "examples/chat"
+EXAMPLE = pathlib.Path(__file__).resolve().parents[2] / "examples/apps/chat"
 PATIENCE = 120
 
 

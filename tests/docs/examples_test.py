@@ -1,4 +1,4 @@
-"""Builds and runs the programs of examples/FEATURE in one language. Each must print what its pages show.
+"""Builds and runs the programs of examples/KIND/FEATURE in one language. Each must print what its pages show.
 
 examples_test.py BUILD_FOLDER cpp|python|java|go [FEATURE ...]
 """
@@ -16,10 +16,11 @@ from pages import EXAMPLE, ROOT
 BUILD, LANGUAGE, FEATURES = pathlib.Path(sys.argv[1]).resolve(), sys.argv[2], sys.argv[3:]
 # Programs in one language, and the pages that show what they print.
 APPLICATIONS = {
-    "asio": ("cpp", "docs/event-loops.md"),
+    "asio-loop": ("cpp", "docs/event-loops.md"),
     "game": ("cpp", "docs/guides/game.md"),
     "saga": ("java", "docs/guides/saga.md"),
 }
+FOLDERS = {folder.name: folder for folder in ROOT.glob("examples/*/*")}
 JAVA = ["java", "-XX:TieredStopAtLevel=1"]
 
 
@@ -65,7 +66,7 @@ class Examples(unittest.TestCase):
                 *JAVA,
                 ROOT / "tests/docs/Compile.java",
                 classes,
-                *(example.parent / feature for feature in self.features),
+                *(FOLDERS[feature] for feature in self.features),
             )
         return self.execute(*JAVA, "-cp", f"{BUILD}/java/lib/*:{classes / example.name}", "Main")
 
@@ -82,7 +83,7 @@ class Examples(unittest.TestCase):
             for example in EXAMPLE.finditer(page.read_text()):
                 if output := example["output"]:
                     self.assertEqual(shown.setdefault(pathlib.Path(example["folder"]).name, output), output, page)
-        folders = {program.parent.name for program in ROOT.glob("examples/*/Main.java")}
+        folders = {program.parent.name for program in ROOT.glob("examples/*/*/Main.java")}
         self.assertEqual(set(shown), folders - set(APPLICATIONS))
         self.assertTrue(shown)
         self.features = FEATURES or sorted(shown)
@@ -90,14 +91,14 @@ class Examples(unittest.TestCase):
             with self.subTest(feature):
                 self.folder = self.scratch / feature
                 self.folder.mkdir()
-                self.assertEqual(getattr(self, LANGUAGE)(ROOT / "examples" / feature), shown[feature])
+                self.assertEqual(getattr(self, LANGUAGE)(FOLDERS[feature]), shown[feature])
                 if feature == "contracts":
                     self.execute(
                         BUILD / "cli/motet",
                         "types",
                         "--strict",
                         "--check",
-                        ROOT / "examples/contracts/released.json",
+                        ROOT / "examples/actors/contracts/released.json",
                         "new.json",
                     )
 
@@ -106,7 +107,7 @@ class Examples(unittest.TestCase):
         self.folder = self.scratch
         for name in self.features if not FEATURES else ():
             with self.subTest(name):
-                output = getattr(self, LANGUAGE)(ROOT / "examples" / name)
+                output = getattr(self, LANGUAGE)(FOLDERS[name])
                 self.assertIn(f"```text\n{output}```", (ROOT / APPLICATIONS[name][1]).read_text())
 
 

@@ -1,4 +1,5 @@
-"""Runs two servers of examples/marketplace, and makes the requests of a browser. The argument is the command `go`."""
+"""Runs two servers of examples/apps/marketplace, and makes the requests of a browser.
+The argument is the command `go`."""
 
 import contextlib
 import json
@@ -13,7 +14,7 @@ import unittest
 import urllib.error
 import urllib.request
 
-EXAMPLE = pathlib.Path(__file__).resolve().parents[2] / "examples/marketplace"
+EXAMPLE = pathlib.Path(__file__).resolve().parents[2] / "examples/apps/marketplace"
 PATIENCE = 120
 
 

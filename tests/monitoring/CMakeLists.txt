@@ -1,4 +1,4 @@
-# The metrics of real nodes, and the files of examples/monitoring in a real Prometheus, which `scripts/lib/setup services` unpacks.
+# The metrics of real nodes, and the files of examples/operations/monitoring in a real Prometheus, which `scripts/lib/setup services` unpacks.
 add_test(NAME metrics COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py)
 add_test(NAME services/prometheus COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/prometheus_test.py)
 set_tests_properties(metrics services/prometheus PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)

@@ -41,7 +41,7 @@ def scrape(system):
 
 def alert_rules():
     """Returns the kind of problem, the name and the severity of each rule."""
-    rules = (ROOT / "examples/monitoring/alerts.yml").read_text().split("- alert: ")[1:]
+    rules = (ROOT / "examples/operations/monitoring/alerts.yml").read_text().split("- alert: ")[1:]
     return [re.match(r'(?s)(\w+).*kind="(.+?)".*severity: (\w+)', rule).group(2, 1, 3) for rule in rules]
 
 

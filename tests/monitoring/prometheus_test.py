@@ -1,4 +1,4 @@
-"""The files of examples/monitoring in a real Prometheus, which scrapes a cluster that uses each feature."""
+"""The files of examples/operations/monitoring in a real Prometheus, which scrapes a cluster that uses each feature."""
 
 import asyncio
 import json
@@ -19,7 +19,7 @@ from nodes import reserve_port
 import motet
 
 HERE = pathlib.Path(__file__).resolve().parent
-EXAMPLE = HERE.parents[1] / "examples/monitoring"
+EXAMPLE = HERE.parents[1] / "examples/operations/monitoring"
 DASHBOARD = json.loads((EXAMPLE / "dashboard.json").read_text())
 RULES = (EXAMPLE / "alerts.yml").read_text()
 VARIABLES = {"$job": "motet", "$instance": ".*", "$group": ".*", "$__rate_interval": "1m"}

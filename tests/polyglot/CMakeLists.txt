@@ -1,6 +1,6 @@
 # The C and C++ peers of the polyglot test. The C one stands on what the C examples share.
 add_compile_options(-O0)
-set(shared ${PROJECT_SOURCE_DIR}/examples/cluster/c)
+set(shared ${PROJECT_SOURCE_DIR}/examples/actors/cluster/c)
 add_executable(peer_c c/peer.c c/payload.c ${shared}/program.c)
 target_include_directories(peer_c PRIVATE ${shared})
 target_link_libraries(peer_c PRIVATE motet motet_warnings motet_msgpack_c)

@@ -1,4 +1,4 @@
-"""The frontend of examples/cluster with its four backends, one of which is killed and started again.
+"""The frontend of examples/actors/cluster with its four backends, one of which is killed and started again.
 
 cluster_example_test.py BUILD_FOLDER
 """
@@ -11,7 +11,7 @@ import tempfile
 import time
 import unittest
 
-EXAMPLE = pathlib.Path(__file__).resolve().parents[2] / "examples/cluster"
+EXAMPLE = pathlib.Path(__file__).resolve().parents[2] / "examples/actors/cluster"
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 sys.path.insert(0, f"{BUILD}/python")
 

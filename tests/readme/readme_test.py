@@ -1,5 +1,5 @@
-"""The programs of README.md, examples/hello and docs/*.md: extracted, built like programs of users, and run.
-tests/docs runs those of examples/FEATURE.
+"""The programs of README.md, examples/actors/hello and docs/*.md: extracted, built like programs of users, and run.
+tests/docs runs those of examples/KIND/FEATURE.
 
   readme_test.py BUILD_FOLDER
 """
@@ -102,7 +102,7 @@ class Readme(unittest.TestCase):
         return output
 
     def hello(self, name):
-        shutil.copy(ROOT / "examples/hello" / name, self.folder)
+        shutil.copy(ROOT / "examples/actors/hello" / name, self.folder)
 
     def run_program(self, *command):
         return run(command, self.folder, self.environment)
@@ -114,7 +114,9 @@ class Readme(unittest.TestCase):
         """Runs the programs as the page says, in the environment of scripts/activate."""
         for language, name in ("java", "Visit.java"), ("python", "customers.py"):
             self.take(language, name)
-            self.assertEqual((self.folder / name).read_text(), (ROOT / "examples/customers" / name).read_text())
+            self.assertEqual(
+                (self.folder / name).read_text(), (ROOT / "examples/entities/customers" / name).read_text()
+            )
         self.environment["CLASSPATH"] = f"{sys.build}/java/lib/*:."
         self.run_program("/usr/bin/python3", ROOT / "tests/readme/customers_check.py")
 
@@ -133,7 +135,7 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("./hello"), "Hello, world!\n")
 
     def test_embedding_in_c(self):
-        shutil.copy(ROOT / "examples/poll/words.c", self.folder)
+        shutil.copy(ROOT / "examples/actors/poll-loop/words.c", self.folder)
         output = self.run_commands("docs/event-loops.md")
         self.assertIn(f"It prints\n\n```text\n{output}```", (ROOT / "docs/event-loops.md").read_text())
 
@@ -143,7 +145,7 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("./hello"), "Hello, world!\n")
 
     def test_testkit_in_c(self):
-        source = ROOT / "examples/testkit/echo_test.c"
+        source = ROOT / "examples/entities/testkit/echo_test.c"
         self.run_program("cc", "-std=c99", *STRICT, source, "-o", "test", *self.pkg_config("motet"))
         self.assertEqual(
             self.run_program("./test"),
@@ -165,7 +167,7 @@ class Readme(unittest.TestCase):
         output = re.search(
             r"The second one prints\n\n```text\n(.*?)```", (ROOT / "docs/remoting.md").read_text(), re.DOTALL
         )[1]
-        example = ROOT / "examples/remote-child"
+        example = ROOT / "examples/actors/remote-child"
         host = self.start("java", "-cp", f"{sys.build}/java/lib/*", example / "Host.java")
         address = host.stdout.readline().strip()
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", example / "parent.py", address), output)
@@ -245,13 +247,13 @@ class Readme(unittest.TestCase):
         """Runs the example of a feature with the configuration of its page, and these changes of its code. Returns its
         output, and that on the page."""
         self.take("toml", "motet.toml", f"docs/{feature}.md")
-        program = (ROOT / "examples" / feature / "main.py").read_text()
+        example = EXAMPLE.search((ROOT / f"docs/{feature}.md").read_text())
+        program = (ROOT / example["folder"] / "main.py").read_text()
         for by_code, by_configuration in (*changes, (") as ", ', file="motet.toml") as ')):
             self.assertIn(by_code, program)
             program = program.replace(by_code, by_configuration)
         (self.folder / "main.py").write_text(program)
-        shown = EXAMPLE.search((ROOT / f"docs/{feature}.md").read_text())["output"]
-        return self.run_program("/usr/bin/python3", "-W", "error", "main.py"), shown
+        return self.run_program("/usr/bin/python3", "-W", "error", "main.py"), example["output"]
 
     def test_supervision_by_configuration(self):
         resumed, restarted = self.run_configured("actors")
@@ -299,19 +301,23 @@ class Readme(unittest.TestCase):
                 self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", program), output)
 
     def test_services_load_and_clients(self):
-        self.check_examples("topics/service.py", "load/adaptive.py", "routers/client.py")
+        self.check_examples("actors/topics/service.py", "actors/load-metrics/adaptive.py", "actors/routers/client.py")
 
     def test_membership(self):
-        self.check_examples("membership/events.py")
+        self.check_examples("actors/membership/events.py")
 
     def test_tracing(self):
-        self.check_examples("tracing/tickets.py", "tracing/tree.py", "tracing/lifecycle.py")
+        self.check_examples(
+            "operations/tracing/tickets.py", "operations/tracing/tree.py", "operations/tracing/lifecycle.py"
+        )
         self.take("toml", "motet.toml", "docs/tracing.md")
         self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
 
     def test_partitions(self):
         self.check_examples(
-            "partitions/children.py", "partition-placement/strategy.py", "partition-placement/family.py"
+            "actors/partitions/children.py",
+            "actors/partition-placement/strategy.py",
+            "actors/partition-placement/family.py",
         )
 
     def test_the_configurations_of_all_pages(self):

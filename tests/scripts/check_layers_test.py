@@ -18,7 +18,7 @@ GOOD = {
     "capi/src/actor.cpp": '#include "core/local/message/envelope.h"\n#include <motet/actor.h>\n',
     "capi/include/motet/actor.h": "#include <motet/message.h>\n",
     "bindings/cpp/include/motet/actor.hpp": "#include <motet/actor.h>\n#include <motet/ref.hpp>\n",
-    "examples/cluster/cpp/backend.cpp": "#include <motet/motet.hpp>\n",
+    "examples/actors/cluster/cpp/backend.cpp": "#include <motet/motet.hpp>\n",
     "tests/unit/base/clock_test.cpp": '#include "core/base/clock.h"\n#include "capi/src/handles.h"\n',
     "tests/capi/life_test.c": "#include <motet/motet.h>\n",
 }
@@ -97,7 +97,11 @@ class CheckLayers(unittest.TestCase):
             ("capi/src/bad.cpp", "#include <motet/motet.hpp>\n", "layer 30 may not include layer 31"),
             ("bindings/cpp/include/motet/bad.hpp", '#include "core/base/clock.h"\n', "may include only <motet/...>"),
             ("bindings/cpp/include/motet/bad.hpp", '#include "capi/src/handles.h"\n', "may include only <motet/...>"),
-            ("examples/cluster/c/bad.c", '#include "../../../core/base/clock.h"\n', "may include only <motet/...>"),
+            (
+                "examples/actors/cluster/c/bad.c",
+                '#include "../../../../core/base/clock.h"\n',
+                "may include only <motet/...>",
+            ),
             (
                 "swig/bad.i",
                 '%{\n#include "core/base/clock.h"\n%}\n',

@@ -63,14 +63,14 @@ class Pages(unittest.TestCase):
         for name in "first", "second":
             files = {"C++": f"{name}.cpp", "Python": f"{name}.py", "Java": f"{name}.java", "Go": f"{name}.go"}
             for file in files.values():
-                self.write(f"examples/a/{file}", f"newer({file})\n")
-            links = ",\n".join(f"[{title}](../../examples/a/{file})" for title, file in files.items())
+                self.write(f"examples/actors/a/{file}", f"newer({file})\n")
+            links = ",\n".join(f"[{title}](../../examples/actors/a/{file})" for title, file in files.items())
             page += f"Source: {links}.\n\n```python\nold({name}.py)\n```\n\nMore.\n\n"
         self.write("mkdocs.yml", "nav:\n  - guides/a.md\n  - b.md\n")
         self.write("docs/guides/a.md", page)
         first, second = sorted(self.problems(), key=lambda problem: int(problem.split(":")[1]))
-        self.assertIn("differs from examples/a/first.py", first)
-        self.assertIn("differs from examples/a/second.py", second)
+        self.assertIn("differs from examples/actors/a/first.py", first)
+        self.assertIn("differs from examples/actors/a/second.py", second)
         self.assertEqual(self.problems("--update"), [])
         self.assertEqual((self.root / "docs/guides/a.md").read_text(), page.replace("old", "newer"))
 

@@ -1,4 +1,4 @@
-"""Runs model.py of examples/language-model unchanged, but watches and disturbs its model.
+"""Runs model.py of examples/apps/language-model unchanged, but watches and disturbs its model.
 
 It notes each answer that begins in the file `begun`. While `pause` exists, an answer waits after its second token, and
 notes that in `paused`. The model fails, as with a broken GPU, while the file `broken-PID` exists. The question "poison"
@@ -52,5 +52,5 @@ class WatchedTokenizer:
 
 AutoModelForCausalLM.from_pretrained, AutoTokenizer.from_pretrained = load_breakable, WatchedTokenizer
 runpy.run_path(
-    str(pathlib.Path(__file__).resolve().parents[2] / "examples/language-model/model.py"), run_name="__main__"
+    str(pathlib.Path(__file__).resolve().parents[2] / "examples/apps/language-model/model.py"), run_name="__main__"
 )

@@ -1,6 +1,6 @@
-"""Runs two servers and two models of examples/language-model. An answer gets a second tab, and another one is stopped.
-Then, under load, they meet a broken model, bad requests, and rolling restarts of the servers and of the models. None of
-these may cut a good answer.
+"""Runs two servers and two models of examples/apps/language-model. An answer gets a second tab, and another one is
+stopped. Then, under load, they meet a broken model, bad requests, and rolling restarts of the servers and of the
+models. None of these may cut a good answer.
 
 Usage: language_model_test.py BUILD [--stand-in]. The stand-in replaces PyTorch and the model, and needs no download.
 """
@@ -23,7 +23,7 @@ import urllib.parse
 from multiprocessing.pool import ThreadPool
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-EXAMPLE = ROOT / "examples/language-model"
+EXAMPLE = ROOT / "examples/apps/language-model"
 BUILD = pathlib.Path(sys.argv[1]).resolve()
 OUT = BUILD / "language-model"
 HAS_STAND_IN = "--stand-in" in sys.argv
@@ -48,7 +48,7 @@ def install_libraries():
     if HAS_STAND_IN:
         folders.append(f"{ROOT}/build/tools/python")  # for FastAPI
     else:
-        make = "make", "-s", "-C", OUT, "-f", ROOT / "examples/search/Makefile"
+        make = "make", "-s", "-C", OUT, "-f", ROOT / "examples/apps/search/Makefile"
         subprocess.run([*make, f"VPATH={EXAMPLE}", "python/requirements.txt"], check=True)
         sys.dont_write_bytecode = False  # the models start much faster when the libraries have been compiled
     os.environ["PYTHONPATH"] = ":".join(folders)

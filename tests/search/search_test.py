@@ -1,4 +1,4 @@
-"""Runs examples/search: by its command with SQLite, and then as a cluster on PostgreSQL, under load and with faults."""
+"""Runs examples/apps/search: by its command with SQLite, and then on PostgreSQL, under load and with faults."""
 
 import argparse
 import collections
@@ -22,7 +22,7 @@ from selenium.webdriver import Keys
 from selenium.webdriver.chrome.service import Service
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path += [str(ROOT / "examples/search"), str(ROOT / "tests/durable")]
+sys.path += [str(ROOT / "examples/apps/search"), str(ROOT / "tests/durable")]
 import run  # noqa: E402
 from postgres import Postgres, state_and_parent  # noqa: E402
 

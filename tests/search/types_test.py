@@ -1,4 +1,4 @@
-"""The generated messages of examples/search are those of its Customers.java: types_test.py BUILD"""
+"""The generated messages of examples/apps/search are those of its Customers.java: types_test.py BUILD"""
 
 import pathlib
 import subprocess
@@ -6,11 +6,11 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-EXAMPLE = ROOT / "examples/search"
+EXAMPLE = ROOT / "examples/apps/search"
 
 with tempfile.TemporaryDirectory() as folder:
     variables = f"ROOT={ROOT}", f"MOTET={pathlib.Path(sys.argv[1]).resolve()}", "TYPES=."
     subprocess.run(["make", "--silent", "-f", EXAMPLE / "Makefile", *variables, "types"], cwd=folder, check=True)
     for name in "messages.go", "messages.hpp", "messages.py":
         if subprocess.run(["diff", "-u", EXAMPLE / name, name], cwd=folder).returncode != 0:
-            sys.exit(f"{name} is not current: examples/search/README.md says how to write it again")
+            sys.exit(f"{name} is not current: examples/apps/search/README.md says how to write it again")

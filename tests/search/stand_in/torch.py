@@ -1,4 +1,4 @@
-"""What examples/language-model needs of PyTorch, for the stand-in in transformers.py."""
+"""What examples/apps/language-model needs of PyTorch, for the stand-in in transformers.py."""
 
 float32 = "float32"
 tensor = list

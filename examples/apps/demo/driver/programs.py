@@ -12,7 +12,7 @@ import sys
 import zipfile
 
 DEMO = pathlib.Path(__file__).resolve().parents[1]
-ROOT = DEMO.parents[1]
+ROOT = DEMO.parents[2]
 
 # Where the parts of Motet are.
 Motet = collections.namedtuple("Motet", "includes library pkgconfig python jars go command")

@@ -12,4 +12,4 @@ require (
 	github.com/vmihailenco/tagparser/v2 v2.0.0 // indirect
 )
 
-replace motet.dev/motet => ../../../bindings/go
+replace motet.dev/motet => ../../../../bindings/go

@@ -13,4 +13,4 @@ require (
 	github.com/vmihailenco/tagparser/v2 v2.0.0 // indirect
 )
 
-replace motet.dev/motet => ../../bindings/go
+replace motet.dev/motet => ../../../bindings/go

@@ -17,7 +17,7 @@ import urllib.parse
 import zlib
 
 HERE = pathlib.Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
+ROOT = HERE.parents[2]
 
 
 def build(motet):
