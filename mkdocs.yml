@@ -99,6 +99,7 @@ nav:
       - command-line.md
       - glossary.md
       - languages.md
+      - alternatives.md
       - About and install: source/README.md
       - source/CHANGELOG.md
       - C:
