@@ -1,7 +1,16 @@
 # The engine. Each module is a folder. This library is static and exports all symbols, for unit tests. capi builds the
 # shared library from it.
 file(GLOB_RECURSE core_sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cpp)
-add_library(motet_core STATIC ${core_sources})
+
+# The SQL of the stores becomes two headers.
+set(generated ${CMAKE_CURRENT_BINARY_DIR}/generated)
+set(sql_headers ${generated}/core/store/postgres/sql.h ${generated}/core/store/sqlite/sql.h)
+file(GLOB sql_files CONFIGURE_DEPENDS store/*/sql/*.sql)
+add_custom_command(OUTPUT ${sql_headers} VERBATIM
+    COMMAND ${CMAKE_COMMAND} -D OUTPUT=${generated} -P ${PROJECT_SOURCE_DIR}/cmake/sql.cmake
+    DEPENDS ${PROJECT_SOURCE_DIR}/cmake/sql.cmake ${sql_files})
+
+add_library(motet_core STATIC ${core_sources} ${sql_headers})
 target_include_directories(motet_core PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(motet_core PUBLIC Threads::Threads PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq PkgConfig::libsodium spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv
     PkgConfig::sqlite3 cctz::cctz motet_libpq)
@@ -13,6 +22,10 @@ if(MOTET_SANITIZE MATCHES "undefined")
 endif()
 
 motet_unity(motet_core BY_FOLDER)
+
+get_target_property(store_sources motet_core SOURCES)
+list(FILTER store_sources INCLUDE REGEX "(^|/)store[/_].*\\.cpp$")
+set_source_files_properties(${store_sources} PROPERTIES INCLUDE_DIRECTORIES ${generated})
 
 # The simulations spend more than half of their time in these two folders.
 get_target_property(hot_units motet_core SOURCES)

@@ -6,8 +6,11 @@
 #include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/store/postgres/postgres_connection.h"
-#include "core/store/postgres/postgres_schema.h"
+#include "core/store/postgres/postgres_store.h"
+#include "core/store/postgres/sql.h"
+#include "core/store/row_rules.h"
 #include "core/store/rules.h"
+#include "core/store/sqlite/sql.h"
 #include "core/store/sqlite/sqlite_file.h"
 #include "core/store/sqlite/sqlite_store.h"
 
@@ -28,59 +31,40 @@ struct TablePlan {
 // again, and its claims remain only for their numbers of partitions.
 std::vector<TablePlan> private_plans() {
     return {
-        {"store", "id:- format:- system:- last_message:- revision:-"},
+        {"store", "id:- system:- last_message:- revision:-"},
         {"formats", "format:- needs:- motet_version:-"},
         {"commits", "writer:- number:- node:- made:-"},
         {"nodes", "node:- expires:-"},
         {"task_hosts", "node:- kind:- expires:- is_failing:-"},
         {"edits", "number:- path:- part:- owner:- key:- is_erased:-"},
-        {"claims", "path:t part:n count:n owner:- node:-",
-         "INSERT INTO motet.claims (path, part, count, owner, node) SELECT path, part, count, 0, '' FROM copied"},
-        {"states", "path:t key:b type:b version:n data:b saved:n",
-         "INSERT INTO motet.states (path, key, type, version, data, long_key, saved) SELECT path, motet.short(key), "
-         "type, "
-         "version, data, CASE WHEN length(key) > 512 THEN key END, to_timestamp(saved / 1000.0) FROM copied"},
+        {"claims", "path:t part:n count:n owner:- is_suspended:- cluster:- node:-", postgres_sql::copy_claims},
+        {"states", "path:t key:b type:b version:n data:b saved:n", postgres_sql::copy_states},
         {"messages",
-         "path:t key:h count:n id:n due:n part:n backlog:n size:n nonce:n stored:n starts:n is_alone:n name:b "
-         "schedule:b attempts:n error:b type:b trace:b origin:b data:b resumes:n",
-         "INSERT INTO motet.messages (path, key, hash, count, id, due, part, backlog, size, nonce, stored, starts, "
-         "is_alone, name, schedule, attempts, error, type, trace, origin, data, resumes, label) "
-         "SELECT path, key, hash, count, id, due, part, backlog, size, nonce, stored, starts, is_alone <> 0, name, "
-         "schedule, attempts, error, type, trace, origin, data, resumes, "
-         "CASE WHEN name <> '' THEN motet.label_of(path, key, name) END FROM copied"},
-        {"backlogs", "path:t id:n part:n due:n count:n size:n key:b",
-         "INSERT INTO motet.backlogs (path, id, part, due, count, size, key) SELECT * FROM copied"},
-        {"once", "path:t value:b expires:n digest:n client:n type:b data:b",
-         "INSERT INTO motet.once (path, value, expires, digest, client, type, data) "
-         "SELECT path, motet.short(value), expires, digest, client, type, data FROM copied"},
+         "path:t key:h count:n id:n due:n part:n backlog:n size:n nonce:n stored:n attempts:n starts:n is_alone:n "
+         "is_of_task:n is_final:n is_discarded:n name:b schedule:b error:b type:b trace:b origin:b sender_path:t "
+         "sender_key:b data:b resumes:n",
+         postgres_sql::copy_messages},
+        {"backlogs", "path:t id:n part:n due:n count:n size:n key:b", postgres_sql::copy_backlogs},
+        {"receipts", "path:t key:b once:b expires:n digest:n client:n is_awaited:n type:b data:b",
+         postgres_sql::copy_receipts},
         {"tasks",
-         "serial:n node:- kind:t due:n run:- runs:n attempts:n crashes:n is_alone:- started:n resumes:n error:b path:t "
+         "serial:n state:t node:- run:- kind:t started:n due:n runs:n attempts:n crashes:n is_alone:- error:b path:t "
          "key:h count:n name:b type:b trace:b terms:b data:b",
-         "INSERT INTO motet.tasks (serial, kind, due, runs, attempts, crashes, started, resumes, error, path, key, "
-         "hash, "
-         "count, name, type, trace, terms, data, label, node, run, is_alone) "
-         "SELECT *, motet.label_of(path, key, name), '', 0, false FROM copied",
-         "kind <> ''"},
-        {"row_tables", "name:t path:t collection:t kind:n",
-         "INSERT INTO motet.row_tables (name, path, collection, kind) "
-         "SELECT name, path, collection, (ARRAY['state', 'list', 'map'])[kind + 1] FROM copied"},
-        {"row_counters", "name:t key:t last:n trimmed:n saved:n",
-         "INSERT INTO motet.row_counters (name, key, last, trimmed, saved) "
-         "SELECT name, key, last, trimmed, to_timestamp(saved / 1000.0) FROM copied"},
-        {"row_clears", "name:t key:t through:n spared:t",
-         "INSERT INTO motet.row_clears (name, key, through, spared) "
-         "SELECT name, key, through, ARRAY(SELECT jsonb_array_elements_text(spared::jsonb -> name)) FROM copied"},
-        {"row_marks", "path:t part:n form:b", "INSERT INTO motet.row_marks (path, part, form) SELECT * FROM copied"},
+         postgres_sql::copy_tasks, "state <> 'canceled'"},
+        {"row_tables", "name:t path:t collection:t kind:t", postgres_sql::copy_row_tables},
+        {"row_counters", "name:t key:t last:n trimmed:n saved:n", postgres_sql::copy_row_counters},
+        {"row_clears", "name:t key:t through:n spared:t", postgres_sql::copy_row_clears},
+        {"row_marks", "path:t part:n form:b", postgres_sql::copy_row_marks},
     };
 }
 
 TablePlan public_plan(const std::string &table, Table::Kind kind) {
     const std::string into = "INSERT INTO motet.\"" + table + '"';
     if (kind == Table::Kind::state) {
-        return {table, "key:t value:t", into + " (key, value) SELECT key, nullif(value, '')::jsonb FROM copied"};
+        return {table, "key:t value:t", into + " (key, value) SELECT key, value::jsonb FROM copied"};
     }
     return {table, kind == Table::Kind::list ? "key:t id:n value:t data:b" : "key:t id:t value:t data:b",
-            into + " (key, id, value, data) SELECT key, id, nullif(value, '')::jsonb, data FROM copied"};
+            into + " (key, id, value, data) SELECT key, id, value::jsonb, data FROM copied"};
 }
 
 std::vector<std::pair<std::string, char>> columns_of(const TablePlan &plan) {
@@ -94,17 +78,16 @@ std::vector<std::pair<std::string, char>> columns_of(const TablePlan &plan) {
 // Returns all in a database that these plans do not cover.
 std::set<std::string> beyond_plans(SqliteFile &file, const std::vector<TablePlan> &plans) {
     std::set<std::string> found;
-    for (auto rows = file.query("SELECT type, name FROM sqlite_master WHERE substr(name, 1, 7) <> 'sqlite_'");
-         rows.next();) {
-        const std::string type = rows.bytes(0), name = rows.bytes(1);
+    for (auto rows = file.query(sqlite_sql::schema_objects); rows.next();) {
+        const std::string type = rows.bytes("type"), name = rows.bytes("name");
         const auto plan = std::ranges::find(plans, name, &TablePlan::table);
         if (type != "table" || plan == plans.end()) {
             found.insert(type + " " + name);
             continue;
         }
-        for (auto columns = file.query("SELECT name FROM pragma_table_xinfo(?)", name); columns.next();) {
-            if ((" " + plan->columns).find(" " + columns.bytes(0) + ":") == std::string::npos) {
-                found.insert("column " + name + "." + columns.bytes(0));
+        for (auto columns = file.query(sqlite_sql::columns_of_table, name); columns.next();) {
+            if ((" " + plan->columns).find(" " + columns.bytes("name") + ":") == std::string::npos) {
+                found.insert("column " + name + "." + columns.bytes("name"));
             }
         }
     }
@@ -151,29 +134,26 @@ class StoreCopy {
     // The script does nothing if there is a store. A random id shows whether it has created this one.
     Status create() {
         std::string id, system;
-        if (auto row = source_.query("SELECT id, system FROM store"); row.next()) {
-            id = row.bytes(0);
-            system = row.bytes(1);
+        if (auto row = source_.query(sqlite_sql::identify); row.next()) {
+            id = row.bytes("id");
+            system = row.bytes("system");
         }
         const std::string mark = store_id_of(random_number());
-        const std::string script = postgres_schema(mark, system);
+        const std::string script = postgres_store_creation(mark, system);
         Status status = target_.open();
         if (status.ok()) {
-            status = target_.run_script(
-                script.substr(0, script.rfind("COMMIT;")) +
-                "SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0");
+            status = target_.run_script(script + postgres_sql::begin_copy);
         }
         bool is_new = false;
         if (status.ok()) {
-            status = target_.run("UPDATE motet.store SET id = $1 WHERE id = $2 RETURNING id", {id, mark},
-                                 [&](const PgRow &) { is_new = true; });
+            status = target_.run(postgres_sql::adopt_id, {id, mark}, [&](const PgRow &) { is_new = true; });
         }
         if (status.ok() && !is_new) {
             return {Code::ALREADY_EXISTS,
                     "it already has a store, which a copy never changes; use another database, or "
                     "run DROP SCHEMA motet CASCADE if nothing in it is needed"};
         }
-        return status.ok() ? target_.run_script("CREATE TYPE motet.copied_row AS (cells bytea[])") : std::move(status);
+        return status.ok() ? target_.run_script(postgres_sql::create_copied_row) : std::move(status);
     }
 
     Status create_public_tables(std::span<const TablePlan> plans) {
@@ -181,31 +161,26 @@ class StoreCopy {
         for (const TablePlan &plan : plans) {
             names.add(plan.table);
         }
-        return target_.run("WITH made AS (SELECT motet.create_table((name, path, collection, kind)) "
-                           "FROM motet.row_tables WHERE name = ANY ($1)) SELECT FROM made",
-                           {names});
+        return target_.run(postgres_sql::create_copied_tables, {names});
     }
 
-    // Each value travels as bytes, and a number as its digits.
+    // Each value travels as bytes, and a number as its digits. NULL stays NULL.
     Status copy(const TablePlan &plan, int64_t &count) {
         constexpr size_t kBytesAtOnce = size_t{1} << 20;
         std::vector<std::string> names, cells;
-        int hashed = -1;
+        std::string hashed;
         const auto add_cell = [&cells](const std::string &name, char kind) {
             const std::string cell = "cells[" + std::to_string(cells.size() + 1) + "]",
                               text = "convert_from(" + cell + ", 'UTF8')";
-            cells.push_back((kind == 't'   ? text
-                             : kind == 'n' ? "nullif(" + text + ", '')::bigint"
-                                           : cell) +
-                            " AS \"" + name + '"');
+            cells.push_back((kind == 't' ? text : kind == 'n' ? text + "::bigint" : cell) + " AS \"" + name + '"');
         };
         for (const auto &[name, kind] : columns_of(plan)) {
             if (kind != '-') {
-                names.push_back('"' + name + '"');
+                names.push_back(name);
                 add_cell(name, kind);
             }
             if (kind == 'h') {
-                hashed = static_cast<int>(names.size() - 1);
+                hashed = name;
                 add_cell("hash", 'n');
             }
         }
@@ -217,10 +192,11 @@ class StoreCopy {
             PgArray batch;
             for (; std::string_view(batch).size() < kBytesAtOnce && (has_more = rows.next()); ++count) {
                 PgArray row(PgType::bytea);
-                for (int column = 0; column < std::ssize(names); ++column) {
-                    row.add(rows.bytes(column));
+                for (const std::string &column : names) {
+                    const std::string value = rows.bytes(column);
+                    row.add(rows.is_null(column) ? std::string_view() : value);
                     if (column == hashed) {
-                        row.add(std::to_string(static_cast<int64_t>(stable_hash(rows.bytes(column)))));
+                        row.add(std::to_string(static_cast<int64_t>(stable_hash(value))));
                     }
                 }
                 batch.add_row(row);
@@ -232,17 +208,10 @@ class StoreCopy {
         return {};
     }
 
-    // Until a vacuum, the planner would take all tables for empty.
     Status commit() {
-        const int64_t last_id = source_.number("SELECT last_message FROM store");
-        return !source_.is_ok()
-                   ? Status()
-                   : target_.run_script("DROP TYPE motet.copied_row; DO $$ DECLARE t text; BEGIN "
-                                        "PERFORM setval('motet.messages_id_seq', " +
-                                        std::to_string(last_id) +
-                                        "); "
-                                        "FOR t IN SELECT tablename FROM pg_tables WHERE schemaname = 'motet' LOOP "
-                                        "EXECUTE format('ANALYZE motet.%I', t); END LOOP; END $$; COMMIT");
+        const int64_t last_id = source_.number(sqlite_sql::last_message);
+        Status status = source_.is_ok() ? target_.run(postgres_sql::set_last_id, {last_id}) : Status();
+        return source_.is_ok() && status.ok() ? target_.run_script(postgres_sql::end_copy) : std::move(status);
     }
 
     SqliteFile &source_;
@@ -251,15 +220,12 @@ class StoreCopy {
 
 // Returns a node that uses the store. It leaves the error in the file if there is one.
 std::string find_user(SqliteFile &file) {
-    if (file.number("SELECT count(*) FROM sqlite_master WHERE name = 'formats'") == 0 ||
-        file.number("SELECT max(format) FROM formats") != sqlite_store_formats().latest()) {
+    if (file.number(sqlite_sql::last_format) != sqlite_store_formats().latest()) {
         file.fail({Code::INCOMPATIBLE, "it has the format of another release; copy it with that release, or start a "
                                        "node of this release on it first"});
     }
-    auto row = file.query("SELECT node FROM nodes WHERE expires > ?1 UNION ALL SELECT node FROM task_hosts "
-                          "WHERE expires > ?1",
-                          SystemClock().now().wall / kMillisecond);
-    return row.next() ? row.bytes(0) : "";
+    auto row = file.query(sqlite_sql::any_node_or_task_host, SystemClock().now().wall / kMillisecond);
+    return row.next() ? row.bytes("node") : "";
 }
 
 }  // namespace
@@ -281,9 +247,8 @@ Result<Copied> copy_to_postgres(const std::string &source_url, const std::string
     Copied copied{find_user(*source)};
     std::vector<TablePlan> plans = private_plans();
     const size_t private_ones = plans.size();
-    for (auto rows = source->query("SELECT name, kind FROM row_tables JOIN sqlite_master USING (name) ORDER BY name");
-         rows.next();) {
-        plans.push_back(public_plan(rows.bytes(0), static_cast<Table::Kind>(rows.number(1))));
+    for (auto rows = source->query(sqlite_sql::public_tables); rows.next();) {
+        plans.push_back(public_plan(rows.bytes("name"), kind_named(rows.bytes("kind"))));
     }
     Result<std::vector<std::string>> added = added_by_users(*source, plans);
     if (!added.ok()) {

@@ -2,7 +2,7 @@
 //
 // An edit does not revoke the claim of its partition, because all other actors of it would then lose their open steps.
 // It suspends the claim, and notes the key. That fences the owner just as well. The owner then drops what it knows of
-// that key, and resumes its claim. A node of an earlier release takes a suspended claim for a revoked one.
+// that key, and resumes its claim.
 //
 // Knows: what belongs to a key. Must never know: the meaning of a payload, or of an origin.
 #pragma once
@@ -11,26 +11,10 @@
 
 namespace motet::store {
 
-constexpr int64_t kFormatOfKeys = 9;  // which these requests need
-
-// Each owner from make_owner() is odd.
-constexpr int64_t suspended(int64_t owner) { return owner & ~int64_t{1}; }
-
-// A post was sent by an actor if its origin has the mark of that actor after this many bytes. The mark is its key and
-// then its path, each as a text of MessagePack.
-constexpr int32_t kBytesBeforeMark = 2;
-
-// Returns a key or a path as it is in a mark. It has less than 64 KiB.
-std::string part_of_mark(std::string_view text);
-
-// Returns the part of an origin that has the key of its sender. It is shorter if the origin is damaged.
-std::string_view key_in_mark(std::string_view origin);
-
 // No index finds the posts of a key, or those that it has sent, since each post would pay for that. So a view looks at
 // a limited number of the posts that wait.
 struct KeyQuery {
     ActorId actor;
-    std::string mark;
     int32_t most = 20;          // of each list. A view has one more if there are more
     int32_t most_bytes = 0;     // a larger payload or row is left out, but never the state
     int32_t most_read = 10000;  // for each search
@@ -54,8 +38,9 @@ struct KeyView {
         std::vector<Row> rows = {};  // from the highest id
     };
     struct Task {
-        store::Task task;  // with its name, kind, started, due, type, terms, attempts and error
-        std::string node;  // that runs it
+        store::Task task;        // with its name, kind, started, due, type, terms, attempts and error
+        std::string node;        // that runs it
+        bool is_paused = false;  // by a fork
     };
 
     std::shared_ptr<const State> state;
@@ -80,15 +65,15 @@ struct Put {
 // One round. Other commits wait for it, so it only thins out the posts or the replies of a key that has very many. The
 // last round removes all the rest at once, and leaves long clears to finish_edit() and to the owner.
 //
-// A post whose sender can still be waiting is parked as kDiscarded, as in StoreAdmin::discard().
+// A post whose sender can still be waiting is parked with is_discarded, as in StoreAdmin::discard().
 struct Erasure {
     ActorId actor;
-    std::string mark = {};       // unless it is empty, the posts that the actor has sent get the next origin instead
-    std::string anonymous = {};  // so that their outcomes do not bring it back
-    std::string ids = {};        // the prefix of its values of Post::once
-    State reply = {};            // replaces each stored one
-    std::string after = {};      // from the previous round
-    int32_t most = 2000;         // posts or replies
+    // Unless it is empty, the posts that the actor has sent get this origin and lose their sender, so that their
+    // outcomes do not bring it back. One round is enough for that.
+    std::string anonymous = {};
+    State reply = {};        // replaces each stored one
+    std::string after = {};  // from the previous round
+    int32_t most = 2000;     // posts or replies
     Millis now = 0;
 };
 

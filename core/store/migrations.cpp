@@ -1,5 +1,7 @@
 #include "core/store/migrations.h"
 
+#include <algorithm>
+
 #include "core/base/text.h"
 #include "core/base/version.h"
 #include "core/store/postgres/postgres_connection.h"
@@ -29,8 +31,9 @@ const Migration &migration_to(const Formats &formats, int64_t number) {
     return formats.migrations[static_cast<size_t>(number - formats.first - 1)];
 }
 
+// The first format has no migration, but it is noted like one.
 std::string migration_script(const Formats &formats, int64_t number) {
-    const Migration &migration = migration_to(formats, number);
+    const Migration migration = number == formats.first ? Migration{"", number} : migration_to(formats, number);
     return migration.sql + ";\nINSERT INTO " + formats.table + " (format, needs, motet_version) VALUES (" +
            std::to_string(number) + ", " + std::to_string(migration.needs) + ", '" + kEngineVersion + "');";
 }
@@ -46,7 +49,8 @@ Status check_format(const Formats &formats, const StoredFormat &stored, Opener o
         return refusal("use that release or the one before it");
     }
     if (stored.number < formats.first) {
-        return refusal("no migration begins there, so restore a backup");
+        return refusal(
+            "no migration begins there, so use the version that has created it, or begin with an empty database");
     }
     if (opener == Opener::visitor) {
         return stored.number < formats.for_visitors ? refusal("upgrade a member first, or use the older release")
@@ -62,7 +66,7 @@ Status check_format(const Formats &formats, const StoredFormat &stored, Opener o
 
 // The format is read again after a migration, because a node of another release may have been faster.
 Status migrate_with(const Formats &formats, Opener opener, const auto &read, const auto &apply) {
-    StoredFormat stored{formats.first};
+    StoredFormat stored;
     const auto check = [&] {
         Status status = read(stored);
         return status.ok() ? check_format(formats, stored, opener) : std::move(status);
@@ -77,39 +81,57 @@ Status migrate_with(const Formats &formats, Opener opener, const auto &read, con
     return check();
 }
 
-// The store and the members each have their own file, so the name of the table is the same for both.
-StoredFormat sqlite_format(SqliteFile &file, const Formats &formats) {
-    if (file.number("SELECT count(*) FROM sqlite_master WHERE name = 'formats'") == 0) {
-        return {formats.first};
-    }
-    SqliteFile::Rows row =
-        file.query("SELECT format, max(needs) OVER (), motet_version FROM formats ORDER BY format DESC LIMIT 1");
-    return row.next() ? StoredFormat{row.number(0), row.number(1), row.bytes(2)} : StoredFormat{formats.first};
+std::string query_of_format(const Formats &formats) {
+    return "SELECT format, max(needs) OVER () AS needs, motet_version FROM " + formats.table +
+           " ORDER BY format DESC LIMIT 1";
 }
 
-std::string pg_has_formats(const Formats &formats) {
-    return "EXISTS (SELECT FROM pg_tables WHERE schemaname || '.' || tablename = '" + formats.table + "')";
+StoredFormat format_in(const auto &row) {
+    return {row.number("format"), row.number("needs"), row.bytes("motet_version")};
+}
+
+StoredFormat sqlite_format(SqliteFile &file, const Formats &formats) {
+    SqliteFile::Rows row = file.query(file.keep(query_of_format(formats)));
+    return row.next() ? format_in(row) : StoredFormat();
+}
+
+// Returns a block of PL/pgSQL.
+std::string postgres_migrations(const Formats &formats) {
+    std::string sql =
+        "DECLARE stored_format bigint := (SELECT coalesce(max(format), 0) FROM " + formats.table + ");\nBEGIN\n";
+    for (int64_t number = formats.first; number <= formats.latest(); ++number) {
+        sql += "IF stored_format < " + std::to_string(number) + " THEN EXECUTE $step$" +
+               migration_script(formats, number) + "$step$; END IF;\n";
+    }
+    return sql + "END;\n";
 }
 
 }  // namespace
 
 void apply_migrations(SqliteFile &file, const Formats &formats) {
     const int64_t stored = sqlite_format(file, formats).number;
-    for (int64_t number = formats.first + 1; number <= formats.latest(); ++number) {
-        if (stored < number) {
-            file.run_script(migration_script(formats, number).c_str());
-        }
+    for (int64_t number = std::max(formats.first, stored + 1); number <= formats.latest(); ++number) {
+        file.run_script(migration_script(formats, number).c_str());
     }
 }
 
-std::string postgres_migrations(const Formats &formats) {
-    std::string sql = "DECLARE stored_format bigint := 0;\nBEGIN\nIF " + pg_has_formats(formats) +
-                      " THEN stored_format := (SELECT coalesce(max(format), 0) FROM " + formats.table + "); END IF;\n";
-    for (int64_t number = formats.first + 1; number <= formats.latest(); ++number) {
-        sql += "IF stored_format < " + std::to_string(number) + " THEN EXECUTE $step$" +
-               migration_script(formats, number) + "$step$; END IF;\n";
-    }
-    return sql + "END;\n";
+// There is no table to lock yet, so it takes an advisory lock. An administrator can have created the schema, for a user
+// that may not.
+std::string postgres_creation(const std::string &table, const std::string &contents, const Formats &formats) {
+    return R"(
+BEGIN ISOLATION LEVEL READ COMMITTED;
+SET LOCAL synchronous_commit = on;
+DO $creation$
+BEGIN
+PERFORM pg_advisory_xact_lock(x'4d6f746574'::bigint);
+IF EXISTS (SELECT FROM pg_tables WHERE schemaname = 'motet' AND tablename = ')" +
+           table + R"(') THEN
+    RETURN;
+ELSIF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'motet') THEN
+    CREATE SCHEMA motet;
+END IF;
+EXECUTE $contents$)" +
+           contents + "$contents$;\n" + postgres_migrations(formats) + "END $creation$;\n";
 }
 
 // Only a node that has used the tables can know that they were dropped. It leaves an empty schema as a mark for the
@@ -119,11 +141,11 @@ Status create_if_missing(PostgresConnection &connection, const std::string &tabl
                          bool has_existed) {
     bool exists = false, is_marked = false;
     Status status =
-        connection.run("SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = 'motet' AND tablename = $1),"
-                       "EXISTS (SELECT FROM pg_namespace WHERE nspname = 'motet_erased')",
+        connection.run("SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = 'motet' AND tablename = $1) "
+                       "AS has_table, EXISTS (SELECT FROM pg_namespace WHERE nspname = 'motet_erased') AS is_marked",
                        {table}, [&](const PgRow &row) {
-                           exists = row.number(0) != 0;
-                           is_marked = row.number(1) != 0;
+                           exists = row.flag("has_table");
+                           is_marked = row.flag("is_marked");
                        });
     if (status.ok() && (exists ? is_marked : has_existed && !is_marked)) {
         status = connection.run_script(std::string("DO $$ BEGIN ") + (exists ? "DROP" : "CREATE") +
@@ -137,7 +159,7 @@ Status create_if_missing(PostgresConnection &connection, const std::string &tabl
                 store_is_erased().message() +
                     ". To begin with an empty store instead, stop all nodes and run DROP SCHEMA motet_erased"};
     }
-    return script.empty() ? store_is_empty() : connection.run_script(script);
+    return script.empty() ? store_is_empty() : connection.run_script(script + "COMMIT;");
 }
 
 Status migrate(SqliteFile &file, const Formats &formats, Opener opener) {
@@ -158,17 +180,7 @@ Status migrate(SqliteFile &file, const Formats &formats, Opener opener) {
 
 Status migrate(PostgresConnection &connection, const Formats &formats, Opener opener) {
     const auto read = [&](StoredFormat &stored) {
-        bool exists = false;
-        Status status = connection.run(("SELECT " + pg_has_formats(formats)).c_str(), {},
-                                       [&](const PgRow &row) { exists = row.number(0) != 0; });
-        if (!status.ok() || !exists) {
-            return status;
-        }
-        const std::string last =
-            "SELECT format, max(needs) OVER (), motet_version FROM " + formats.table + " ORDER BY format DESC LIMIT 1";
-        return connection.run(last.c_str(), {}, [&](const PgRow &row) {
-            stored = {row.number(0), row.number(1), row.bytes(2)};
-        });
+        return connection.run(query_of_format(formats).c_str(), {}, [&](const PgRow &row) { stored = format_in(row); });
     };
     return migrate_with(formats, opener, read, [&] {
         return connection.run_script(kPgBeforeMigrations + ("LOCK " + formats.lock) +

@@ -13,6 +13,10 @@ namespace motet::store {
 class PostgresConnection;
 class SqliteFile;
 
+// The format in which a store and a table of members are created. Until the first release, each change of their SQL
+// raises it, so that a database of an earlier commit is refused instead of misread.
+constexpr int64_t kFirstFormat = 10;
+
 struct Migration {
     std::string sql;
     int64_t needs = 0;  // afterwards, only releases that know this format can use the tables
@@ -21,12 +25,12 @@ struct Migration {
 // The history of a store or of a table of members. Tables are always created in the first format and then migrated, so
 // a new database cannot differ from an old one.
 struct Formats {
-    std::string subject;                // for errors, such as "the store"
-    std::string table;                  // has a row for each migration that was applied; the first one creates it
-    std::string lock = {};              // in PostgreSQL, the table that a migration locks first
-    int64_t first = 1;                  // each migration adds 1
-    int64_t for_visitors = first;       // the oldest format on which the statements of a visitor work
-    std::vector<Migration> migrations;  // a released one never changes
+    std::string subject;                     // for errors, such as "the store"
+    std::string table;                       // has a row for the first format, and for each migration that was applied
+    std::string lock = {};                   // in PostgreSQL, the table that a migration locks first
+    int64_t first = kFirstFormat;            // each migration adds 1
+    int64_t for_visitors = first;            // the oldest format on which the statements of a visitor work
+    std::vector<Migration> migrations = {};  // a released one never changes
 
     int64_t latest() const { return first + std::ssize(migrations); }
 };
@@ -46,8 +50,11 @@ Status migrate(PostgresConnection &connection, const Formats &formats, Opener op
 Status create_if_missing(PostgresConnection &connection, const std::string &table, const std::string &script,
                          bool has_existed);
 
-// These are for the transaction that creates the tables. The second one returns a block of PL/pgSQL.
+// Returns the script for create_if_missing(), without its COMMIT. contents: creates the first format. Several nodes can
+// run it at once.
+std::string postgres_creation(const std::string &table, const std::string &contents, const Formats &formats);
+
+// Ends the transaction that creates the tables of SQLite, except for its COMMIT.
 void apply_migrations(SqliteFile &file, const Formats &formats);
-std::string postgres_migrations(const Formats &formats);
 
 }  // namespace motet::store

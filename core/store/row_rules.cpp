@@ -47,6 +47,14 @@ std::optional<std::string> raw_key(std::string_view text) {
     return sql_key(key) == text ? std::optional(std::move(key)) : std::nullopt;
 }
 
+std::string_view name_of(Table::Kind kind) {
+    return kind == Table::Kind::list ? "list" : kind == Table::Kind::map ? "map" : "state";
+}
+
+Table::Kind kind_named(std::string_view name) {
+    return name == "list" ? Table::Kind::list : name == "map" ? Table::Kind::map : Table::Kind::state;
+}
+
 std::string sql_id(const RowId &id) {
     const int64_t *const number = std::get_if<int64_t>(&id);
     return number ? std::to_string(*number) : std::get<std::string>(id);

@@ -25,6 +25,10 @@ std::string sql_key(std::string_view key);
 // Does the opposite. Returns nothing for a text that sql_key() never returns.
 std::optional<std::string> raw_key(std::string_view text);
 
+// These convert a kind to the word that the column `kind` has, and back.
+std::string_view name_of(Table::Kind kind);
+Table::Kind kind_named(std::string_view name);
+
 // Statements take an id as a text, which for a list has its digits.
 std::string sql_id(const RowId &id);
 RowId raw_id(std::string text, Table::Kind kind);

@@ -15,12 +15,6 @@ int64_t purge_limit(const Batch &batch) {
     return 2 * added + 100;
 }
 
-std::string end_of_prefix(std::string prefix) {
-    prefix.erase(prefix.find_last_not_of('\xff') + 1);
-    prefix.back() = static_cast<char>(static_cast<uint8_t>(prefix.back()) + 1);
-    return prefix;
-}
-
 std::string store_id_of(uint64_t random) {
     char digits[17];
     std::snprintf(digits, sizeof digits, "%016" PRIx64, random);
@@ -42,15 +36,6 @@ std::optional<std::pair<int64_t, int64_t>> parse_public_id(std::string_view text
     return public_id(message) == text ? std::optional(std::pair(message.id, message.nonce)) : std::nullopt;
 }
 
-Status check_first_format(int64_t format) {
-    if (format == kFirstStoreFormat) {
-        return {};
-    }
-    return {Code::INCOMPATIBLE, "the store has format " + std::to_string(format) + ", but migrations begin at format " +
-                                    std::to_string(kFirstStoreFormat) +
-                                    "; use the version of Motet that has created it"};
-}
-
 Status check_store_system(const std::string &stored, const std::string &own) {
     if (own.empty() || own == stored) {
         return {};
@@ -61,10 +46,6 @@ Status check_store_system(const std::string &stored, const std::string &own) {
 
 Status store_is_empty() {
     return {Code::NOT_FOUND, "no node has created a store there; check cluster.url, and store.url if you set it"};
-}
-
-Status store_lacks_keys() {
-    return {Code::INCOMPATIBLE, "it has the format of an earlier release; start a node of this release on it first"};
 }
 
 Status store_is_erased() { return {Code::IO, "the contents of the store were erased; restore a backup"}; }

@@ -15,8 +15,6 @@
 
 namespace motet::store {
 
-constexpr int64_t kFirstStoreFormat = 4;  // in which a store is created; migrations.h has the later ones
-
 constexpr int32_t kMaxOfBacklog = 256;  // a read returns at most this many posts of one backlog, and as many reminders
 constexpr int64_t kRowSize = 256;       // what a message costs beside its data, roughly
 constexpr int64_t kSurveyCostOfBacklog = 10;  // in rows of a plain count
@@ -24,15 +22,7 @@ constexpr int64_t kSurveyCostOfBacklog = 10;  // in rows of a plain count
 constexpr Millis kUploadLife = 60'000;  // after which a store may delete an upload that no commit has used
 constexpr const char *kPausedByFork = "it was paused by `motet state fork`";
 
-// PostgreSQL keeps only this many bytes of a key or id as they are.
-constexpr size_t kPlainKeySize = 512;
-
-inline uint32_t hash_of_id(std::string_view once) {
-    return static_cast<uint32_t>(stable_hash(once.substr(0, kPlainKeySize)));
-}
-
-// Returns the first text after all that begin with a prefix. REQUIRES: not all of its bytes are 0xff.
-std::string end_of_prefix(std::string prefix);
+inline uint32_t hash_of_id(std::string_view once) { return static_cast<uint32_t>(stable_hash(once)); }
 
 // The size of a message for all limits. A row keeps the size with which it was inserted.
 inline int64_t row_size(const Message &message) { return kRowSize + std::ssize(message.data); }
@@ -51,6 +41,11 @@ inline MessageId row_of(const Message &message) {
     return {actor.path, partition_of_key(actor.key, message.count), backlog_of(actor.key), message.due, message.id};
 }
 
+// Returns the word that the SQL of both stores has for it.
+inline std::string_view name_of(Attempt::Then then) {
+    return then == Attempt::Then::stays ? "stays" : then == Attempt::Then::waits ? "waits" : "parks";
+}
+
 // Returns the latest Message::due of the reminders and backlogs that are due.
 inline Millis last_due(Millis now) { return std::clamp(now, kOverdue, kAtClaim - 1); }
 
@@ -65,10 +60,8 @@ int64_t purge_limit(const Batch &batch);
 std::string store_id_of(uint64_t random);
 
 // These return the errors of Store::open().
-Status check_first_format(int64_t format);
 Status check_store_system(const std::string &stored, const std::string &own);
 Status store_is_empty();
-Status store_lacks_keys();  // see kFormatOfKeys
 Status store_is_erased();
 
 Status store_is_not_open();

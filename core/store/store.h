@@ -27,17 +27,18 @@ constexpr Millis kOverdue = 1;              // what a claim makes of kAtClaim
 constexpr Millis kAtClaim = INT64_MAX - 1;  // a reminder that is due after the next claim of its partition
 constexpr Millis kParked = INT64_MAX;
 
-// Values of Message::starts of a parked message that can never run again.
-constexpr int32_t kFinal = -1;      // its sender knows that
-constexpr int32_t kDiscarded = -2;  // its sender must still be told; see StoreAdmin::discard()
-
 // The right to write for the actors of one partition. A singleton or plain actor is partition 0 of 1.
 struct Claim {
     std::string path;  // of the spawn, such as "/user/accounts"
     int32_t partition = 0;
-    int32_t count = 1;  // of the partitions of the path
-    int64_t owner = 0;  // see make_owner(). 0: an operator has revoked the claim, or there is none
-    std::string node;   // the instance that has claimed it
+    int32_t count = 1;          // of the partitions of the path
+    int64_t owner = 0;          // random. 0: an operator has revoked the claim, or there is none
+    std::string node;           // the instance that has claimed it
+    int32_t cluster = 0;        // a hash of the cluster of that node; 0 for a plain actor
+    bool is_suspended = false;  // by an edit, which fences the owner until it resumes; see keys.h
+
+    // Returns whether this stored claim lets the owner of another one write.
+    bool admits(const Claim &own) const { return owner == own.owner && !is_suspended; }
 };
 
 // The last commit that a writer knows to be stored. A request that presents it counts only if the store has the same
@@ -51,11 +52,6 @@ struct Checked {
     std::vector<Claim> claims;
     int64_t number = -1;  // of the writer's last commit. -1: the store does not know the writer
 };
-
-// The upper half of an owner names its cluster, and the rest is random. cluster: below 2^31; 0 for a plain actor.
-constexpr int64_t make_owner(int32_t cluster, uint64_t random) {
-    return int64_t{cluster} << 32 | static_cast<uint32_t>(random) | 1;
-}
 
 struct ActorId {
     std::string path;
@@ -76,20 +72,29 @@ struct Message {
     int32_t count = 1;  // as its sender knows it. If the path has claims, their count applies instead
     int64_t id = 0;     // from the store. Later commits get higher ones, but a failover or restore takes them back
     Millis due = kPost;
-    std::string name;      // of a reminder or the outcome of a task, unique for its actor; else empty
-    std::string schedule;  // of a reminder that repeats
-    int32_t attempts = 0;  // that have failed
-    std::string error;     // of the last one
+    std::string name;         // of a reminder or a task; empty for a post
+    bool is_of_task = false;  // it is the timeout or the outcome of the task with that name
+    std::string schedule;     // of a reminder that repeats
+    int32_t attempts = 0;     // that have failed
+    std::string error;        // of the last one
     std::string type;
     std::string data;
     std::string trace;        // any bytes
     std::string origin = {};  // any bytes, which say where the reply to a post goes
+    ActorId sender = {};      // the actor that gets this reply; without a path, none
 
     int64_t nonce = 0;       // Batch::nonce of its commit. With the id, it is unique for ever
     Millis stored = 0;       // Batch::now of its commit
     int32_t starts = 0;      // that were recorded and have had no outcome, because the process has ended
     bool is_alone = false;   // no other suspect ran beside the last of these; see Suspects
     Millis backlog_due = 0;  // of the backlog from which it was read; 0: it is in none
+
+    // With either of these, it is parked and can never run again.
+    bool is_final = false;      // its sender knows that
+    bool is_discarded = false;  // its sender must still be told; see StoreAdmin::discard()
+
+    // An actor has at most one reminder with each name, and one message for each of its tasks.
+    bool has_name_of(const Message &other) const { return name == other.name && is_of_task == other.is_of_task; }
 };
 
 // Names a row.
@@ -120,6 +125,7 @@ struct Attempt {
     std::string error = {};
     int32_t starts = 0;
     bool is_alone = false;
+    bool is_final = false;  // only if it parks
 };
 
 // A backlog holds the messages of one key that cannot be handled now, because an earlier one is slow or has failed.
@@ -143,31 +149,33 @@ struct Gather {
 
 struct Post {
     Message message;
-    std::string once;    // any bytes. Unless empty, the post is left out if its path has had one with this value
+    std::string once;  // at most 512 bytes. Unless empty, the post is left out if its actor has had one with this value
     Millis expires = 0;  // the store remembers `once` until then, in a Receipt with these fields
     int64_t digest = 0;
     int64_t client = 0;
+    bool is_awaited = false;
 };
 
 // What the store remembers of a post with an idempotency key.
 struct Receipt {
-    std::string path;
+    ActorId actor;
     std::string once;
     Millis expires = 0;
     int64_t digest = 0;     // of its message
     int64_t client = 0;     // that has sent it
     std::string type = {};  // of its reply; empty: it has not been handled yet
     std::string data = {};
-    int32_t partition = 0;  // of its receiver, which the store does not keep
-    bool frees_id = false;  // in a batch: the store forgets the receipt with this id and this expiry instead
+    bool is_awaited = false;  // its first sender waits for the reply, so the post is withdrawn if its handler fails
+    int32_t partition = 0;    // of its receiver, which the store does not keep
+    bool frees_id = false;    // in a batch: the store forgets the receipt with this id, expiry and is_awaited instead
 };
 
 struct Recall {
     static constexpr int32_t kMaxListed = 1024;
     struct Id {
-        std::string path;
+        ActorId actor;
         std::string once;
-        int32_t prefix = 0;  // unless 0, the store also lists the ids that begin with as many bytes of this one
+        bool lists_all = false;  // the store also lists all ids of the actor
     };
     std::vector<Claim> claims;  // as in Load
     std::vector<Id> ids;
@@ -177,8 +185,8 @@ struct Recall {
 };
 
 struct Recalled {
-    std::optional<Receipt> receipt = {};  // without its path and id; none if the id is unknown, or has expired
-    // hash_of_id() of the ids with the prefix, perhaps also of expired ones; none if there are more than kMaxListed.
+    std::optional<Receipt> receipt = {};  // without its actor and id; none if the id is unknown, or has expired
+    // hash_of_id() of all ids of the actor, perhaps also of expired ones; none if there are more than kMaxListed.
     std::optional<std::vector<uint32_t>> listed = {};
 };
 
@@ -335,7 +343,7 @@ struct StoredPath {
 struct RivalQuery {
     Millis now = 0;
     std::string path;
-    int32_t cluster = 0;  // of the asking node, as in make_owner()
+    int32_t cluster = 0;  // of the asking node, as in its claims
 };
 
 // A node of another cluster that has a claim of the path.
@@ -379,6 +387,8 @@ struct Resumed;
 // The requests that set or present the fence. Their order among the commits matters, so a writer makes them in turn.
 class StoreCommits {
   public:
+    virtual ~StoreCommits() = default;
+
     // Writes owner and node of each claim, which are sorted. Messages and backlogs that are due kAtClaim become
     // kOverdue. Another count ends all earlier claims and backlogs of the path, and moves its messages.
     // new_writer: unless 0, the store gets this writer, with the number 0. No other request may bring the same one.
@@ -411,14 +421,13 @@ class StoreCommits {
 
     // Returns the clears that no commit has finished, each for one table. They are rare, so it returns all of them.
     virtual Result<std::vector<Clear>> list_clears() = 0;
-
-  protected:
-    ~StoreCommits() = default;
 };
 
 // The other requests of a running node. None of them changes what a claim protects.
 class StoreQueries {
   public:
+    virtual ~StoreQueries() = default;
+
     // Returns the states of the first actors, at least one; nullptr for an actor that has none. Returns nothing if an
     // owner or the last commit differs. It reads these and the states in one snapshot, so the states are current.
     virtual Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) = 0;
@@ -472,15 +481,13 @@ class StoreQueries {
     // Returns what keeps other connections with this URL from committing, the root cause first. It waits for no lock.
     // The store need not be open, and must be opened again afterwards.
     virtual Result<std::vector<Holder>> find_blockers() { return std::vector<Holder>(); }
-
-  protected:
-    ~StoreQueries() = default;
 };
 
 // The requests of operators. Those that change data suspend or revoke the claims that it belongs to.
 class StoreAdmin {
   public:
-    // This and the next three fail with INCOMPATIBLE in a store that no node has migrated to kFormatOfKeys.
+    virtual ~StoreAdmin() = default;
+
     virtual Result<KeyView> view_key(const KeyQuery &query) = 0;
 
     // Replaces a state, and suspends the claim of its partition. Returns the former one; nullptr if there is none, and
@@ -505,7 +512,7 @@ class StoreAdmin {
 
     // Deletes the selected messages, and returns their number. One that is not parked can be in the memory of its
     // owner, so the same transaction revokes the claim of its partition. A message with an origin, whose sender
-    // can still be waiting, is parked as kDiscarded instead. A commit must then replace it by its outcome.
+    // can still be waiting, is parked with is_discarded instead. A commit must then replace it by its outcome.
     // A selection without an id also deletes and counts the tasks that fork() has paused.
     virtual Result<int64_t> discard(const Selection &selection) = 0;
 
@@ -518,7 +525,7 @@ class StoreAdmin {
     // Moves the states, messages, tasks and receipts of a path that is not hosted, and revokes the claims of both
     // paths in the same transaction. A table is renamed, and so keeps its indexes, unless Move::to has one or a key
     // stays. It never replaces a state. Of two reminders with one name, that of Move::to remains. The posts that the
-    // moved actors have sent get the new path in their origins, which revokes the claims of their receivers.
+    // moved actors have sent get the new path as their sender, which revokes the claims of their receivers.
     virtual Result<Moved> move_path(const Move &move) = 0;
 
     // Gives a copy of a store another id, unless a node uses it. It forgets the claims and members of the original, and
@@ -527,9 +534,6 @@ class StoreAdmin {
 
     // Writes a durable copy of a SQLite store to a new file. Errors: ALREADY_EXISTS, IO; INVALID for other stores.
     virtual Status backup(const std::string &file) = 0;
-
-  protected:
-    ~StoreAdmin() = default;
 };
 
 // One connection to a store. Each call of its three parts is one request, and blocks. One thread makes all calls,

@@ -16,7 +16,7 @@ struct Task {
     std::string path;  // this and the next two: of its actor, as in Message
     std::string key;
     int32_t count = 1;
-    std::string name;  // of the message that is its outcome, and unique for its actor
+    std::string name;  // unique for its actor. Its timeout and its outcome have it too
     std::string kind = {};
     int64_t serial = 0;  // unique for ever
     int64_t started = 0;
@@ -82,8 +82,8 @@ struct TaskExchange {
     bool leaves = false;  // all other tasks of the node wait again
     bool renews = false;  // the offers replace all TaskHosts of the node
 
-    // The tasks of these nodes wait again and get a crash, unless a TaskHost of theirs still lasts. A task that was
-    // alone also gets an attempt. The store then forgets these nodes.
+    // The tasks of these nodes wait again and get a crash, if they have TaskHosts and none of them lasts. A task that
+    // was alone also gets an attempt. The store then forgets these nodes. A node that renews is not among them.
     std::vector<std::string> lost = {};
 
     std::vector<Offer> offers = {};  // each one that takes a task has a TaskHost afterwards

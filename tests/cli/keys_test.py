@@ -355,7 +355,8 @@ class Copy(OnPostgres):
         both = database.execute("SELECT t.name || '.' || c.name FROM sqlite_master t, pragma_table_info(t.name) c")
         self.assertEqual(
             {each for each in columns.split() if not each.startswith("store_formats.")} - {name for (name,) in both},
-            {"store.sequence", "states.long_key", "messages.hash", "messages.label", "tasks.hash", "tasks.label"},
+            {"store.sequence", "states.long_key", "states.upload_expires"}
+            | {"messages.hash", "messages.label", "tasks.hash", "tasks.label"},
         )
 
         BROKEN.clear()

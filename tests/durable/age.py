@@ -18,7 +18,7 @@ COUNTED = "FROM pg_stat_statements WHERE query !~ 'pg_stat_statements' AND"
 #: The statements of each request. Those of the fence and the purge are inside of a commit, and count for each commit.
 STATEMENTS = {
     "fence": "NOT toplevel AND query ~ '^UPDATE motet.(claims SET version|commits)|^SELECT FROM motet.claims'",
-    "purge": "NOT toplevel AND query ~ 'DELETE FROM motet.once'",
+    "purge": "NOT toplevel AND query ~ 'DELETE FROM motet.receipts'",
     "renewal": "toplevel AND query ~ 'member_round'",
     "poll": "toplevel AND query ~ 'motet.read'",
     "survey": "toplevel AND query ~ 'motet.survey'",
@@ -82,17 +82,17 @@ class Store:
 
     async def grow_old(self):
         await self.sql(
-            "INSERT INTO motet.once SELECT '/user/counters', int8send(number), extract(epoch FROM now()) * 1000 + 2000 "
+            "INSERT INTO motet.receipts SELECT '/user/counters', '', int8send(number), extract(epoch FROM now()) * 1000 + 2000 "
             f"+ number / 1000 FROM generate_series(1, {IDS}) number"
         )
         await self.sql(
             "DO $$ DECLARE own motet.members; e text; s bool; f bigint; v bigint; r motet.member_row[]; BEGIN "
             f"SELECT * INTO own FROM motet.members; FOR round IN 1..{RENEWALS} LOOP "
-            "CALL motet.member_round(own.cluster, '9000', 'renew', own.uid, '', 0, '', '', 0, '{}', '{}', 0, '', "
+            "CALL motet.member_round(own.cluster, '9000', 'renew', own.uid, '', 0, '', '', false, '{}', '{}', 0, '', "
             "e, s, f, v, r); END LOOP; END $$"
         )
         await self.post(STEPS // 2)  # each has a reminder too
-        while await self.sql("SELECT count(*) > 0 FROM motet.once WHERE digest IS NULL") == "t":
+        while await self.sql("SELECT count(*) > 0 FROM motet.receipts WHERE digest IS NULL") == "t":
             await self.post(10 * CALLERS)
 
 

@@ -51,15 +51,20 @@ void use_as_state(const store::State &state) {
 
 MOTET_FUZZER(stored_row, data, size) {
     using namespace motet;
-    for (const store::PgRow &row : store::pg_rows_of(fuzz::as_text(data, size))) {
-        durable::use_as_post({.actor = {"/user/accounts", row.bytes(0)},
-                              .count = row.small(1),
-                              .id = row.number(2),
-                              .type = row.bytes(3),
-                              .data = row.bytes(4),
-                              .trace = row.bytes(5),
-                              .origin = row.bytes(6),
-                              .nonce = row.number(7)});
-        durable::use_as_state({row.bytes(3), 0, row.bytes(4)});
+    constexpr std::string_view kColumns[] = {"rows"};
+    constexpr std::string_view kFields[] = {"key", "count", "id", "type", "data", "trace", "origin", "nonce"};
+    std::string missing;
+    store::PgRow answer(kColumns, missing);
+    answer.values = {fuzz::as_text(data, size)};
+    for (const store::PgRow &row : answer.rows("rows", kFields)) {
+        durable::use_as_post({.actor = {"/user/accounts", row.bytes("key")},
+                              .count = row.small("count"),
+                              .id = row.number("id"),
+                              .type = row.bytes("type"),
+                              .data = row.bytes("data"),
+                              .trace = row.bytes("trace"),
+                              .origin = row.bytes("origin"),
+                              .nonce = row.number("nonce")});
+        durable::use_as_state({row.bytes("type"), 0, row.bytes("data")});
     }
 }

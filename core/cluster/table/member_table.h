@@ -74,7 +74,7 @@ void apply_round(TableContent &table, const TableRound &round, const std::string
 // What a node must know about a member, a client or an operator. Each kind has a table of its own, so the right to
 // write the row of a client gives no other right.
 struct KeyRow {
-    // locked_out: a client whose login was disabled or dropped. The store of PostgreSQL returns these numbers.
+    // locked_out: a client whose login was disabled or dropped.
     enum class Kind : uint8_t { member = 0, client = 1, locked_out = 2, operator_ = 3 };
 
     Kind kind = Kind::member;

@@ -14,7 +14,7 @@ namespace motet::durable {
 constexpr int64_t kMaxAwaitedOfNode = 256 << 10;
 
 static const store::Receipt &confirmation() {
-    static const store::Receipt posted{.path = {}, .once = {}, .type = "motet.Posted", .data = "\x80"};
+    static const store::Receipt posted{.actor = {}, .once = {}, .type = "motet.Posted", .data = "\x80"};
     return posted;
 }
 
@@ -25,7 +25,7 @@ Status AwaitedReplies::check_room(const store::Post &post) {
         return {Code::QUEUE_FULL,
                 std::to_string(limit) + " posts already wait for their replies on its node; repeat it later"};
     }
-    if (waiters_.count(post.once) >= kMaxOfId) {
+    if (waiters_.count({post.message.actor.key, post.once}) >= kMaxOfId) {
         return {Code::QUEUE_FULL,
                 std::to_string(kMaxOfId) + " calls already wait for the post with this id; repeat it later"};
     }
@@ -33,18 +33,19 @@ Status AwaitedReplies::check_room(const store::Post &post) {
 }
 
 // An ask repeats its post when it has waited for long, and must not get two replies for that.
-void AwaitedReplies::add(const std::string &once, const Envelope &post, Cell &receiver, bool wants_reply) {
+void AwaitedReplies::add(const store::Receipt &receipt, const Envelope &post, Cell &receiver, bool wants_reply) {
     if (!post.sender()) {
         return;
     }
+    std::pair id(receipt.actor.key, receipt.once);
     Waiter waiter{hold(post.sender()), Ptr<Cell>(&receiver), post.trace(), wants_reply};
-    for (auto [each, end] = waiters_.equal_range(once); each != end; ++each) {
+    for (auto [each, end] = waiters_.equal_range(id); each != end; ++each) {
         if (ActorRef::same(*each->second.ask, *waiter.ask)) {
             each->second = std::move(waiter);
             return;
         }
     }
-    waiters_.emplace(once, std::move(waiter));
+    waiters_.emplace(std::move(id), std::move(waiter));
     queue_.add_awaited(1);
 }
 
@@ -62,7 +63,7 @@ std::vector<AwaitedReplies::Waiter> AwaitedReplies::take(std::pair<Waiters::iter
 }
 
 void AwaitedReplies::answer(const store::Receipt &receipt) {
-    for (const Waiter &each : take(waiters_.equal_range(receipt.once))) {
+    for (const Waiter &each : take(waiters_.equal_range({receipt.actor.key, receipt.once}))) {
         if (receipt.frees_id) {
             failed_[0].insert(each.ask->incarnation());
         }
@@ -84,16 +85,16 @@ void AwaitedReplies::answer(const store::Receipt &receipt, const ActorRef &ask, 
     }
 }
 
-void AwaitedReplies::fail(const std::string &once, const std::string &why) {
-    for (const Waiter &each : take(waiters_.equal_range(once))) {
+void AwaitedReplies::fail(const std::string &key, const std::string &once, const std::string &why) {
+    for (const Waiter &each : take(waiters_.equal_range({key, once}))) {
         Ask::fail(each.ask.get(), each.trace, Code::OUTCOME_UNKNOWN, why, each.receiver.get());
     }
 }
 
-void AwaitedReplies::end_all(Code code, const std::string &why, std::string_view prefix_of_ids) {
+void AwaitedReplies::end_all(Code code, const std::string &why, const std::string *key) {
     std::vector<Waiter> failed;
     for (auto next = waiters_.begin(); next != waiters_.end();) {
-        if (const auto each = next++; each->first.starts_with(prefix_of_ids)) {
+        if (const auto each = next++; !key || each->first.first == *key) {
             std::ranges::move(take({each, next}), std::back_inserter(failed));
         }
     }

@@ -3,7 +3,7 @@
 // Knows: which ask waits for which id. Must never know: the store, what becomes of a post.
 #pragma once
 
-#include <unordered_map>
+#include <map>
 #include <unordered_set>
 
 #include "core/entity/step/writer_queue.h"
@@ -18,7 +18,7 @@ class AwaitedReplies {
     Status check_room(const store::Post &post);
 
     // Notes the sender of a post. wants_reply: otherwise it gets a Posted.
-    void add(const std::string &once, const Envelope &post, Cell &receiver, bool wants_reply);
+    void add(const store::Receipt &receipt, const Envelope &post, Cell &receiver, bool wants_reply);
 
     // Ends the asks for a post that has its outcome.
     void answer(const store::Receipt &receipt) MOTET_OUTWARD;
@@ -30,11 +30,11 @@ class AwaitedReplies {
     bool has_failed(const ActorRef *ask) const;
 
     // Make the callers repeat their posts. If such a call times out, its error has the last of these texts.
-    void fail(const std::string &once, const std::string &why) MOTET_OUTWARD;
-    void fail_all(const std::string &why) MOTET_OUTWARD { end_all(Code::OUTCOME_UNKNOWN, why, {}); }
+    void fail(const std::string &key, const std::string &once, const std::string &why) MOTET_OUTWARD;
+    void fail_all(const std::string &why) MOTET_OUTWARD { end_all(Code::OUTCOME_UNKNOWN, why, nullptr); }
 
-    // Fails the asks whose ids begin like this. With FAILED, their callers do not repeat them.
-    void end_all(Code code, const std::string &why, std::string_view prefix_of_ids) MOTET_OUTWARD;
+    // Fails the asks of one key, or with nullptr of all. With FAILED, their callers do not repeat them.
+    void end_all(Code code, const std::string &why, const std::string *key) MOTET_OUTWARD;
 
     // Forgets the asks whose callers have given up.
     void sweep();
@@ -46,7 +46,7 @@ class AwaitedReplies {
         TraceContext trace;
         bool wants_reply;
     };
-    using Waiters = std::unordered_multimap<std::string, Waiter>;
+    using Waiters = std::multimap<std::pair<std::string, std::string>, Waiter>;  // by key and idempotency key
 
     std::vector<Waiter> take(std::pair<Waiters::iterator, Waiters::iterator> range);
 

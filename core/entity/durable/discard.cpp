@@ -27,10 +27,10 @@ static Result<int64_t> tell_senders(store::StoreAdmin &store, store::MessageQuer
         randombytes_buf(&batch.nonce, sizeof batch.nonce);
         for (const auto &[row, message] : page.value()) {
             query.after = row;
-            if (const size_t before = batch.posts.size(); message.starts == store::kDiscarded) {
+            if (const size_t before = batch.posts.size(); message.is_discarded) {
                 batch.handled.push_back(row);
-                if (const Origin origin = Origin::of(message);
-                    origin.path != query.path || origin.key != query.key) {  // that would bring an erased key back
+                if (message.sender.path != query.path ||
+                    message.sender.key != query.key) {  // that would bring an erased key back
                     add_outcome(batch, message, &failure);
                 }
                 if (batch.posts.size() > before) {
@@ -61,9 +61,7 @@ Result<store::Erased> erase_and_tell(store::StoreAdmin &store, const store::Acto
     const ByteVector reply = encode_stored_failure(Code::FAILED, kWhy);
     Result<store::Erased> erased =
         store.erase({.actor = actor,
-                     .mark = after ? "" : mark_of_sender(actor),
-                     .anonymous = Origin{Origin::Kind::call}.encode(),
-                     .ids = prefix_of_ids(actor.key),
+                     .anonymous = after ? "" : Origin{Origin::Kind::call}.encode(),
                      .reply = {make_failure(Code::FAILED, kWhy).type, 0, {reply.begin(), reply.end()}},
                      .after = after.value_or(""),
                      .now = now});

@@ -144,8 +144,11 @@ void Followers::confirmed(const std::string &key, const Step &step) {
     for (auto each = entries_.lower_bound({key, ""}); each != entries_.end() && each->first.first == key; ++each) {
         const std::string &what = each->first.second;
         auto &feed = each->second.feed;
-        const auto ends_task = [&what](const store::Reminder &change) {
-            return change.cancels_all() || change.message.name == what;
+        const auto is_of_it = [&what](const store::Message &message) {
+            return message.is_of_task && what == kTaskPrefix + message.name;
+        };
+        const auto ends_task = [&](const store::Reminder &change) {
+            return change.cancels_all() || is_of_it(change.message);
         };
         if (auto *list = std::get_if<ListFeed>(&feed); list && step.rows) {
             list->confirmed(*step.rows, each->second.table);
@@ -153,7 +156,7 @@ void Followers::confirmed(const std::string &key, const Step &step) {
             state->set(*step.save);
         } else if (auto *progress = std::get_if<ProgressFeed>(&feed);
                    progress && (std::ranges::any_of(step.reminders, ends_task) ||
-                                (step.handled && step.handled->name == what && !step.error))) {
+                                (step.handled && is_of_it(*step.handled) && !step.error))) {
             progress->end();
         } else {
             continue;

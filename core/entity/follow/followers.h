@@ -56,6 +56,7 @@ class Followers {
 
   private:
     using Name = std::pair<std::string, std::string>;  // a key, and a list, "state", or a task after kTaskPrefix
+    static constexpr char kTaskPrefix = '\x01';        // with which no list begins
 
     struct Waiter {
         std::shared_ptr<Question> question;

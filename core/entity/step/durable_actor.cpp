@@ -98,7 +98,7 @@ CallRecord::Kind kind_of_call(const Envelope *message, const store::Message *sto
     using Kind = CallRecord::Kind;
     if (stored) {
         const Origin::Kind origin = Origin::kind_of(*stored);
-        return is_of_task(*stored)                                                ? Kind::task_outcome
+        return stored->is_of_task                                                 ? Kind::task_outcome
                : origin == Origin::Kind::outcome || origin == Origin::Kind::reply ? Kind::post_outcome
                : stored->name.empty()                                             ? Kind::post
                                                                                   : Kind::reminder;

@@ -48,7 +48,7 @@ struct Layout {
     // For a cluster. Return the node that runs a partition, and whether this node may claim it now.
     std::function<std::optional<Address>(int32_t number)> owner_of = {};
     std::function<bool(int32_t number)> may_claim = {};
-    std::function<int32_t()> cluster = {};  // returns its number for store::make_owner(), which is above 0
+    std::function<int32_t()> cluster = {};  // returns its number for store::Claim::cluster, which is above 0
     // Returns INCOMPATIBLE if the members that run the actors do not read the store of this node.
     std::function<Status()> check_post = {};
     std::vector<store::TableRef> tables = {};  // see tables_of()

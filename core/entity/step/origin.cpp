@@ -8,7 +8,6 @@
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/post.h"
-#include "core/store/keys.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -30,9 +29,10 @@ uint64_t hash_with_type(const store::Message &message, const auto &hash_of_msgpa
                        (hash ? *hash : stable_hash(message.data)));
 }
 
-void post_back(store::Batch &batch, const Origin &origin, store::Message outcome) {
+void post_back(store::Batch &batch, const store::Message &post, const Origin &origin, store::Message outcome) {
     static const std::string kOfReply = Origin{Origin::Kind::reply}.encode();
-    outcome.actor = {origin.path, origin.key};
+    outcome.actor = post.sender;
+    outcome.sender = {};
     outcome.count = std::max(origin.count, 1);  // the database divides by it
     outcome.origin = kOfReply;
     batch.posts.push_back(post_of(std::move(outcome)));
@@ -46,16 +46,18 @@ store::Message make_posted(const store::Message &post) {
     return posted;
 }
 
-void call_back(store::Batch &batch, const Origin &origin, const Origin::Callback &call, store::Message outcome) {
+void call_back(store::Batch &batch, const store::Message &post, const Origin &origin, const Origin::Callback &call,
+               store::Message outcome) {
     if (!call.type.empty()) {
-        post_back(batch, origin, std::move(outcome));
+        post_back(batch, post, origin, std::move(outcome));
         batch.posts.back().message.origin = Origin{.kind = Origin::Kind::outcome, .done = call}.encode();
     }
 }
 
 void add_receipt(store::Batch &batch, const store::Message &post, Origin origin, std::string type, std::string data) {
-    batch.receipts.push_back({post.actor.path, std::move(origin.key), origin.expires, origin.digest, origin.client,
-                              std::move(type), std::move(data), store::partition_of_key(post.actor.key, post.count)});
+    batch.receipts.push_back({post.actor, std::move(origin.id), origin.expires, origin.digest, origin.client,
+                              std::move(type), std::move(data), origin.is_awaited(),
+                              store::partition_of_key(post.actor.key, post.count)});
 }
 
 void add_failure(store::Batch &batch, const store::Message &post, const Status &failure, bool is_parked) {
@@ -72,11 +74,11 @@ void add_failure(store::Batch &batch, const store::Message &post, const Status &
             encode_body<keys::PostFailed>(origin.is_for_entity ? name_in_text(post.actor) : post.actor.path,
                                           failure.code(), failure.message(), is_parked, post.type, view_of(post.data)));
         notice.trace = post.trace;
-        post_back(batch, origin, std::move(notice));
+        post_back(batch, post, origin, std::move(notice));
     } else if (origin.kind == Origin::Kind::call) {
         store::Message notice = make_failure(failure.code(), failure.message());
         notice.trace = post.trace;
-        call_back(batch, origin, origin.failed, std::move(notice));
+        call_back(batch, post, origin, origin.failed, std::move(notice));
     }
 }
 
@@ -94,24 +96,15 @@ Origin::Kind Origin::kind_of(const store::Message &message) {
 std::string Origin::encode() const {
     const bool has_calls = kind >= Kind::call;
     ByteSink sink;
-    sink.bytes.reserve(64 + key.size() + path.size());
+    sink.bytes.reserve(64 + id.size());
     BodyPacker packer(sink);
-    packer.pack_array(has_calls ? 11 : 9)
-        .pack(static_cast<int>(kind))
-        .pack(key)
-        .pack(path)
-        .pack(count)
-        .pack(is_for_entity);
+    packer.pack_array(has_calls ? 10 : 8).pack(static_cast<int>(kind)).pack(id).pack(count).pack(is_for_entity);
     packer.pack(expires).pack(digest).pack(client).pack(seed);
     if (has_calls) {
         packer.pack_array(2).pack(done.type).pack(done.data);
         packer.pack_array(2).pack(failed.type).pack(failed.data);
     }
     return string_of(sink.bytes);
-}
-
-std::string mark_of_sender(const store::ActorId &actor) {
-    return store::part_of_mark(actor.key) + store::part_of_mark(actor.path);
 }
 
 int64_t digest_of(const store::Message &message, const contract::Schema *reader) {
@@ -140,14 +133,16 @@ std::string message_id_of(const store::Message &message) {
         return store::public_id(message);
     }
     const std::string text = store::store_id_of(origin.seed) +
-                             store::store_id_of(hash_with_type(message, contract::loose_hash_of_content)) + origin.key;
+                             store::store_id_of(hash_with_type(message, contract::loose_hash_of_content)) +
+                             std::to_string(message.actor.key.size()) + ':' + message.actor.key + origin.id;
     return derived_id(message.actor.path + '\0' + text);
 }
 
 store::Post post_of(store::Message message) {
     Origin origin = Origin::of(message);
-    return {std::move(message), origin.kind == Origin::Kind::caller ? std::move(origin.key) : "", origin.expires,
-            origin.digest, origin.client};
+    return {std::move(message), origin.kind == Origin::Kind::caller ? std::move(origin.id) : "",
+            origin.expires,     origin.digest,
+            origin.client,      origin.is_awaited()};
 }
 
 // A sender takes a failure to mean that its post has had no effect, so a reply that cannot be stored fails the step.
@@ -190,9 +185,13 @@ bool reports_failure(const store::Message &post) {
 
 store::Attempt parking_of(const store::Message &post, int32_t attempts, std::string error) {
     const bool is_final = !Origin::of(post).failed.type.empty();
-    return {store::row_of(post), store::Attempt::Then::parks, attempts,
+    return {store::row_of(post),
+            store::Attempt::Then::parks,
+            attempts,
             is_final ? "its sender knows that it has failed, so it can only be discarded: " + error : std::move(error),
-            is_final ? store::kFinal : 0};
+            0,
+            false,
+            is_final};
 }
 
 void add_outcome(store::Batch &batch, const store::Message &post, const store::Message *reply, bool frees_id) {
@@ -208,9 +207,9 @@ void add_outcome(store::Batch &batch, const store::Message &post, const store::M
         add_receipt(batch, post, std::move(origin), reply ? reply->type : name_of_type(types::posted),
                     reply ? reply->data : "\x80");
     } else if (origin.kind == Origin::Kind::actor && reply) {
-        post_back(batch, origin, *reply);
+        post_back(batch, post, origin, *reply);
     } else if (origin.kind == Origin::Kind::call) {
-        call_back(batch, origin, origin.done, reply ? *reply : make_posted(post));
+        call_back(batch, post, origin, origin.done, reply ? *reply : make_posted(post));
     }
 }
 

@@ -21,8 +21,9 @@ struct Origin {
         outcome,  // the message is the outcome of such a post, and its receiver gets the call in `done`
     };
     Kind kind = Kind::none;
-    std::string key = {};        // of the actor; for a caller, the value of store::Post::once
-    std::string path = {};       // of the actor
+    std::string id = {};  // for a caller, its idempotency key; for the outcome of a task, the id of that
+
+    // The message has the actor as its sender.
     int32_t count = 0;           // of its partitions
     bool is_for_entity = false;  // the receiver has a key
 
@@ -42,10 +43,8 @@ struct Origin {
     Callback done = {};
     Callback failed = {};
 
-    static constexpr size_t kRequired = 9;
-    auto fields(auto use) {
-        return use(kind, key, path, count, is_for_entity, expires, digest, client, seed, done, failed);
-    }
+    static constexpr size_t kRequired = 8;
+    auto fields(auto use) { return use(kind, id, count, is_for_entity, expires, digest, client, seed, done, failed); }
 
     // Returns whether the post has come with a wish for its reply, so that no caller has been told that it is stored.
     bool is_awaited() const { return seed != 0; }
@@ -54,13 +53,6 @@ struct Origin {
     static Kind kind_of(const store::Message &message);  // without decoding the rest
     std::string encode() const;
 };
-
-// A post that waits for its reply is withdrawn if its handler fails. So until then, a repetition must not be confirmed
-// either, and only finds the receipt. The lowest bit of its expiry, a millisecond, tells it.
-constexpr store::Millis marked_expiry(store::Millis expires, bool is_awaited) {
-    return (expires + 1) / 2 * 2 + (is_awaited ? 1 : 0);
-}
-inline bool is_awaited(const store::Receipt &pending) { return pending.expires % 2 != 0; }
 
 // A post that its receiver gets at once, without a row. Its step stores only its receipt, or the post if its
 // handler was interrupted.
@@ -72,12 +64,6 @@ inline bool is_same_digest(int64_t first, int64_t second) {
     return first >> 32 == second >> 32 || static_cast<uint32_t>(first) == static_cast<uint32_t>(second);
 }
 int64_t digest_of(const store::Message &message, const contract::Schema *reader);
-
-// Returns how the values of store::Post::once begin for one key, and for no other.
-inline std::string prefix_of_ids(const std::string &key) { return std::to_string(key.size()) + ":" + key; }
-
-// Returns the bytes by which the store finds the posts that an actor has sent; see store::kBytesBeforeMark.
-std::string mark_of_sender(const store::ActorId &actor);
 
 // Returns a cryptographic hash of the input, as 32 hexadecimal digits.
 std::string derived_id(const std::string &input);

@@ -13,10 +13,6 @@
 
 namespace motet::durable {
 
-// The timeout and the outcome of a task are a stored message of its entity, with this before the name of the task. No
-// reminder has such a name.
-constexpr char kTaskPrefix = '\x01';
-
 constexpr Nanos kProgressPause = 500 * kMillisecond;
 constexpr size_t kMaxProgressBytes = size_t{15} << 20;  // of one task
 

@@ -19,7 +19,7 @@ bool renew(store::Message &reminder, const store::Reminder &change) {
 void apply_reminders(const Step &step, std::list<store::Message> &messages) {
     for (const store::Reminder &change : step.reminders) {
         messages.remove_if([&](store::Message &each) {
-            return change.cancels_all() ? !each.name.empty() : each.name == change.message.name && !renew(each, change);
+            return change.cancels_all() ? !each.name.empty() : each.has_name_of(change.message) && !renew(each, change);
         });
     }
 }
@@ -70,13 +70,14 @@ void BatchBuilder::add_handled(const store::ActorId &actor, int32_t partition, c
 void BatchBuilder::add_reminder(const store::ActorId &actor, const store::Reminder &change) {
     using Change = store::Reminder::Change;
     if (change.cancels_all()) {  // later changes must follow it, and so cannot be merged into earlier ones
-        for (auto each = reminders_.lower_bound({&actor, ""});
-             each != reminders_.end() && each->first.first == &actor;) {
+        for (auto each = reminders_.lower_bound({&actor, "", false});
+             each != reminders_.end() && std::get<0>(each->first) == &actor;) {
             each = reminders_.erase(each);
         }
         return batch_.reminders.push_back(change);
     }
-    const auto [found, is_first] = reminders_.emplace(std::pair(&actor, change.message.name), batch_.reminders.size());
+    const auto [found, is_first] =
+        reminders_.emplace(std::tuple(&actor, change.message.name, change.message.is_of_task), batch_.reminders.size());
     if (is_first) {
         batch_.reminders.push_back(change);
     } else if (store::Reminder &earlier = batch_.reminders[found->second]; !renew(earlier.message, change)) {

@@ -79,7 +79,7 @@ class BatchBuilder {
     store::Batch batch_;
     RowBatcher rows_;
     PooledMap<size_t> saves_;  // their positions in the batch, by the address of the ActorId
-    std::map<std::pair<const store::ActorId *, std::string>, size_t> reminders_;
+    std::map<std::tuple<const store::ActorId *, std::string, bool>, size_t> reminders_;
 };
 
 }  // namespace motet::durable

@@ -244,8 +244,8 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     if (!row.ok()) {
         return std::move(row.status());
     }
-    Origin origin{callbacks ? Origin::Kind::call : Origin::Kind::actor, actor_.id.key, actor_.id.path,
-                  actor_.partition->layout->count, layout->has_entities()};
+    Origin origin{callbacks ? Origin::Kind::call : Origin::Kind::actor, "", actor_.partition->layout->count,
+                  layout->has_entities()};
     if (callbacks) {
         for (const auto &[given, stored] :
              {std::pair(callbacks->done, &origin.done), {callbacks->failed, &origin.failed}}) {
@@ -255,6 +255,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
         }
     }
     row.value().origin = origin.encode();
+    row.value().sender = actor_.id;
     const OpenStep::Access open(actor_.open_step(), number_);
     Result<Step *> step = open.writable(size_of(row.value()));
     if (step.ok()) {

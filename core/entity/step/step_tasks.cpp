@@ -53,13 +53,14 @@ void change_task(Step &step, store::Task task, store::Message timeout = {}) {
     timeout.actor = {task.path, task.key};
     timeout.count = task.count;
     timeout.name = task.name;
+    timeout.is_of_task = true;
     const Change change = timeout.type.empty() ? Change::cancel : Change::replace;
     step.reminders.push_back({change, std::move(timeout)});
     step.tasks.push_back(std::make_shared<const store::Task>(std::move(task)));
 }
 
 store::Task task_named(const DurableActor &actor, std::string_view name) {
-    return {actor.id.path, actor.id.key, actor.partition->layout->count, kTaskPrefix + std::string(name)};
+    return {actor.id.path, actor.id.key, actor.partition->layout->count, std::string(name)};
 }
 
 // After a restore, or a failover that loses commits, a stored message is handled again although its task may have run.
@@ -89,18 +90,18 @@ std::string TaskTerms::encode() const {
 }
 
 std::string TaskTerms::origin_of(const Origin::Callback &call) const {
-    return Origin{.kind = Origin::Kind::outcome, .key = id, .done = call}.encode();
+    return Origin{.kind = Origin::Kind::outcome, .id = id, .done = call}.encode();
 }
 
 Status task_timeout(const store::Task &task, store::Millis deadline) {
-    return {Code::TIMEOUT, "the task " + excerpt(task.name.substr(1)) + " of the kind " + task.kind +
-                               " has not ended within " + std::to_string(deadline - task.started) + " ms"};
+    return {Code::TIMEOUT, "the task " + excerpt(task.name) + " of the kind " + task.kind + " has not ended within " +
+                               std::to_string(deadline - task.started) + " ms"};
 }
 
 // A parked timeout must stay in the store. If an outcome has replaced it meanwhile, the actor gets that instead.
 void end_late_task(Step &step) {
     const store::Message *message = step.handled.get();
-    if (!message || message->due == store::kPost || !is_of_task(*message) || (step.error && !step.parks)) {
+    if (!message || message->due == store::kPost || !message->is_of_task || (step.error && !step.parks)) {
         return;
     }
     change_task(step, {message->actor.path, message->actor.key, message->count, message->name});
@@ -182,10 +183,10 @@ const char *StepRef::task_id(std::string_view name) const {
     }
     std::string id;
     if (name.empty()) {
-        id = step->handled && is_of_task(*step->handled) ? Origin::of(*step->handled).key : "";
+        id = step->handled && step->handled->is_of_task ? Origin::of(*step->handled).id : "";
     } else {
         const auto last = std::find_if(step->tasks.rbegin(), step->tasks.rend(), [&](const store::TaskChange &task) {
-            return task->name.empty() || std::string_view(task->name).substr(1) == name;
+            return task->name.empty() || task->name == name;
         });
         id = last == step->tasks.rend() ? "" : TaskTerms::of(**last).id;
     }

@@ -6,7 +6,6 @@
 #pragma once
 
 #include "core/entity/step/origin.h"
-#include "core/entity/step/progress.h"
 #include "core/entity/step/step.h"
 
 namespace motet::durable {
@@ -29,8 +28,6 @@ struct TaskTerms {
     // Returns the origin of the message that makes one of the two calls.
     std::string origin_of(const Origin::Callback &call) const;
 };
-
-inline bool is_of_task(const store::Message &message) { return message.name.starts_with(kTaskPrefix); }
 
 // Returns the failure of a task that has reached its deadline.
 Status task_timeout(const store::Task &task, store::Millis deadline);

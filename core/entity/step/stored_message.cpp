@@ -116,13 +116,14 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     const Nanos lasts =
         std::max(layout.settings.remember_ids, fields->client != 0 ? std::min(repeats, kLongestOfClient) : repeats);
     Origin origin{.kind = Origin::Kind::caller,
-                  .key = prefix_of_ids(key) + std::string(fields->id),
-                  .expires = marked_expiry(wall_time(system) + lasts / kMillisecond, call != nullptr),
+                  .id = std::string(fields->id),
+                  .expires = wall_time(system) + lasts / kMillisecond,
                   .digest = digest_of(row.value(), Contracts::of(system).reader_of(row.value().type)),
                   .client = static_cast<int64_t>(fields->client),
                   .seed = call ? seed | 1 : 0};
     row.value().origin = origin.encode();
-    return OpenedPost{{std::move(row.value()), std::move(origin.key), origin.expires, origin.digest, origin.client},
+    return OpenedPost{{std::move(row.value()), std::move(origin.id), origin.expires, origin.digest, origin.client,
+                       origin.is_awaited()},
                       call != nullptr,
                       fields->is_repeated};
 }

@@ -21,7 +21,8 @@ inline store::Millis wall_time(const System &system) { return system.clock().now
 
 // Returns about how much memory a stored message takes.
 inline size_t size_of(const store::Message &message) {
-    return sizeof message + message.actor.key.size() + message.data.size() + message.origin.size();
+    return sizeof message + message.actor.key.size() + message.data.size() + message.origin.size() +
+           message.sender.key.size();
 }
 
 // Returns a row with only a type and data. Errors: INVALID, TOO_LARGE.

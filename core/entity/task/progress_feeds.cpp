@@ -40,7 +40,7 @@ Status ProgressFeeds::add(Number number, const store::Task &task, bool is_of_ent
     }
     if (found == feeds_.end()) {
         const Progress head{{}, {}, static_cast<uint64_t>(task.serial), task.started, task.runs, 0, {}};
-        Feed feed{is_of_entity ? entity_of_task(system_, task) : nullptr, task.name.substr(1), task.type, head};
+        Feed feed{is_of_entity ? entity_of_task(system_, task) : nullptr, task.name, task.type, head};
         found = feeds_.emplace(number, std::move(feed)).first;
     }
     Feed &feed = found->second;

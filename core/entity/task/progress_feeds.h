@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "core/entity/step/progress.h"
 #include "core/entity/step/step_tasks.h"
 #include "core/entity/task/task_inbox.h"
 #include "core/local/actor/system.h"

@@ -308,8 +308,7 @@ void TaskAttempts::log(LogLevel level, const Attempt &attempt, const std::string
     const char *topic = level == LogLevel::error ? "failed tasks" : "attempts of tasks";
     if (const std::optional<std::string> more = system_.log().admit(topic, system_.clock().mono())) {
         system_.log().write(level, [&] {
-            return "the task " + excerpt(task.name.substr(1)) + " of " + name_in_text({task.path, task.key}) + " " +
-                   what + *more;
+            return "the task " + excerpt(task.name) + " of " + name_in_text({task.path, task.key}) + " " + what + *more;
         });
     }
 }

@@ -6,7 +6,7 @@ namespace motet::durable {
 
 constexpr Nanos kClaimAgain = 250 * kMillisecond;
 
-static int32_t cluster_in_owner(const Layout &layout) { return layout.is_plain() ? 0 : layout.cluster(); }
+static int32_t cluster_in_claim(const Layout &layout) { return layout.is_plain() ? 0 : layout.cluster(); }
 
 // A claim makes the reminders for the start of its partition due, which takes long if there are many. So one request
 // has only as many claims as the store makes in a moment, and the partitions for which an actor waits come first.
@@ -33,7 +33,7 @@ Status Claimer::choose(Round &round) {
         const Layout &layout = *hosted.partition->layout;
         const bool is_first = chosen_.empty() || chosen_.back().path != path;
         Result<bool> may_claim = !hosted.is_over() && (layout.is_plain() || layout.may_claim(number));
-        if (const int32_t cluster = cluster_in_owner(layout); may_claim.value() && is_first && cluster != 0) {
+        if (const int32_t cluster = cluster_in_claim(layout); may_claim.value() && is_first && cluster != 0) {
             may_claim = paths_.admits(path, cluster);
         }
         if (!may_claim.ok()) {
@@ -57,8 +57,8 @@ void Claimer::decide(bool may_claim, Nanos now) {
     if (may_claim) {
         const auto &[path, number] = hosted.partition->id;
         const Layout &layout = *hosted.partition->layout;
-        const int64_t owner = store::make_owner(cluster_in_owner(layout), system_.secret_number());
-        chosen_.push_back({path, number, layout.count, owner, fence_.node()});
+        const int64_t owner = static_cast<int64_t>(system_.secret_number() | 1);
+        chosen_.push_back({path, number, layout.count, owner, fence_.node(), cluster_in_claim(layout)});
     } else {
         hosted.claim_at = now + kClaimAgain;
         hosted.release_unloaded();

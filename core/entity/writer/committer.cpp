@@ -107,7 +107,7 @@ bool Committer::gathers(bool has_changes, Nanos now) {
 
 // The store frees an id before it adds posts. So in one batch, a mere repetition of the failed post would run again.
 static bool repeats_id(const store::Batch &batch, const store::Message &failed) {
-    const std::string once = Origin::of(failed).key;
+    const std::string once = Origin::of(failed).id;
     return std::ranges::any_of(
         batch.posts, [&](const store::Post &each) { return each.once == once && each.message.actor == failed.actor; });
 }
@@ -258,7 +258,7 @@ void Committer::confirm(bool has_repeats, Nanos begin) {
     }
     open_->is_upkeep ? parts_.upkeep.confirmed(begin, now.mono) : confirm_steps(open_->steps, now);
     for (const store::Receipt &receipt : batch.receipts) {
-        if (PartitionWriter *hosted = parts_.partitions.find({receipt.path, receipt.partition});
+        if (PartitionWriter *hosted = parts_.partitions.find({receipt.actor.path, receipt.partition});
             hosted && !parts_.upkeep.delays(receipt)) {
             hosted->replies.answer(receipt);
         }

@@ -46,7 +46,7 @@ Status Fence::recheck(std::span<const store::Claim> claims, Nanos now) {
         lose_all(Code::NOT_STORED, now);
         return {};
     }
-    if (std::ranges::equal(claims, found.value().claims, {}, &store::Claim::owner, &store::Claim::owner)) {
+    if (std::ranges::equal(found.value().claims, claims, &store::Claim::admits)) {
         return {Code::IO, "a query was answered from an outdated copy; send all statements of Motet to the primary"};
     }
     return meet_owners(claims, found.value().claims, now);
@@ -57,12 +57,11 @@ Status Fence::meet_owners(std::span<const store::Claim> own, std::span<const sto
     std::set<const PartitionWriter *> met;
     for (size_t i = 0; i < own.size(); ++i) {
         PartitionWriter *hosted = partitions_.find({own[i].path, own[i].partition});
-        if (stored[i].owner == own[i].owner || !hosted || !met.insert(hosted).second) {
+        if (stored[i].admits(own[i]) || !hosted || !met.insert(hosted).second) {
             continue;
         }
         partitions_.change(*hosted);
-        const bool is_suspended =
-            stored[i].owner == store::suspended(own[i].owner) && hosted->claim && !hosted->is_over();
+        const bool is_suspended = stored[i].owner == own[i].owner && hosted->claim && !hosted->is_over();
         Result<bool> resumed = is_suspended ? resume(*hosted, now) : false;
         if (!resumed.ok()) {
             return std::move(resumed.status());

@@ -109,10 +109,10 @@ void PartitionWriter::edited(const std::string &key, bool is_erased, Nanos now) 
     if (is_erased) {
         Step deletion;
         deletion.reminders.push_back({store::Reminder::Change::cancel, {}});
-        followers.confirmed(key, deletion);                      // ends the progress of its tasks
-        replies.end_all(Code::FAILED, why, prefix_of_ids(key));  // a repetition would bring the data back
+        followers.confirmed(key, deletion);        // ends the progress of its tasks
+        replies.end_all(Code::FAILED, why, &key);  // a repetition would bring the data back
     } else if (const store::Receipt *unstored = deliveries->find_unstored(key)) {
-        replies.fail(unstored->once, why);
+        replies.fail(key, unstored->once, why);
     }
     followers.fail_all(why, &key);
     if (const auto found = actors_.find(key); found != actors_.end()) {
@@ -143,7 +143,7 @@ std::shared_ptr<const Step> PartitionWriter::reject(Cell &cell, const Status &wh
     std::shared_ptr<const Step> step = actor.lose(Code::NOT_STORED, later, failure);
     if (const store::Receipt *unstored = deliveries->find_unstored(actor.id.key);
         unstored && !(step && step->handled)) {
-        replies.fail(unstored->once, later);
+        replies.fail(actor.id.key, unstored->once, later);
     }
     deliveries->dropped(actor.id.key, step.get(), now);
     return step;
@@ -227,7 +227,7 @@ int64_t PartitionWriter::add_post(System &system, const Ptr<Cell> &cell, OwnedEn
     Taken &taken = own.front();
     taken.actor = cell;
     taken.wants_reply = opened.value().wants_reply;
-    taken.receipt = {{}, stored.once, stored.expires, stored.digest, stored.client};
+    taken.receipt = {actor.id, stored.once, stored.expires, stored.digest, stored.client, {}, {}, stored.is_awaited};
     if (const store::Receipt *running = deliveries->find_unstored(actor.id.key);
         running && running->once == stored.once) {
         taken.post = std::move(post);
@@ -286,11 +286,12 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
     if (is_stored && known.type.empty()) {
         deliveries->expect(actor.id.key, now);
     }
-    if (is_stored && !taken.wants_reply && !(known.type.empty() && is_awaited(known))) {
+    // A post that waits for its reply is withdrawn if its handler fails. So until then, a repetition is not confirmed.
+    if (is_stored && !taken.wants_reply && !(known.type.empty() && known.is_awaited)) {
         return incoming.confirm(std::move(taken.post));
     }
     if (known.type.empty()) {
-        replies.add(taken.receipt.once, *taken.post, *taken.actor, taken.wants_reply);
+        replies.add(taken.receipt, *taken.post, *taken.actor, taken.wants_reply);
     } else {
         AwaitedReplies::answer(known, *taken.post->sender(), *taken.actor, taken.post->trace());
     }
@@ -300,10 +301,9 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
 void PartitionWriter::add_unsettled(store::Recall &recall) const {
     recall.claims.push_back(*claim);
     for (const Taken &each : unsettled_) {
-        const std::string &key = DurableActor::of(each.actor.get())->id.key;
-        const bool lists = each.kind == Taken::Kind::unstored && ids_.lacks_stored(key);
+        const store::ActorId &actor = each.receipt.actor;
         recall.ids.push_back(
-            {partition->id.first, each.receipt.once, lists ? static_cast<int32_t>(prefix_of_ids(key).size()) : 0});
+            {actor, each.receipt.once, each.kind == Taken::Kind::unstored && ids_.lacks_stored(actor.key)});
     }
 }
 
@@ -368,7 +368,8 @@ void PartitionWriter::confirmed(Cell &cell, const Step &step, Now now) {
         report_parked(cell, step);
     } else if (step.error) {
         if (const Origin origin = Origin::of(*step.handled); origin.kind == Origin::Kind::caller) {
-            replies.fail(origin.key, "its handler has failed, and will run again: " + *step.error);
+            replies.fail(step.handled->actor.key, origin.id,
+                         "its handler has failed, and will run again: " + *step.error);
         }
     } else if (step.reply && is_engines(step.reply->type) && !reports_failure(*step.handled)) {
         warn_of_failure(cell, step);

@@ -188,12 +188,7 @@ void TableUpkeep::edited(const store::ActorId &actor) {
 }
 
 bool TableUpkeep::delays(const store::Receipt &receipt) {
-    const size_t colon = receipt.once.find(':');  // see prefix_of_ids()
-    const auto found =
-        clears_.empty() || colon == std::string::npos
-            ? clears_.end()
-            : clears_.find(
-                  {receipt.path, receipt.once.substr(colon + 1, std::strtoul(receipt.once.c_str(), nullptr, 10))});
+    const auto found = clears_.find(receipt.actor);
     if (found != clears_.end()) {
         found->second.receipts.push_back(receipt);
     }

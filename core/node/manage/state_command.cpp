@@ -121,20 +121,18 @@ std::string due_text(store::Millis due) {
 
 // All but its payload.
 std::string message_members(const store::Message &message) {
-    const bool is_of_task = durable::is_of_task(message);
+    const bool is_of_task = message.is_of_task;
     return text_member("id", store::public_id(message)) + "," + actor_members(message.actor) + "," +
            text_member("type", message.type) + "," + text_member("due", due_text(message.due)) + "," +
            time_member("stored", message.stored) + "," + text_member("reminder", is_of_task ? "" : message.name) + "," +
-           text_member("task", is_of_task ? message.name.substr(1) : "") + "," +
-           text_member("schedule", message.schedule) + ",\"attempts\":" + std::to_string(message.attempts) + "," +
-           text_member("error", message.error);
+           text_member("task", is_of_task ? message.name : "") + "," + text_member("schedule", message.schedule) +
+           ",\"attempts\":" + std::to_string(message.attempts) + "," + text_member("error", message.error);
 }
 
 std::string stored_message_line(const StateCommand &command, const store::Message &message) {
     if (!command.json && !command.with_values) {
         return line_with_tabs({store::public_id(message), message.actor.path, message.actor.key, message.type,
-                               due_text(message.due),
-                               durable::is_of_task(message) ? "task " + message.name.substr(1) : message.name,
+                               due_text(message.due), message.is_of_task ? "task " + message.name : message.name,
                                std::to_string(message.attempts), message.error});
     }
     return "{" + message_members(message) +
@@ -167,16 +165,15 @@ std::string json_of_row(const StateCommand &command, const store::KeyView::Row &
 }
 
 std::string json_of_task(const store::KeyView::Task &found, store::Millis now) {
-    const auto &[task, node] = found;
-    const char *const status = !node.empty()                ? "running"
-                               : task.due == store::kParked ? "paused"
-                               : task.due > now             ? "delayed"
-                                                            : "waiting";
-    return "{" + text_member("name", std::string_view(task.name).substr(task.name.empty() ? 0 : 1)) + "," +
-           text_member("id", durable::TaskTerms::of(task).id) + "," + text_member("kind", task.kind) + "," +
-           text_member("type", task.type) + "," + text_member("status", status) + "," + text_member("node", node) +
-           ",\"attempts\":" + std::to_string(task.attempts) + "," + text_member("error", task.error) + "," +
-           time_member("since", task.started) + "}";
+    const auto &[task, node, is_paused] = found;
+    const char *const status = !node.empty()    ? "running"
+                               : is_paused      ? "paused"
+                               : task.due > now ? "delayed"
+                                                : "waiting";
+    return "{" + text_member("name", task.name) + "," + text_member("id", durable::TaskTerms::of(task).id) + "," +
+           text_member("kind", task.kind) + "," + text_member("type", task.type) + "," + text_member("status", status) +
+           "," + text_member("node", node) + ",\"attempts\":" + std::to_string(task.attempts) + "," +
+           text_member("error", task.error) + "," + time_member("since", task.started) + "}";
 }
 
 // No table has the time of each step, because that would cost a write. But all that a step stores has its time.
@@ -188,7 +185,7 @@ store::Millis last_step_of(const store::KeyView &view) {
     for (const auto &[message, size] : view.sent.found) {
         last = std::max(last, message.stored);
     }
-    for (const auto &[task, node] : view.tasks) {
+    for (const auto &[task, node, is_paused] : view.tasks) {
         last = std::max(last, task.started);
     }
     return last;
@@ -358,8 +355,7 @@ bool is_empty(const store::KeyView &view) {
 // A mistyped key must not look like an erased one.
 Status erase_key(const StateCommand &command, store::Store &store, store::Millis now, Result<std::string> &outcome) {
     const store::ActorId actor{command.path, command.key.value_or("")};
-    Result<store::KeyView> before =
-        command.continues ? store::KeyView() : store.admin().view_key({actor, durable::mark_of_sender(actor), 0});
+    Result<store::KeyView> before = command.continues ? store::KeyView() : store.admin().view_key({actor, 0});
     if (!before.ok()) {
         return std::move(before.status());
     }
@@ -531,9 +527,8 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
     case Verb::parked:
         return answer(store.admin().list_messages({path, key, verb == Verb::parked, after}), page);
     case Verb::show:
-        return answer(
-            store.admin().view_key({actor, durable::mark_of_sender(actor), kMostShown, with_values ? kMostOfValue : 0}),
-            [&](const store::KeyView &view) { return json_of_view(*this, actor, view, now); });
+        return answer(store.admin().view_key({actor, kMostShown, with_values ? kMostOfValue : 0}),
+                      [&](const store::KeyView &view) { return json_of_view(*this, actor, view, now); });
     case Verb::put:
         return unless_rejected(put_state(*this, store, now, outcome), outcome);
     case Verb::erase:

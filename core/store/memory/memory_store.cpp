@@ -149,13 +149,14 @@ Result<bool> MemoryDatabase::commit(const Batch &batch, bool *has_repeats) {
     return sql().commits().commit(unchecked, has_repeats);
 }
 
-class MemoryStore final : public Store, StoreCommits, StoreQueries, StoreAdmin {
+// One connection to the database, through which each request meets its faults.
+class MemoryLink {
   public:
-    explicit MemoryStore(std::shared_ptr<MemoryDatabase> database) : database_(std::move(database)) {}
+    explicit MemoryLink(std::shared_ptr<MemoryDatabase> database) : database_(std::move(database)) {}
 
-    std::string name() const override { return "memory"; }
+    MemoryDatabase &database() { return *database_; }
 
-    Result<std::string> open(const std::string &system) override {
+    Result<std::string> open(const std::string &system) {
         const std::lock_guard lock(database_->mutex_);
         is_open_ = false;
         if (Status status = reach(); !status.ok()) {
@@ -173,180 +174,13 @@ class MemoryStore final : public Store, StoreCommits, StoreQueries, StoreAdmin {
         return database_->id_;
     }
 
-    Status claim(std::span<const Claim> claims, int64_t new_writer) override {
-        const auto unanswered = [&] {
-            write_unanswered([copy = std::vector(claims.begin(), claims.end()), new_writer](MemoryDatabase &database) {
-                (void)database.sql().commits().claim(copy, new_writer);
-            });
-        };
-        return request([&](Store &sql) { return sql.commits().claim(claims, new_writer); }, unanswered);
-    }
+    void interrupt() { is_interrupted_ = true; }
 
-    Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
-        return request([&](Store &sql) { return sql.commits().check(claims, writer); });
-    }
-
-    Result<int64_t> revision_if_idle(LastCommit last, Millis now) override {
-        return request([&](Store &sql) { return sql.commits().revision_if_idle(last, now); });
-    }
-
-    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
-        return request([&](Store &) { return database_->load(load); });
-    }
-
-    Result<std::vector<Due>> read(const Read &read) override {
-        return request([&](Store &) { return database_->read(read); });
-    }
-
-    Result<bool> commit(const Batch &batch, bool *has_repeats) override {
-        const auto unanswered = [&] {
-            write_unanswered([batch](MemoryDatabase &database) { (void)database.commit(batch, nullptr); });
-        };
-        return request([&](Store &) { return database_->commit(batch, has_repeats); }, unanswered);
-    }
-
-    Status create_tables(std::span<const TableRef> tables) override {
-        const auto unanswered = [&] {
-            write_unanswered([copy = std::vector(tables.begin(), tables.end())](MemoryDatabase &database) {
-                (void)database.sql().queries().create_tables(copy);
-            });
-        };
-        return request([&](Store &sql) { return sql.queries().create_tables(tables); }, unanswered);
-    }
-
-    Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
-        return request([&](Store &sql) { return sql.queries().list_tables(path); });
-    }
-
-    Result<std::vector<FoundRows>> scan(const Scan &scan) override {
-        return request([&](Store &) { return database_->scan(scan); });
-    }
-
-    Result<std::vector<Clear>> list_clears() override {
-        return request([&](Store &sql) { return sql.commits().list_clears(); });
-    }
-
-    Result<std::vector<Published>> list_published(const std::string &path) override {
-        return request([&](Store &sql) { return sql.queries().list_published(path); });
-    }
-
-    Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
-                                                   int32_t most) override {
-        return request([&](Store &sql) { return sql.queries().list_row_keys(table, after, most); });
-    }
-
-    Result<ExchangedTasks> exchange_tasks(const TaskExchange &exchange) override {
-        const auto unanswered = [&] {
-            write_unanswered(
-                [exchange](MemoryDatabase &database) { (void)database.sql().queries().exchange_tasks(exchange); });
-        };
-        return request([&](Store &sql) { return sql.queries().exchange_tasks(exchange); }, unanswered);
-    }
-
-    Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
-        return request([&](Store &sql) { return sql.queries().list_states(query); });
-    }
-
-    Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
-        return request([&](Store &sql) { return sql.queries().list_keys(first, most); });
-    }
-
-    Result<KeyView> view_key(const KeyQuery &query) override {
-        return request([&](Store &sql) { return sql.admin().view_key(query); });
-    }
-
-    Result<std::shared_ptr<const State>> put(const Put &put) override {
-        return request([&](Store &sql) { return sql.admin().put(put); });
-    }
-
-    Result<Erased> erase(const Erasure &erasure) override {
-        return request([&](Store &sql) { return sql.admin().erase(erasure); });
-    }
-
-    Result<Unfinished> finish_edit(const ActorId &actor, Millis now) override {
-        return request([&](Store &sql) { return sql.admin().finish_edit(actor, now); });
-    }
-
-    Result<Resumed> resume(const Resume &resume) override {
-        const auto unanswered = [&] {
-            write_unanswered([resume](MemoryDatabase &database) { (void)database.sql().commits().resume(resume); });
-        };
-        return request([&](Store &sql) { return sql.commits().resume(resume); }, unanswered);
-    }
-
-    Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
-        return request([&](Store &sql) { return sql.admin().list_messages(query); });
-    }
-
-    Result<std::vector<Recalled>> recall(const Recall &recall) override {
-        return request([&](Store &) { return database_->recall(recall); });
-    }
-
-    Result<int64_t> retry(const Selection &selection) override {
-        return request([&](Store &sql) { return sql.admin().retry(selection); });
-    }
-
-    Result<int64_t> discard(const Selection &selection) override {
-        return request([&](Store &sql) { return sql.admin().discard(selection); });
-    }
-
-    Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
-        return request([&](Store &sql) { return sql.queries().survey(claims, now); });
-    }
-
-    Result<Inspection> inspect(std::span<const std::string> paths, Millis now) override {
-        return request([&](Store &sql) { return sql.queries().inspect(paths, now); });
-    }
-
-    Status backup(const std::string &) override {
-        return {Code::INVALID, "only a SQLite store can write a backup, and this one is in memory"};
-    }
-
-    Status heartbeat(const Heartbeat &heartbeat) override {
-        return request([&](Store &sql) { return sql.queries().heartbeat(heartbeat); });
-    }
-
-    Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
-        return request([&](Store &sql) { return sql.admin().list_paths(query); });
-    }
-
-    Result<Rival> find_rival(const RivalQuery &query) override {
-        return request([&](Store &sql) { return sql.commits().find_rival(query); });
-    }
-
-    Result<Moved> move_path(const Move &move) override {
-        return request([&](Store &sql) { return sql.admin().move_path(move); });
-    }
-
-    Result<bool> has_node(const std::string &node, Millis now) override {
-        return request([&](Store &sql) { return sql.queries().has_node(node, now); });
-    }
-
-    Result<Fork> fork(Millis) override { return Status(Code::INVALID, "a store in memory has no copies"); }
-
-    StoreCommits &commits() override { return *this; }
-    StoreQueries &queries() override { return *this; }
-    StoreAdmin &admin() override { return *this; }
-
-    Status commit_outcomes(const Batch &batch) override { return std::move(commit(batch, nullptr).status()); }
-
-    void interrupt() override { is_interrupted_ = true; }
-
-    Nanos delay() override {
+    Nanos delay() {
         const std::lock_guard lock(database_->mutex_);
         const bool is_slow = database_->random_.unit() < database_->faults_ * kSlowShare;
         return kMillisecond / 2 +
                static_cast<Nanos>(database_->random_.below(is_slow ? 499 * kMillisecond : kMillisecond));
-    }
-
-  private:
-    static constexpr double kSlowShare = 0.25;  // of the faults
-
-    Status reach() const {
-        if (is_interrupted_) {
-            return store_is_interrupted();
-        }
-        return database_->is_away_ ? Status(Code::IO, "the simulated store is away") : Status();
     }
 
     // Returns the result of `answer`. After a fault it runs `unanswered` instead. Both need the lock.
@@ -383,9 +217,219 @@ class MemoryStore final : public Store, StoreCommits, StoreQueries, StoreAdmin {
         }
     }
 
+  private:
+    static constexpr double kSlowShare = 0.25;  // of the faults
+
+    Status reach() const {
+        if (is_interrupted_) {
+            return store_is_interrupted();
+        }
+        return database_->is_away_ ? Status(Code::IO, "the simulated store is away") : Status();
+    }
+
     const std::shared_ptr<MemoryDatabase> database_;
     bool is_open_ = false;
     std::atomic<bool> is_interrupted_ = false;
+};
+
+class MemoryCommits final : public StoreCommits {
+  public:
+    explicit MemoryCommits(MemoryLink &link) : link_(link) {}
+
+    Status claim(std::span<const Claim> claims, int64_t new_writer) override {
+        const auto unanswered = [&] {
+            link_.write_unanswered(
+                [copy = std::vector(claims.begin(), claims.end()), new_writer](MemoryDatabase &database) {
+                    (void)database.sql().commits().claim(copy, new_writer);
+                });
+        };
+        return link_.request([&](Store &sql) { return sql.commits().claim(claims, new_writer); }, unanswered);
+    }
+
+    Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
+        return link_.request([&](Store &sql) { return sql.commits().check(claims, writer); });
+    }
+
+    Result<bool> commit(const Batch &batch, bool *has_repeats) override {
+        const auto unanswered = [&] {
+            link_.write_unanswered([batch](MemoryDatabase &database) { (void)database.commit(batch, nullptr); });
+        };
+        return link_.request([&](Store &) { return link_.database().commit(batch, has_repeats); }, unanswered);
+    }
+
+    Result<Resumed> resume(const Resume &resume) override {
+        const auto unanswered = [&] {
+            link_.write_unanswered(
+                [resume](MemoryDatabase &database) { (void)database.sql().commits().resume(resume); });
+        };
+        return link_.request([&](Store &sql) { return sql.commits().resume(resume); }, unanswered);
+    }
+
+    Result<std::vector<Due>> read(const Read &read) override {
+        return link_.request([&](Store &) { return link_.database().read(read); });
+    }
+
+    Result<int64_t> revision_if_idle(LastCommit last, Millis now) override {
+        return link_.request([&](Store &sql) { return sql.commits().revision_if_idle(last, now); });
+    }
+
+    Result<Rival> find_rival(const RivalQuery &query) override {
+        return link_.request([&](Store &sql) { return sql.commits().find_rival(query); });
+    }
+
+    Result<std::vector<Clear>> list_clears() override {
+        return link_.request([&](Store &sql) { return sql.commits().list_clears(); });
+    }
+
+  private:
+    MemoryLink &link_;
+};
+
+class MemoryQueries final : public StoreQueries {
+  public:
+    explicit MemoryQueries(MemoryLink &link) : link_(link) {}
+
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+        return link_.request([&](Store &) { return link_.database().load(load); });
+    }
+
+    Result<std::vector<Recalled>> recall(const Recall &recall) override {
+        return link_.request([&](Store &) { return link_.database().recall(recall); });
+    }
+
+    Result<std::vector<FoundRows>> scan(const Scan &scan) override {
+        return link_.request([&](Store &) { return link_.database().scan(scan); });
+    }
+
+    Result<ExchangedTasks> exchange_tasks(const TaskExchange &exchange) override {
+        const auto unanswered = [&] {
+            link_.write_unanswered(
+                [exchange](MemoryDatabase &database) { (void)database.sql().queries().exchange_tasks(exchange); });
+        };
+        return link_.request([&](Store &sql) { return sql.queries().exchange_tasks(exchange); }, unanswered);
+    }
+
+    Status heartbeat(const Heartbeat &heartbeat) override {
+        return link_.request([&](Store &sql) { return sql.queries().heartbeat(heartbeat); });
+    }
+
+    Result<bool> has_node(const std::string &node, Millis now) override {
+        return link_.request([&](Store &sql) { return sql.queries().has_node(node, now); });
+    }
+
+    Status create_tables(std::span<const TableRef> tables) override {
+        const auto unanswered = [&] {
+            link_.write_unanswered([copy = std::vector(tables.begin(), tables.end())](MemoryDatabase &database) {
+                (void)database.sql().queries().create_tables(copy);
+            });
+        };
+        return link_.request([&](Store &sql) { return sql.queries().create_tables(tables); }, unanswered);
+    }
+
+    Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
+        return link_.request([&](Store &sql) { return sql.queries().list_tables(path); });
+    }
+
+    Result<std::vector<Published>> list_published(const std::string &path) override {
+        return link_.request([&](Store &sql) { return sql.queries().list_published(path); });
+    }
+
+    Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
+                                                   int32_t most) override {
+        return link_.request([&](Store &sql) { return sql.queries().list_row_keys(table, after, most); });
+    }
+
+    Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
+        return link_.request([&](Store &sql) { return sql.queries().list_states(query); });
+    }
+
+    Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
+        return link_.request([&](Store &sql) { return sql.queries().list_keys(first, most); });
+    }
+
+    Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
+        return link_.request([&](Store &sql) { return sql.queries().survey(claims, now); });
+    }
+
+    Result<Inspection> inspect(std::span<const std::string> paths, Millis now) override {
+        return link_.request([&](Store &sql) { return sql.queries().inspect(paths, now); });
+    }
+
+  private:
+    MemoryLink &link_;
+};
+
+class MemoryAdmin final : public StoreAdmin {
+  public:
+    explicit MemoryAdmin(MemoryLink &link) : link_(link) {}
+
+    Result<KeyView> view_key(const KeyQuery &query) override {
+        return link_.request([&](Store &sql) { return sql.admin().view_key(query); });
+    }
+
+    Result<std::shared_ptr<const State>> put(const Put &put) override {
+        return link_.request([&](Store &sql) { return sql.admin().put(put); });
+    }
+
+    Result<Erased> erase(const Erasure &erasure) override {
+        return link_.request([&](Store &sql) { return sql.admin().erase(erasure); });
+    }
+
+    Result<Unfinished> finish_edit(const ActorId &actor, Millis now) override {
+        return link_.request([&](Store &sql) { return sql.admin().finish_edit(actor, now); });
+    }
+
+    Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
+        return link_.request([&](Store &sql) { return sql.admin().list_messages(query); });
+    }
+
+    Result<int64_t> retry(const Selection &selection) override {
+        return link_.request([&](Store &sql) { return sql.admin().retry(selection); });
+    }
+
+    Result<int64_t> discard(const Selection &selection) override {
+        return link_.request([&](Store &sql) { return sql.admin().discard(selection); });
+    }
+
+    Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
+        return link_.request([&](Store &sql) { return sql.admin().list_paths(query); });
+    }
+
+    Result<Moved> move_path(const Move &move) override {
+        return link_.request([&](Store &sql) { return sql.admin().move_path(move); });
+    }
+
+    Result<Fork> fork(Millis) override { return Status(Code::INVALID, "a store in memory has no copies"); }
+
+    Status backup(const std::string &) override {
+        return {Code::INVALID, "only a SQLite store can write a backup, and this one is in memory"};
+    }
+
+    Status commit_outcomes(const Batch &batch) override {
+        return std::move(MemoryCommits(link_).commit(batch, nullptr).status());
+    }
+
+  private:
+    MemoryLink &link_;
+};
+
+class MemoryStore final : public Store {
+  public:
+    explicit MemoryStore(std::shared_ptr<MemoryDatabase> database) : link_(std::move(database)) {}
+
+    std::string name() const override { return "memory"; }
+    Result<std::string> open(const std::string &system) override { return link_.open(system); }
+    StoreCommits &commits() override { return commits_; }
+    StoreQueries &queries() override { return queries_; }
+    StoreAdmin &admin() override { return admin_; }
+    void interrupt() override { link_.interrupt(); }
+    Nanos delay() override { return link_.delay(); }
+
+  private:
+    MemoryLink link_;
+    MemoryCommits commits_{link_};
+    MemoryQueries queries_{link_};
+    MemoryAdmin admin_{link_};
 };
 
 std::unique_ptr<Store> connect(std::shared_ptr<MemoryDatabase> database) {

@@ -52,7 +52,9 @@ class MemoryDatabase {
     void revoke(const std::string &path, int32_t partition);
 
   private:
-    friend class MemoryStore;
+    friend class MemoryLink;
+    friend class MemoryCommits;
+    friend class MemoryQueries;
 
     struct LateWrite {
         int64_t waits = 0;  // for this number of requests

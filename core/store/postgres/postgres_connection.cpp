@@ -44,7 +44,9 @@ struct Libpq {
     MOTET_LIBPQ(errorMessage);
     MOTET_LIBPQ(finish);
     MOTET_LIBPQ(flush);
+    MOTET_LIBPQ(fname);
     MOTET_LIBPQ(getResult);
+    MOTET_LIBPQ(getisnull);
     MOTET_LIBPQ(getlength);
     MOTET_LIBPQ(getvalue);
     MOTET_LIBPQ(hostaddr);
@@ -90,17 +92,26 @@ Status pg_error(std::string_view lines) {
     return {Code::IO, printable(text)};
 }
 
-void pg_visit_rows(const PGresult *result, const PostgresConnection::OnRow &on_row) {
+Status pg_visit_rows(const PGresult *result, const PostgresConnection::OnRow &on_row) {
     const Libpq &pq = libpq();
     const int columns = pq.nfields(result);
-    PgRow row;
-    for (int at = 0; at < pq.ntuples(result); ++at) {
+    std::vector<std::string_view> names;
+    for (int column = 0; column < columns; ++column) {
+        names.emplace_back(pq.fname(result, column));
+    }
+    std::string missing;
+    PgRow row(names, missing);
+    for (int at = 0; at < pq.ntuples(result) && missing.empty(); ++at) {
         row.values.clear();
         for (int column = 0; column < columns; ++column) {
-            row.values.emplace_back(pq.getvalue(result, at, column), pq.getlength(result, at, column));
+            row.values.push_back(
+                pq.getisnull(result, at, column) != 0
+                    ? std::string_view()
+                    : std::string_view(pq.getvalue(result, at, column), pq.getlength(result, at, column)));
         }
         on_row(row);
     }
+    return missing.empty() ? Status() : Status(Code::IO, "the answer of the server lacks the column " + missing);
 }
 
 constexpr Nanos kPgSilence = kSecond;  // after which a connection looks for another server
@@ -278,9 +289,9 @@ Status PostgresConnection::connect() {
         }
         status = finish_connecting();
         if (status.ok()) {
-            const std::string query = pg_on_primary("SELECT extract(epoch FROM pg_postmaster_start_time())");
+            const std::string query = pg_on_primary("SELECT extract(epoch FROM pg_postmaster_start_time()) AS start");
             status = end_request(libpq().sendQuery(connection_, query.c_str()) == 1,
-                                 [this](const PgRow &row) { server_ = row.view(0); });
+                                 [this](const PgRow &row) { server_ = row.view("start"); });
         }
         if (has_successor_) {
             return status;
@@ -388,8 +399,8 @@ Status PostgresConnection::receive(const OnRow &on_row) {
         }
         if (const ExecStatusType kind = pq.resultStatus(result.get());
             kind == PGRES_TUPLES_OK || kind == PGRES_COMMAND_OK) {
-            if (on_row) {
-                pg_visit_rows(result.get(), on_row);
+            if (Status visited = on_row ? pg_visit_rows(result.get(), on_row) : Status(); !visited.ok()) {
+                return visited;
             }
         } else if (const std::string_view state = pg_error_field(result.get(), PG_DIAG_SQLSTATE); state == "MT001") {
             rejection = Status(Code::REFUSED);
@@ -423,14 +434,14 @@ Status PostgresConnection::end_request(bool is_sent, const OnRow &on_row) {
 }
 
 // The statement has no name, because a pooler can give each transaction another session.
-Status PostgresConnection::run(const char *sql, std::initializer_list<std::string_view> parameters,
-                               const OnRow &on_row) {
+Status PostgresConnection::run(const char *sql, Parameters parameters, const OnRow &on_row) {
     if (Status status = begin_request(); !status.ok()) {
         return status;
     }
     std::vector<const char *> values;
     std::vector<int> sizes;
-    for (const std::string_view parameter : parameters) {
+    for (const PgValue &value : parameters) {
+        const std::string_view parameter = value.bytes();
         values.push_back(parameter.data());
         sizes.push_back(static_cast<int>(std::min<size_t>(parameter.size(), INT32_MAX)));  // libpq rejects that size
     }

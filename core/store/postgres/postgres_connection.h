@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "core/base/clock.h"
@@ -24,6 +25,11 @@ namespace motet::store {
 // for something that its errors show.
 Result<std::string> postgres_name_of(const std::string &setting, const std::string &url);
 
+// Returns a value that the rows of a request have filled, unless that has failed.
+template <typename T> Result<T> result_of(Status status, T &value) {
+    return status.ok() ? Result<T>(std::move(value)) : Result<T>(std::move(status));
+}
+
 // A primary that hangs or has vanished gives no error until the timeout, although a standby may have taken over long
 // before. A short timeout would not do, because a request can be slow for good reasons. So while the server is silent,
 // the connection looks for another one that accepts writes, and gives up its request only if it finds one.
@@ -33,6 +39,7 @@ Result<std::string> postgres_name_of(const std::string &setting, const std::stri
 class PostgresConnection {
   public:
     using OnRow = std::function<void(const PgRow &)>;
+    using Parameters = std::initializer_list<PgValue>;
 
     // REQUIRES: postgres_name_of() has accepted the URL.
     PostgresConnection(std::string url, Nanos timeout);
@@ -45,11 +52,25 @@ class PostgresConnection {
     // Returns the hosts that open() would try, without the folders of Unix sockets. It closes the connection.
     std::vector<std::string> hosts();
 
-    // A parameter whose data() is a null pointer is NULL. Three SQLSTATEs keep the connection: MT001 gives REFUSED,
-    // MT002 gives REFUSAL, and MT003 gives INVALID.
+    // Four SQLSTATEs keep the connection: MT001 gives REFUSED, MT002 gives REFUSAL, MT003 gives INVALID, and MT004
+    // gives NOT_BEGUN. It fails too if on_row has asked for a column that the result lacks.
     //
     // A query must begin with SELECT. Then it runs on a server that accepts writes or fails, also behind a pooler.
-    Status run(const char *sql, std::initializer_list<std::string_view> parameters, const OnRow &on_row = nullptr);
+    Status run(const char *sql, Parameters parameters, const OnRow &on_row = nullptr);
+
+    // Runs a statement, and returns what a function makes of each row.
+    template <typename Read, typename T = std::invoke_result_t<Read, const PgRow &>>
+    Result<std::vector<T>> all(const char *sql, Parameters parameters, const Read &read) {
+        std::vector<T> found;
+        return result_of(run(sql, parameters, [&](const PgRow &row) { found.push_back(read(row)); }), found);
+    }
+
+    // Does the same for a statement with at most one row. Without a row, it returns an empty value.
+    template <typename Read, typename T = std::invoke_result_t<Read, const PgRow &>>
+    Result<T> one(const char *sql, Parameters parameters, const Read &read) {
+        T found{};
+        return result_of(run(sql, parameters, [&](const PgRow &row) { found = read(row); }), found);
+    }
 
     // Sends several statements in one message.
     Status run_script(const std::string &sql);

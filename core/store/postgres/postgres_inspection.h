@@ -1,4 +1,4 @@
-// The statements of inspection.h for PostgreSQL. None needs more than the rights that each login has by default.
+// The requests of inspection.h for PostgreSQL, whose statements are in sql/inspection.sql.
 // Knows: the views of the server. Must never know: claims, commits.
 #pragma once
 
@@ -7,7 +7,6 @@
 
 namespace motet::store {
 
-Status pg_list_paths(PostgresConnection &connection, const PathQuery &query, std::vector<StoredPath> &page);
 Status pg_inspect(PostgresConnection &connection, std::span<const std::string> paths, Millis now, Inspection &found);
 Status pg_find_blockers(PostgresConnection &connection, std::vector<Holder> &found);
 

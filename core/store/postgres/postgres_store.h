@@ -1,5 +1,5 @@
-// The Store in a PostgreSQL database, for a cluster. Each request is one statement.
-// Knows: the parameters and results of its procedures. Must never know: libpq.
+// The Store in a PostgreSQL database, for a cluster. Its logic is in the folder sql/, and each request is one
+// statement. Knows: how to create and recognize a store. Must never know: libpq.
 #pragma once
 
 #include <memory>
@@ -7,11 +7,17 @@
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
+#include "core/store/migrations.h"
 #include "core/store/store.h"
 
 namespace motet::store {
 
 // Errors: BAD_VALUE.
 Result<std::unique_ptr<Store>> make_postgres_store(const std::string &setting, const std::string &url, Nanos timeout);
+
+// Returns the script that creates the store unless it exists; see postgres_creation().
+std::string postgres_store_creation(const std::string &id, const std::string &system);
+
+Formats postgres_store_formats();
 
 }  // namespace motet::store

@@ -11,14 +11,7 @@ namespace {
 // An array begins with five words: dimensions, flags, type of its elements, their number, first index.
 constexpr size_t kPgCountAt = 12;
 constexpr size_t kPgHeaderSize = 20;
-
-uint64_t pg_number_of(std::string_view bytes) {
-    uint64_t number = 0;
-    for (const char byte : bytes) {
-        number = number << 8 | static_cast<uint8_t>(byte);
-    }
-    return number;
-}
+constexpr uint32_t kPgNull = UINT32_MAX;  // as the size of a value
 
 std::string_view pg_take(std::string_view &rest, size_t size) {
     const std::string_view taken = rest.substr(0, size);
@@ -27,8 +20,8 @@ std::string_view pg_take(std::string_view &rest, size_t size) {
 }
 
 std::string_view pg_take_value(std::string_view &rest) {
-    const uint64_t size = pg_number_of(pg_take(rest, 4));
-    return pg_take(rest, size == UINT32_MAX ? 0 : size);
+    const int64_t size = pg_number_of(pg_take(rest, 4));
+    return size == kPgNull ? std::string_view() : pg_take(rest, static_cast<size_t>(size));
 }
 
 }  // namespace
@@ -59,13 +52,13 @@ void PgArray::put(size_t word) {
 
 void PgArray::add(std::string_view element) {
     set(kPgCountAt, ++count_);
-    put(element.size());
+    put(element.data() == nullptr ? kPgNull : element.size());
     element.copy(extend(element.size()), element.size());
 }
 
 void PgArray::put_field(PgType type, std::string_view value) {
     put(static_cast<uint32_t>(type));
-    put(value.size());
+    put(value.data() == nullptr ? kPgNull : value.size());
     value.copy(extend(value.size()), value.size());
 }
 
@@ -78,21 +71,44 @@ std::string pg_bigint(int64_t value) {
     return {reinterpret_cast<const char *>(&big), sizeof big};
 }
 
-int64_t PgRow::number(size_t column) const { return static_cast<int64_t>(pg_number_of(view(column))); }
+int64_t pg_number_of(std::string_view bytes) {
+    uint64_t number = 0;
+    for (const char byte : bytes) {
+        number = number << 8 | static_cast<uint8_t>(byte);
+    }
+    return static_cast<int64_t>(number);
+}
 
-std::vector<PgRow> pg_rows_of(std::string_view array) {
-    std::vector<PgRow> rows;
-    pg_take(array, kPgHeaderSize);
-    while (!array.empty()) {
-        std::string_view fields = pg_take_value(array);
-        PgRow &row = rows.emplace_back();
-        pg_take(fields, 4);  // their number
-        while (!fields.empty()) {
-            pg_take(fields, 4);  // its type
-            row.values.push_back(pg_take_value(fields));
+std::string_view PgRow::view(std::string_view name) const {
+    for (size_t at = 0; at < names_.size() && at < values.size(); ++at) {
+        if (names_[at] == name) {
+            return values[at];
         }
     }
-    return rows;
+    *missing_ = name;
+    return {};
+}
+
+std::vector<std::string_view> PgRow::list(std::string_view name) const {
+    std::vector<std::string_view> elements;
+    std::string_view array = view(name);
+    for (pg_take(array, kPgHeaderSize); !array.empty();) {
+        elements.push_back(pg_take_value(array));
+    }
+    return elements;
+}
+
+std::vector<PgRow> PgRow::rows(std::string_view name, Names fields) const {
+    std::vector<PgRow> found;
+    for (std::string_view rest : list(name)) {
+        PgRow &row = found.emplace_back(fields, *missing_);
+        pg_take(rest, 4);  // the number of fields
+        while (!rest.empty()) {
+            pg_take(rest, 4);  // the type of this one
+            row.values.push_back(pg_take_value(rest));
+        }
+    }
+    return found;
 }
 
 }  // namespace motet::store

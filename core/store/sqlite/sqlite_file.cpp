@@ -63,38 +63,65 @@ Result<std::string> sqlite_path(const std::string &setting, const std::string &f
     return path.string();
 }
 
-SqliteFile::Rows::~Rows() { sqlite3_reset(statement_); }
+SqliteFile::Rows::~Rows() { sqlite3_reset(prepared_ ? prepared_->statement : nullptr); }
 
+// A step prepares its statement again after a change of the schema, which can change its columns.
 bool SqliteFile::Rows::next() {
     if (!file_.error_.ok()) {
         return false;
     }
-    const int result = sqlite3_step(statement_);
+    auto &[statement, columns] = *prepared_;
+    const int result = sqlite3_step(statement);
     file_.note(result);
-    file_.note_rejection(result, statement_);
+    file_.note_rejection(result, statement);
+    if (result == SQLITE_ROW &&
+        (sqlite3_stmt_status(statement, SQLITE_STMTSTATUS_REPREPARE, 1) > 0 || columns.empty())) {
+        columns.clear();
+        for (int column = 0; column < sqlite3_column_count(statement); ++column) {
+            const char *const name = sqlite3_column_name(statement, column);
+            columns.emplace_back(name != nullptr ? name : "");
+        }
+    }
     return result == SQLITE_ROW;
 }
 
-int64_t SqliteFile::Rows::number(int column) const { return sqlite3_column_int64(statement_, column); }
+int SqliteFile::Rows::column_of(std::string_view name) const {
+    const std::vector<std::string> &columns = prepared_->columns;
+    const auto found = std::ranges::find(columns, name);
+    if (found == columns.end()) {
+        file_.fail(
+            {Code::IO, "this statement has no column " + std::string(name) + ": " + sqlite3_sql(prepared_->statement)});
+    }
+    return static_cast<int>(found - columns.begin());  // SQLite reads a column beyond the last as NULL
+}
 
-std::string SqliteFile::Rows::bytes(int column) const {
-    const auto *data = static_cast<const char *>(sqlite3_column_blob(statement_, column));
+int64_t SqliteFile::Rows::number_at(int column) const { return sqlite3_column_int64(prepared_->statement, column); }
+
+bool SqliteFile::Rows::is_null(std::string_view name) const {
+    return sqlite3_column_type(prepared_->statement, column_of(name)) == SQLITE_NULL;
+}
+
+std::string SqliteFile::Rows::bytes(std::string_view name) const {
+    const int column = column_of(name);
+    const auto *data = static_cast<const char *>(sqlite3_column_blob(prepared_->statement, column));
     if (data == nullptr) {
         file_.note(sqlite3_errcode(file_.connection_));  // the value is empty, or there was no memory for it
         return {};
     }
-    return {data, static_cast<size_t>(sqlite3_column_bytes(statement_, column))};
+    return {data, static_cast<size_t>(sqlite3_column_bytes(prepared_->statement, column))};
 }
 
-void SqliteFile::Rows::bind(int64_t value) { file_.note(sqlite3_bind_int64(statement_, ++bound_, value)); }
+void SqliteFile::Rows::bind(int64_t value) { file_.note(sqlite3_bind_int64(prepared_->statement, ++bound_, value)); }
 
-void SqliteFile::Rows::bind(const std::string &text) {
-    file_.note(sqlite3_bind_text64(statement_, ++bound_, text.data(), text.size(), SQLITE_STATIC, SQLITE_UTF8));
+// A null pointer would bind NULL, here and below.
+void SqliteFile::Rows::bind(std::string_view text) {
+    file_.note(sqlite3_bind_text64(prepared_->statement, ++bound_, text.empty() ? "" : text.data(), text.size(),
+                                   SQLITE_STATIC, SQLITE_UTF8));
 }
 
 void SqliteFile::Rows::bind(Blob blob) {
-    const char *data = blob.bytes.empty() ? "" : blob.bytes.data();  // a null pointer would bind NULL
-    file_.note(sqlite3_bind_blob64(statement_, ++bound_, data, blob.bytes.size(), SQLITE_STATIC));
+    const char *data = blob.bytes.empty() ? "" : blob.bytes.data();
+    file_.note(sqlite3_bind_blob64(prepared_->statement, ++bound_, data, blob.bytes.size(), SQLITE_STATIC));
 }
 
 SqliteFile::SqliteFile(std::string path, Nanos patience)
@@ -120,8 +147,8 @@ void SqliteFile::check_inode() {
 }
 
 void SqliteFile::disconnect() {
-    for (const auto &[sql, statement] : statements_) {
-        sqlite3_finalize(statement);
+    for (const auto &[sql, prepared] : statements_) {
+        sqlite3_finalize(prepared.statement);
     }
     statements_.clear();
     sqlite3_close(std::exchange(connection_, nullptr));
@@ -252,14 +279,15 @@ void SqliteFile::run_script(const char *sql) {
     }
 }
 
-sqlite3_stmt *SqliteFile::prepare(const char *sql) {
+SqliteFile::Prepared *SqliteFile::prepare(const char *sql, [[maybe_unused]] int parameters) {
     if (error_.ok() && is_interrupted_) {
         fail(store_is_interrupted());
     }
     if (!error_.ok()) {
         return nullptr;
     }
-    sqlite3_stmt *&statement = statements_[sql];
+    Prepared &prepared = statements_[sql];
+    sqlite3_stmt *&statement = prepared.statement;
     if (statement == nullptr) {
         const int result = sqlite3_prepare_v3(connection_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement, nullptr);
         note(result);
@@ -268,7 +296,8 @@ sqlite3_stmt *SqliteFile::prepare(const char *sql) {
     if (error_.ok() && !is_writing_ && !sqlite3_stmt_readonly(statement)) {
         fail({Code::INVALID_STATE, std::string("this statement needs begin_write(): ") + sql});
     }
-    return statement;
+    MOTET_ASSERT(statement == nullptr || sqlite3_bind_parameter_count(statement) == parameters);
+    return statement != nullptr ? &prepared : nullptr;
 }
 
 void SqliteFile::note(int result) {
@@ -317,6 +346,12 @@ void SqliteFile::roll_back() {
     if (error_.ok() && sqlite3_get_autocommit(connection_) == 0) {
         run("ROLLBACK");
     }
+}
+
+Status SqliteFile::reject(Status rejection) {
+    roll_back();
+    Status status = finish();
+    return std::move(status.ok() ? rejection : status);
 }
 
 void SqliteFile::fail(Status status) {

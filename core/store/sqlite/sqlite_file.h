@@ -9,6 +9,7 @@
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
+#include <vector>
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
@@ -26,6 +27,11 @@ Result<std::string> sqlite_path(const std::string &setting, const std::string &f
 // After an error, statements do nothing until open(). SQLite ends the transaction at some errors, and would commit each
 // later statement alone.
 class SqliteFile {
+    struct Prepared {
+        sqlite3_stmt *statement = nullptr;
+        std::vector<std::string> columns = {};  // their names
+    };
+
   public:
     // A parameter that is bound as a blob. Strings are bound as text.
     struct Blob {
@@ -36,8 +42,9 @@ class SqliteFile {
     class Rows {
       public:
         template <typename... Values>
-        Rows(SqliteFile &file, const char *sql, const Values &...values) : file_(file), statement_(file.prepare(sql)) {
-            if (statement_ != nullptr) {
+        Rows(SqliteFile &file, const char *sql, const Values &...values)
+            : file_(file), prepared_(file.prepare(sql, sizeof...(values))) {
+            if (prepared_ != nullptr) {
                 (bind(values), ...);
             }
         }
@@ -45,17 +52,25 @@ class SqliteFile {
         ~Rows();
 
         bool next();
-        int64_t number(int column) const;
-        int32_t small(int column) const { return static_cast<int32_t>(number(column)); }
-        std::string bytes(int column) const;
+
+        // NULL reads as 0, false or empty. A name that the statement lacks is an error of the file.
+        int64_t number(std::string_view name) const { return number_at(column_of(name)); }
+        int32_t small(std::string_view name) const { return static_cast<int32_t>(number(name)); }
+        bool flag(std::string_view name) const { return number(name) != 0; }
+        std::string bytes(std::string_view name) const;
+        bool is_null(std::string_view name) const;
 
       private:
+        friend class SqliteFile;
+
+        int column_of(std::string_view name) const;
+        int64_t number_at(int column) const;
         void bind(int64_t value);
-        void bind(const std::string &text);
+        void bind(std::string_view text);
         void bind(Blob blob);
 
         SqliteFile &file_;
-        sqlite3_stmt *const statement_;
+        Prepared *const prepared_;
         int bound_ = 0;
     };
 
@@ -76,23 +91,25 @@ class SqliteFile {
     // Switches to a write-ahead log. That changes the file, so the caller first checks that it is a store.
     void use_log();
 
-    // Begins a transaction that writes, after those of all writers that have waited longer. Statements that only read
-    // need none, or a plain BEGIN. They never wait for a writer.
+    // Begins a transaction that writes, after those of all writers that have waited longer.
     void begin_write();
+
+    // Lets several statements read one snapshot. A single one needs no transaction. Neither waits for a writer.
+    void begin_read() { run("BEGIN"); }
 
     // Returns a copy of a statement that lasts as long as this object. Equal ones get the same address.
     const char *keep(std::string sql) { return kept_.insert(std::move(sql)).first->c_str(); }
 
-    // sql: a literal or a result of keep(), because its address names the prepared statement. It can call
+    // sql: a constant or a result of keep(), because its address names the prepared statement. It can call
     // partition_of(key, count) and raw_key(text).
     template <typename... Values> Rows query(const char *sql, const Values &...values) {
         return {*this, sql, values...};
     }
 
-    // Returns the first value of the result, or 0.
+    // Returns the value of a statement that has one column, or 0 if it finds no row.
     template <typename... Values> int64_t number(const char *sql, const Values &...values) {
         Rows rows = query(sql, values...);
-        return rows.next() ? rows.number(0) : 0;
+        return rows.next() ? rows.number_at(0) : 0;
     }
 
     // Returns the number of changed rows.
@@ -107,15 +124,21 @@ class SqliteFile {
     // open().
     Status finish();
 
+    // Does the same, and returns a value if there was no error. REQUIRES: no Rows exist.
+    template <typename T> Result<T> finish(T value) {
+        Status status = finish();
+        return status.ok() ? Result<T>(std::move(value)) : Result<T>(std::move(status));
+    }
+
+    // Ends the transaction without an effect, and returns its argument. The file stays open, unless that fails too.
+    Status reject(Status rejection);
+
     void fail(Status status);
     bool is_ok() const { return error_.ok(); }
 
     // Forgets the error if a user's change of a table can be its cause, and returns it: REFUSAL if a value is to blame,
     // and INVALID if the statement no longer fits the table. The transaction may have ended then.
     Status take_rejection();
-
-    // Ends the transaction without an effect, if one is open.
-    void roll_back();
 
     Status copy_to(const std::string &target);
 
@@ -142,7 +165,8 @@ class SqliteFile {
     void save_deleted_log();
     void check_inode();
     void disconnect();
-    sqlite3_stmt *prepare(const char *sql);
+    void roll_back();
+    Prepared *prepare(const char *sql, int parameters);
     void note(int result);
     void note_rejection(int result, sqlite3_stmt *running);
     int64_t changes() const;
@@ -159,7 +183,7 @@ class SqliteFile {
     Nanos busy_limit_ = 0;   // of each wait for a lock of SQLite
     Nanos busy_since_ = 0;
     sqlite3 *connection_ = nullptr;
-    std::unordered_map<const char *, sqlite3_stmt *> statements_;
+    std::unordered_map<const char *, Prepared> statements_;
     std::unordered_set<std::string> kept_;
     Status error_;
     Status rejection_;  // the same error, for take_rejection()

@@ -9,6 +9,8 @@
 
 #include "core/base/text.h"
 #include "core/store/rules.h"
+#include "core/store/sqlite/sql.h"
+#include "core/store/sqlite/sqlite_messages.h"
 
 namespace motet::store {
 
@@ -102,22 +104,16 @@ std::optional<OldestSnapshot> oldest_reader(const std::string &database, int64_t
 // It jumps from one partition or backlog to the next, and so never passes over the reminders that are not due.
 DueOfPath due_of_path(SqliteFile &file, const std::string &path, Millis now) {
     DueOfPath due;
-    int64_t partition = -1, backlog = 0;
+    MessageId queue{path, -1};
     for (int64_t queues = 0; queues < DueOfPath::kMaxQueues && due.count < DueOfPath::kMaxCounted; ++queues) {
-        auto next = file.query("SELECT part, backlog FROM messages INDEXED BY due "
-                               "WHERE path = ? AND (part, backlog) >= (?, ? + 1) ORDER BY part, backlog LIMIT 1",
-                               path, partition, backlog);
-        if (!next.next()) {
+        if (!to_next_queue(file, queue) || queue.path != path) {
             break;
         }
-        partition = next.number(0);
-        backlog = next.number(1);
-        for (auto rows = file.query("SELECT iif(due > 1, due, stored), key FROM messages INDEXED BY due "
-                                    "WHERE path = ? AND part = ? AND backlog = ? AND due <= ? ORDER BY due, id LIMIT ?",
-                                    path, partition, backlog, last_due(now), DueOfPath::kMaxCounted - due.count);
+        for (auto rows = file.query(sqlite_sql::waiting_since, path, queue.partition, queue.backlog, kPost,
+                                    last_due(now), DueOfPath::kMaxCounted - due.count);
              rows.next(); ++due.count) {
-            if (due.count == 0 || rows.number(0) < due.since) {
-                due = {due.count, rows.number(0), rows.bytes(1)};
+            if (due.count == 0 || rows.number("since") < due.since) {
+                due = {due.count, rows.number("since"), rows.bytes("key")};
             }
         }
     }
@@ -128,10 +124,10 @@ DueOfPath due_of_path(SqliteFile &file, const std::string &path, Millis now) {
 
 Inspection sqlite_inspect(SqliteFile &file, std::span<const std::string> paths, Millis now) {
     Inspection found;
-    const int64_t page_size = file.number("PRAGMA page_size");
+    const int64_t page_size = file.number(sqlite_sql::page_size);
     found.snapshot = oldest_reader(file.path(), page_size);
-    if (auto row = file.query("SELECT system FROM store"); row.next()) {
-        found.system = row.bytes(0);
+    if (auto row = file.query(sqlite_sql::identify); row.next()) {
+        found.system = row.bytes("system");
     }
     for (const std::string &path : paths) {
         found.paths.push_back(due_of_path(file, path, now));

@@ -10,26 +10,14 @@
 #include "core/base/text.h"
 #include "core/local/message/address.h"
 #include "core/store/sqlite/lockable_file.h"
+#include "core/store/sqlite/sql.h"
 #include "core/store/sqlite/sqlite_file.h"
 
 namespace motet::store {
 
 namespace {
 
-// The first format. Each INSERT names its columns, so that the next release can add one.
-constexpr const char *kSqliteMembersSchema = R"(
-    PRAGMA application_id = 0x4d6f746d;
-    CREATE TABLE clusters (name TEXT PRIMARY KEY, founded INTEGER, version INTEGER) WITHOUT ROWID;
-    CREATE TABLE members (cluster TEXT, uid INTEGER, address TEXT, since INTEGER, beat INTEGER, wait INTEGER,
-        evicted INTEGER, unreachable BLOB, key TEXT, workers TEXT, PRIMARY KEY (cluster, uid)) WITHOUT ROWID;
-    CREATE TABLE clients (cluster TEXT, key TEXT, address TEXT, expires INTEGER, PRIMARY KEY (cluster, key));
-)";
-constexpr int64_t kSqliteMembersApplication = 0x4d6f746d;
-
-constexpr const char *kSqliteMembersFormat2 =
-    "CREATE TABLE formats (format INTEGER PRIMARY KEY, needs INTEGER, motet_version TEXT)";
-constexpr const char *kSqliteMembersFormat3 =
-    "CREATE TABLE operators (key TEXT PRIMARY KEY, member TEXT, expires INTEGER) WITHOUT ROWID";
+constexpr int64_t kSqliteMembersApplication = 0x4d6f746d;  // as in sql/members.sql
 
 // Commits are lost only when the machine fails, which also ends all members. So there is one era, and no commit is
 // synced to the disk.
@@ -82,20 +70,16 @@ class SqliteMembers final : public MemberTable {
         const Nanos now = SystemClock().now().wall;
         publish(round, now);
         std::vector<KeyRow> found;
-        for (SqliteFile::Rows rows =
-                 file_.query("SELECT key, address, workers FROM members WHERE cluster = ? ORDER BY since", cluster_);
-             rows.next();) {
-            found.push_back({KeyRow::Kind::member, rows.bytes(0), rows.bytes(1), rows.bytes(2)});
+        for (SqliteFile::Rows rows = file_.query(sqlite_sql::members_of, cluster_); rows.next();) {
+            found.push_back({KeyRow::Kind::member, rows.bytes("key"), rows.bytes("address"), rows.bytes("workers")});
         }
-        for (SqliteFile::Rows rows = file_.query(
-                 "SELECT key, address FROM clients WHERE cluster = ? AND expires > ? ORDER BY rowid", cluster_, now);
+        for (SqliteFile::Rows rows = file_.query(sqlite_sql::clients_of, cluster_, now);
              round.client.empty() && rows.next();) {
-            found.push_back({KeyRow::Kind::client, rows.bytes(0), rows.bytes(1), ""});
+            found.push_back({KeyRow::Kind::client, rows.bytes("key"), rows.bytes("address"), ""});
         }
-        if (round.client.empty()) {  // a client may use a format without this table
-            for (SqliteFile::Rows rows = file_.query("SELECT key, member FROM operators WHERE expires > ?", now);
-                 rows.next();) {
-                found.push_back({KeyRow::Kind::operator_, rows.bytes(0), rows.bytes(1), ""});
+        if (round.client.empty()) {
+            for (SqliteFile::Rows rows = file_.query(sqlite_sql::operators, now); rows.next();) {
+                found.push_back({KeyRow::Kind::operator_, rows.bytes("key"), rows.bytes("member"), ""});
             }
         }
         if (Status status = file_.finish(); !status.ok()) {
@@ -108,11 +92,9 @@ class SqliteMembers final : public MemberTable {
     Result<std::vector<KeyRow>> list_members() override {
         open_as_operator();
         std::vector<KeyRow> found;
-        for (SqliteFile::Rows rows =
-                 file_.query("SELECT key, address, uid FROM members WHERE NOT evicted ORDER BY since");
-             rows.next();) {
-            if (file_.locks().obstacle(Lock::exclusive, sign_of_life(static_cast<uint64_t>(rows.number(2))))) {
-                found.push_back({KeyRow::Kind::member, rows.bytes(0), rows.bytes(1), ""});
+        for (SqliteFile::Rows rows = file_.query(sqlite_sql::all_members); rows.next();) {
+            if (file_.locks().obstacle(Lock::exclusive, sign_of_life(static_cast<uint64_t>(rows.number("uid"))))) {
+                found.push_back({KeyRow::Kind::member, rows.bytes("key"), rows.bytes("address"), ""});
             }
         }
         Status status = file_.finish();
@@ -124,8 +106,8 @@ class SqliteMembers final : public MemberTable {
         open_as_operator();
         const Nanos now = SystemClock().now().wall;
         file_.begin_write();
-        file_.run("DELETE FROM operators WHERE expires < ?", now);
-        file_.run("REPLACE INTO operators (key, member, expires) VALUES (?, ?, ?)", key, member, now + kClientRowLife);
+        file_.run(sqlite_sql::forget_operators, now);
+        file_.run(sqlite_sql::save_operator, key, member, now + kClientRowLife);
         Status status = file_.finish();
         is_open_ = status.ok();
         return status;
@@ -143,14 +125,14 @@ class SqliteMembers final : public MemberTable {
     }
 
     int64_t mark_of_inode() const { return static_cast<int64_t>(file_.locks().inode().second % INT32_MAX); }
-    bool is_original() { return file_.number("SELECT user_version FROM pragma_user_version") == mark_of_inode(); }
+    bool is_original() { return file_.number(sqlite_sql::user_version) == mark_of_inode(); }
 
     Status open(uint64_t uid, Opener opener) {
         file_.open(true);
         if (file_.locks().is_open()) {
             file_.fail(file_.locks().set(Lock::shared, sign_of_life(uid)) ? join_folder() : cannot_lock(file_.path()));
         }
-        if (file_.number("PRAGMA application_id") != kSqliteMembersApplication) {
+        if (file_.number(sqlite_sql::application_id) != kSqliteMembersApplication) {
             create();
         }
         file_.use_log();
@@ -164,14 +146,12 @@ class SqliteMembers final : public MemberTable {
             return;
         }
         file_.open(false);
-        if (file_.number("PRAGMA application_id") != kSqliteMembersApplication) {
+        if (file_.number(sqlite_sql::application_id) != kSqliteMembersApplication) {
             return file_.fail(Status(Code::NOT_FOUND));
         }
         file_.use_log();
         file_.run_script("PRAGMA synchronous = NORMAL");
-        Formats formats = sqlite_member_formats();
-        formats.for_visitors = 3;
-        (void)migrate(file_, formats, Opener::visitor);
+        (void)migrate(file_, sqlite_member_formats(), Opener::visitor);
     }
 
     // After the file was deleted, a new node would found a second cluster in a new file, while the leases of the first
@@ -196,10 +176,10 @@ class SqliteMembers final : public MemberTable {
 
     void create() {
         file_.begin_write();
-        if (file_.number("SELECT count(*) FROM sqlite_master") == 0) {
-            file_.run_script(kSqliteMembersSchema);
+        if (file_.number(sqlite_sql::count_schema) == 0) {
+            file_.run_script(sqlite_sql::create_members);
             apply_migrations(file_, sqlite_member_formats());
-        } else if (file_.number("PRAGMA application_id") != kSqliteMembersApplication) {
+        } else if (file_.number(sqlite_sql::application_id) != kSqliteMembersApplication) {
             file_.fail({Code::INCOMPATIBLE, printable(file_.path()) + " is the database of another program; " +
                                                 "give the cluster its own file"});
         }
@@ -212,38 +192,32 @@ class SqliteMembers final : public MemberTable {
         const std::string keys = joined(keys_, " ");
         if (!round.client.empty() && !keys.empty()) {
             file_.begin_write();
-            file_.run("DELETE FROM clients WHERE expires < ?", now);
+            file_.run(sqlite_sql::forget_clients, now);
             for (const std::string &key : keys_) {
-                file_.run("INSERT INTO clients (cluster, key, address, expires) VALUES (?1, ?2, ?3, ?4) "
-                          "ON CONFLICT DO UPDATE SET address = ?3, expires = ?4",
-                          cluster_, key, round.client, now + kClientRowLife);
+                file_.run(sqlite_sql::save_client, cluster_, key, round.client, now + kClientRowLife);
             }
-        } else if (file_.number("SELECT workers <> ? OR key <> ? FROM members WHERE cluster = ? AND uid = ?",
-                                round.workers, keys, cluster_, round.uid) != 0) {
+        } else if (file_.number(sqlite_sql::has_other_keys, cluster_, round.uid, keys, round.workers) != 0) {
             file_.begin_write();
-            file_.run("UPDATE members SET workers = ?, key = ? WHERE cluster = ? AND uid = ?", round.workers, keys,
-                      cluster_, round.uid);
+            file_.run(sqlite_sql::set_member_keys, cluster_, round.uid, keys, round.workers);
         }
     }
 
     // A cluster that does not exist yet has no era, so that its first round gives it a version.
     TableContent read() {
         TableContent table;
-        if (SqliteFile::Rows row = file_.query("SELECT founded, version FROM clusters WHERE name = ?", cluster_);
-            row.next()) {
-            table = {kSqliteEra, is_original(), static_cast<uint64_t>(row.number(0)),
-                     static_cast<uint64_t>(row.number(1))};
+        if (SqliteFile::Rows row = file_.query(sqlite_sql::find_cluster, cluster_); row.next()) {
+            table = {kSqliteEra, is_original(), static_cast<uint64_t>(row.number("founded")),
+                     static_cast<uint64_t>(row.number("version"))};
         }
-        for (SqliteFile::Rows rows = file_.query("SELECT * FROM members WHERE cluster = ? ORDER BY since", cluster_);
-             rows.next();) {
+        for (SqliteFile::Rows rows = file_.query(sqlite_sql::members_of, cluster_); rows.next();) {
             MemberRow &row = table.rows.emplace_back();
-            row.uid = static_cast<uint64_t>(rows.number(1));
-            row.address = rows.bytes(2);
-            row.since = static_cast<uint64_t>(rows.number(3));
-            row.beat = static_cast<uint64_t>(rows.number(4));
-            row.wait = rows.number(5);
-            row.evicted = rows.number(6) != 0;
-            const std::string uids = rows.bytes(7);
+            row.uid = static_cast<uint64_t>(rows.number("uid"));
+            row.address = rows.bytes("address");
+            row.since = static_cast<uint64_t>(rows.number("since"));
+            row.beat = static_cast<uint64_t>(rows.number("beat"));
+            row.wait = rows.number("wait");
+            row.evicted = rows.flag("evicted");
+            const std::string uids = rows.bytes("unreachable");
             for (size_t at = 0; at + sizeof(uint64_t) <= uids.size(); at += sizeof(uint64_t)) {
                 std::memcpy(&row.unreachable.emplace_back(), uids.data() + at, sizeof(uint64_t));
             }
@@ -254,23 +228,19 @@ class SqliteMembers final : public MemberTable {
     // Only its own node adds a row, so a new one gets the key of this node.
     void write(const TableContent &before, const TableContent &after) {
         if (after.version != before.version) {
-            file_.run("REPLACE INTO clusters (name, founded, version) VALUES (?, ?, ?)", cluster_, after.founded,
-                      after.version);
+            file_.run(sqlite_sql::save_cluster, cluster_, after.founded, after.version);
         }
         for (const MemberRow &row : before.rows) {
             if (after.find(row.uid) == nullptr) {
-                file_.run("DELETE FROM members WHERE cluster = ? AND uid = ?", cluster_, row.uid);
+                file_.run(sqlite_sql::delete_member, cluster_, row.uid);
             }
         }
         for (const MemberRow &row : after.rows) {
             if (const MemberRow *old = before.find(row.uid); old == nullptr || *old != row) {
                 const SqliteFile::Blob uids{{reinterpret_cast<const char *>(row.unreachable.data()),
                                              row.unreachable.size() * sizeof(uint64_t)}};
-                file_.run("INSERT INTO members (cluster, uid, address, since, beat, wait, evicted, unreachable, key, "
-                          "workers) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, '') "
-                          "ON CONFLICT DO UPDATE SET beat = ?5, wait = ?6, evicted = ?7, unreachable = ?8",
-                          cluster_, row.uid, row.address, row.since, row.beat, row.wait, row.evicted, uids,
-                          joined(keys_, " "));
+                file_.run(sqlite_sql::save_member, cluster_, row.uid, row.address, row.since, row.beat, row.wait,
+                          row.evicted, uids, joined(keys_, " "));
             }
         }
     }
@@ -308,14 +278,10 @@ Status forget_sqlite_members(const std::string &store) {
     file.open(false);
     file.use_log();
     file.begin_write();
-    file.run_script("DELETE FROM members; DELETE FROM clients");
+    file.run_script(sqlite_sql::forget_members);
     return file.finish();
 }
 
-Formats sqlite_member_formats() {
-    return {.subject = "the table of members",
-            .table = "formats",
-            .migrations = {{kSqliteMembersFormat2}, {kSqliteMembersFormat3}}};
-}
+Formats sqlite_member_formats() { return {.subject = "the table of members", .table = "formats"}; }
 
 }  // namespace motet::store

@@ -1,8 +1,9 @@
-// SqliteRows has the statements of the SQLite store about rows. rows.h and store.h describe what they do. The caller
+// SqliteRows runs the statements in sql/rows.sql. rows.h and store.h describe what they do. The caller
 // begins and ends the transaction, and rolls it back after a Status that is not ok.
 // Knows: the public tables, and those that begin with row_. Must never know: claims, messages.
 #pragma once
 
+#include "core/store/row_rules.h"
 #include "core/store/sqlite/sqlite_file.h"
 #include "core/store/store.h"
 
@@ -10,8 +11,6 @@ namespace motet::store {
 
 class SqliteRows {
   public:
-    static const char *const kMigration;  // to format 7
-
     explicit SqliteRows(SqliteFile &file) : file_(file) {}
 
     bool has_table(const Table &table);
@@ -28,19 +27,20 @@ class SqliteRows {
     TableRef table_of_state(const std::string &path);  // nullptr: there is none
     void view_key(const KeyQuery &query, KeyView &view);
 
-    // Moves the keys that have no state under the new path, so it must come before the move of the states. It also
-    // works on an older format, and returns whether it has changed something.
+    // Moves the keys that have no state under the new path, so it must come before the move of the states. Returns
+    // whether it has changed something.
     bool move(const Move &move, bool leaves_keys);
 
   private:
     bool exists(const std::string &name);
     bool is_noted(const Table &table);
     std::vector<Table> tables_of(const std::string &path);
-    const char *sql(const std::string &table, const char *text);
+    const char *sql(const char *text, const std::string &table, const std::string &target = {});
     Status blame(const std::string &table);
     void rename_table(const Table &from, const Table &to);
     void forget(const std::string &name);
     Status clear(const Clear &clear);
+    Status change(RowWrite::Action action, std::span<const RowChange *const> rows);
     int64_t clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,
                         int64_t most);
     void finish_clears(const std::string &path);

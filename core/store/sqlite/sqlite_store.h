@@ -1,5 +1,5 @@
 // The Store in a SQLite file, for the processes of one machine.
-// Knows: its tables and statements. Must never know: how the file is protected.
+// Knows: how to create and recognize a store. Must never know: how the file is protected.
 #pragma once
 
 #include <memory>

@@ -108,11 +108,12 @@ TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {
         bytes += static_cast<char>(random.next());
     }
     const std::string large(8 << 20, 'x');
-    const Message sent{{kPath, bytes}, 1, 0, 5, bytes + "n", bytes + "s", 0, "", bytes + "t", large, bytes + "r"};
+    const Message sent{{kPath, bytes}, 1, 0,  5,           bytes + "n", false,
+                       bytes + "s",    0, "", bytes + "t", large,       bytes + "r"};
     start();
     commit({.saves = {save(bytes + "1", large), save(bytes + "2", bytes)},
             .reminders = {{Change::replace, sent}},
-            .posts = {post(bytes, "1", bytes + "1"), post(bytes, "2", bytes + "2")}});
+            .posts = {post(bytes, "1", bytes.substr(0, 511) + "1"), post(bytes, "2", bytes.substr(0, 511) + "2")}});
     EXPECT_TRUE(load(bytes + "1") == large && load(bytes + "2") == bytes);
     EXPECT_EQ(state_pages({.most = 1}).size(), large.size() + bytes.size() + 2);
     commit({.attempts = {failure(due().at(0), bytes)}});
@@ -247,21 +248,22 @@ TEST_P(StoreContract, MessagesFollowTheCountOfTheClaims) {
     EXPECT_EQ(load("7"), "7");
 }
 
-TEST_P(StoreContract, PostCountsOnceForItsPathUntilItExpires) {
+TEST_P(StoreContract, PostCountsOnceForItsActorUntilItExpires) {
     start();
     Post elsewhere = post("a", "5", "x");
     elsewhere.message.actor.path = "/user/b";
-    commit({.posts = {post("a", "1", "y"), post("a", "2"), post("b", "3", "y"), post("a", "4", "x"), elsewhere},
+    commit({.posts = {post("a", "1", "y"), post("a", "2"), post("a", "3", "y"), post("a", "4", "x"),
+                      post("b", "8", "x"), elsewhere},
             .now = 1000});
     reopen();
     commit({.posts = {post("a", "6", "x")}, .now = 1000});
-    EXPECT_EQ(message_pages({}), "1245|");
-    const auto found =
-        must(store->queries().recall({claims, {{"/user/b", "y"}, {"/user/b", "x"}, {"/user/b", ""}}, 1000}));
+    EXPECT_EQ(message_pages({}), "12485|");
+    const auto found = must(store->queries().recall(
+        {claims, {{{"/user/b", "a"}, "y"}, {{"/user/b", "a"}, "x"}, {{"/user/b", ""}, "x"}}, 1000}));
     EXPECT_TRUE(found.size() == 3 && !found[0].receipt && found[1].receipt && !found[2].receipt);
-    EXPECT_FALSE(must(store->queries().recall({claims, {{"/user/b", "x"}}, 1001})).at(0).receipt);
+    EXPECT_FALSE(must(store->queries().recall({claims, {{{"/user/b", "a"}, "x"}}, 1001})).at(0).receipt);
     commit({.posts = {post("a", "7", "x")}, .now = 1001});
-    EXPECT_EQ(message_pages({}), "12475|");
+    EXPECT_EQ(message_pages({}), "124875|");
 }
 
 TEST_P(StoreContract, FreedIdCanBeUsedAgainButALaterOneStays) {
@@ -269,9 +271,9 @@ TEST_P(StoreContract, FreedIdCanBeUsedAgainButALaterOneStays) {
     commit({.posts = {post("a", "1", "x"), post("a", "2", "y")}});
     const MessageId first = row_of(due().at(0));
     commit({.handled = {first},
-            .receipts = {{.path = kPath, .once = "x", .expires = 1000, .type = "Failure", .frees_id = true},
-                         {.path = kPath, .once = "y", .expires = 999, .type = "Failure", .frees_id = true}}});
-    commit({.receipts = {{.path = kPath, .once = "z", .expires = 1000, .type = "Failure", .frees_id = true}}});
+            .receipts = {{.actor = {kPath, "a"}, .once = "x", .expires = 1000, .type = "Failure", .frees_id = true},
+                         {.actor = {kPath, "a"}, .once = "y", .expires = 999, .type = "Failure", .frees_id = true}}});
+    commit({.receipts = {{.actor = {kPath, "a"}, .once = "z", .expires = 1000, .type = "Failure", .frees_id = true}}});
     commit({.posts = {post("a", "3", "x"), post("a", "4", "y"), post("a", "5", "z")}});
     EXPECT_EQ(message_pages({}), "235|");
 }
@@ -285,14 +287,14 @@ TEST_P(StoreContract, DiscardKeepsAMessageUntilItsSenderIsToldAndNoRetryRunsIt) 
     commit(batch);
     const std::vector<Message> all = due();
     commit({.attempts = {failure(all[0], "no", Attempt::Then::waits),
-                         {row_of(all[1]), Attempt::Then::parks, 1, "no", kFinal}}});
+                         {row_of(all[1]), Attempt::Then::parks, 1, "no", 0, false, true}}});
     EXPECT_EQ(must(store->admin().retry({})), 0);
     EXPECT_EQ(must(store->admin().discard({.path = kPath})), 4);
     EXPECT_EQ(must(store->admin().retry({})), 0);
     EXPECT_EQ(must(store->admin().discard({.only_parked = true})), 2);
     Batch told;
     for (const auto &[row, message] : must(store->admin().list_messages({.only_parked = true}))) {
-        EXPECT_EQ(message.starts, kDiscarded);
+        EXPECT_TRUE(message.is_discarded);
         EXPECT_EQ(message.origin, "o");
         told.handled.push_back(row);
     }
@@ -308,6 +310,7 @@ TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
     Post first = post("a", "1", "x");
     first.digest = -5;
     first.client = 6;
+    first.is_awaited = true;
     first.message.origin = std::string("o\0", 2);
     first.message.attempts = 1;
     for (const bool is_repeat : {false, true}) {
@@ -316,37 +319,37 @@ TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
         EXPECT_EQ(has_repeats, is_repeat);
     }
     EXPECT_TRUE(due().at(0).origin == first.message.origin && due().at(0).attempts == 1);
-    const Receipt open = must(store->queries().recall({claims, {{kPath, "x"}}})).at(0).receipt.value();
-    EXPECT_TRUE(open.digest == -5 && open.client == 6 && open.type.empty());
+    const Receipt open = must(store->queries().recall({claims, {{{kPath, "a"}, "x"}}})).at(0).receipt.value();
+    EXPECT_TRUE(open.digest == -5 && open.client == 6 && open.is_awaited && open.type.empty());
     const LastCommit outdated = last;
-    commit({.receipts = {{kPath, "x", 1000, -5, 6, "Sum", "12"}, {kPath, "y", 1000, 1, 0, "Sum", "34"}}});
-    commit({.receipts = {{kPath, "x", 999, -5, 6, "Sum", "of an earlier post with this id"}}});
-    const auto found = must(store->queries().recall({claims, {{kPath, "x"}, {kPath, "y"}, {kPath, "x"}}, 0, 3}));
+    commit({.receipts = {{{kPath, "a"}, "x", 1000, -5, 6, "Sum", "12"}, {{kPath, "a"}, "y", 1000, 1, 0, "Sum", "34"}}});
+    commit({.receipts = {{{kPath, "a"}, "x", 999, -5, 6, "Sum", "of an earlier post with this id"}}});
+    const auto found =
+        must(store->queries().recall({claims, {{{kPath, "a"}, "x"}, {{kPath, "a"}, "y"}, {{kPath, "a"}, "x"}}, 0, 3}));
     ASSERT_EQ(found.size(), 2u);
     EXPECT_EQ(found[0].receipt.value().type + found[0].receipt.value().data + found[1].receipt.value().data, "Sum1234");
-    EXPECT_TRUE(must(store->queries().recall({claims, {{kPath, "x"}}, 0, 99, outdated})).empty());
+    EXPECT_TRUE(must(store->queries().recall({claims, {{{kPath, "a"}, "x"}}, 0, 99, outdated})).empty());
 }
 
-TEST_P(StoreContract, RecallListsTheIdsWithAPrefixUnlessTheyAreTooMany) {
+TEST_P(StoreContract, RecallListsTheIdsOfAnActorUnlessTheyAreTooMany) {
     start();
-    const std::string long_id = "a\xff" + std::string(600, 'x');
-    Batch batch{
-        .receipts = {{kPath, "a\xff", 9}, {kPath, long_id, 9}, {kPath, "b", 9}, {kPath, "a", 9}, {"/x", "a\xffz", 9}}};
+    const ActorId few{kPath, std::string(600, 'a')}, longer{kPath, few.key + "a"}, many{kPath, "c"};
+    Batch batch{.receipts = {{few, "\xff", 9}, {few, "x", 9}, {longer, "y", 9}, {{"/x", few.key}, "z", 9}}};
     for (int number = 0; number < Recall::kMaxListed; ++number) {
-        batch.receipts.push_back({kPath, "c" + std::to_string(number), 9});
+        batch.receipts.push_back({many, std::to_string(number), 9});
     }
     for (Receipt &each : batch.receipts) {
         each.type = "Reply";
     }
     commit(batch);
-    auto found = must(
-        store->queries().recall({claims, {{kPath, "a\xffnew", 2}, {kPath, "c", 1}, {kPath, "d", 1}, {kPath, "a"}}}));
+    auto found = must(store->queries().recall(
+        {claims, {{few, "new", true}, {many, "new", true}, {{kPath, "d"}, "new", true}, {few, "x"}}}));
     EXPECT_EQ(std::multiset(found.at(0).listed.value().begin(), found[0].listed->end()),
-              (std::multiset{hash_of_id("a\xff"), hash_of_id(long_id)}));
+              (std::multiset{hash_of_id("\xff"), hash_of_id("x")}));
     EXPECT_EQ(std::ssize(found.at(1).listed.value()), Recall::kMaxListed);
     EXPECT_TRUE(found.at(2).listed.value().empty() && !found.at(3).listed);
-    commit({.receipts = {{kPath, "c", 9, 0, 0, "Reply"}}});
-    EXPECT_FALSE(must(store->queries().recall({claims, {{kPath, "c", 1}}})).at(0).listed);
+    commit({.receipts = {{many, "one more", 9, 0, 0, "Reply"}}});
+    EXPECT_FALSE(must(store->queries().recall({claims, {{many, "new", true}}})).at(0).listed);
 }
 
 TEST_P(StoreContract, IsIdleOnlyWhileNothingIsDueAndNoCommitIsMissing) {

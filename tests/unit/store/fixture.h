@@ -87,9 +87,9 @@ class StoreFixture : public testing::Test {
         must(store->open("shop"));
         claims.clear();
         for (int32_t partition = 0; partition < count; ++partition) {
-            claims.push_back({kPath, partition, count, last_owner -= 2, "node"});
+            claims.push_back({kPath, partition, count, last_owner -= 1, "node"});
         }
-        last = {last_owner -= 2, 0};
+        last = {last_owner -= 1, 0};
         must(store->commits().claim(claims, last.writer));
     }
 
@@ -107,7 +107,7 @@ class StoreFixture : public testing::Test {
         Erased erased{.has_more = true};
         int64_t count = 0;
         for (; erased.has_more; count += erased.count) {
-            erased = must(store->admin().erase({.actor = actor, .ids = "none", .after = erased.after}));
+            erased = must(store->admin().erase({.actor = actor, .after = erased.after}));
         }
         while (must(store->admin().finish_edit(actor, 0)) == Unfinished::rows) {
         }
@@ -191,7 +191,7 @@ class StoreFixture : public testing::Test {
     std::unique_ptr<Store> store;
     std::vector<Claim> claims;
     LastCommit last;
-    int64_t last_owner = INT64_MAX;  // they are odd; see make_owner()
+    int64_t last_owner = INT64_MAX;
 };
 
 }  // namespace motet::store

@@ -1,4 +1,4 @@
-// Later releases are played by the real history of the tables, with further migrations at its end.
+// Later releases are played by made-up migrations after the real format.
 #include "core/store/migrations.h"
 
 #include <thread>
@@ -6,7 +6,7 @@
 #include "core/store/members.h"
 #include "core/store/postgres/postgres_connection.h"
 #include "core/store/postgres/postgres_members.h"
-#include "core/store/postgres/postgres_schema.h"
+#include "core/store/postgres/postgres_store.h"
 #include "core/store/sqlite/sqlite_file.h"
 #include "core/store/sqlite/sqlite_members.h"
 #include "core/store/sqlite/sqlite_store.h"
@@ -73,14 +73,14 @@ INSTANTIATE_TEST_SUITE_P(, StoreMigrations, testing::Values("Sqlite", "Postgres"
 TEST_P(StoreMigrations, RunningNodeWritesEachTableAfterItGotAColumn) {
     commit({.posts = {post("a", "2", "first")}});
     const Message first = due().at(0);
-    add_columns({"store", "states", "messages", "once", "backlogs", "nodes", is_postgres ? "commits" : "claims"});
+    add_columns({"store", "states", "messages", "receipts", "backlogs", "nodes", "commits", "claims"});
     must(start_later_release());
 
     commit({.saves = {save("b", "3")},
             .attempts = {failure(first, "failed", Attempt::Then::waits)},
             .backlogs = {{{kPath, "c"}, 0, kAtClaim}},
             .reminders = {reminder("later", 5000, "4")},
-            .receipts = {{kPath, "answered", 1000, 0, 0, "Reply"}},
+            .receipts = {{{kPath, "a"}, "answered", 1000, 0, 0, "Reply"}},
             .posts = {post("b", "5", "second")}});
     EXPECT_EQ(load("a") + load("b"), "13");
     EXPECT_EQ(due().size(), 2u);
@@ -135,6 +135,13 @@ TEST_P(StoreMigrations, ReleaseIsLockedOutOnlyByTheOneAfterTheNext) {
     EXPECT_TRUE(fails(store->open("shop"), "the store has format " + std::to_string(later.latest()) + " from Motet "));
     EXPECT_FALSE(store->commits().commit({claims}).ok());
     EXPECT_TRUE(fails(another()->open(""), "use that release or the one before it"));
+}
+
+TEST_P(StoreMigrations, StoreOfAnEarlierCommitIsRefused) {
+    later.first = later.for_visitors = later.latest() + 1;
+    for (const Opener opener : {Opener::node, Opener::visitor}) {
+        EXPECT_TRUE(fails(start_later_release(opener), "use the version that has created it"));
+    }
 }
 
 TEST_P(StoreMigrations, VisitorMigratesNothing) {

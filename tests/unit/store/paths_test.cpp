@@ -2,7 +2,6 @@
 #include <numeric>
 #include <set>
 
-#include "core/entity/step/origin.h"
 #include "core/store/keys.h"
 #include "tests/unit/store/fixture.h"
 
@@ -63,8 +62,7 @@ INSTANTIATE_TEST_SUITE_P(, StorePaths, testing::Values("Sqlite", "Postgres"),
 
 TEST_P(StorePaths, RivalIsARunningNodeOfAnotherCluster) {
     must(store->open("shop"));
-    claims = {{"/user/a", 0, 2, make_owner(7, UINT64_MAX), "member"},
-              {"/user/a", 1, 2, make_owner(0, UINT64_MAX), "plain"}};
+    claims = {{"/user/a", 0, 2, 1, "member", 7}, {"/user/a", 1, 2, 2, "plain"}};
     must(store->commits().claim(claims, 0));
     const auto rival = [&](const char *path, int32_t cluster) {
         return store->commits().find_rival({0, path, cluster}).value();
@@ -174,24 +172,20 @@ TEST_P(StorePaths, MoveNeverReplacesAState) {
 
 TEST_P(StorePaths, OutcomesFollowTheirSenders) {
     const std::string from = "/user/" + std::string(40, 's');
-    const auto sent_by = [](const std::string &path, const std::string &key) {
-        return durable::Origin{.kind = durable::Origin::Kind::call, .key = key, .path = path, .done = {"a", "b"}}
-            .encode();
-    };
     const auto state_of = [](const std::string &path, const std::string &key) {
         return Save{{path, key}, save("", "1").state};
     };
-    const std::vector<std::pair<std::string, std::string>> before_and_after{
-        {sent_by(from, "a"), sent_by(kTarget, "a")},
-        {sent_by(from, std::string(32, 'k')), sent_by(kTarget, std::string(32, 'k'))},
-        {sent_by(from, std::string(300, 'k')), sent_by(kTarget, std::string(300, 'k'))},
-        {sent_by(from, "stays"), sent_by(from, "stays")},
-        {sent_by("/user/other", part_of_mark(from)), sent_by("/user/other", part_of_mark(from))},
-        {"", ""}};
+    const std::vector<std::pair<ActorId, ActorId>> before_and_after{
+        {{from, "a"}, {kTarget, "a"}},
+        {{from, ""}, {kTarget, ""}},
+        {{from, std::string(600, 'k')}, {kTarget, std::string(600, 'k')}},
+        {{from, "stays"}, {from, "stays"}},
+        {{"/user/other", from}, {"/user/other", from}},
+        {{}, {}}};
     start(1);
     Batch batch{.saves = {state_of(from, "a"), state_of(from, "stays"), state_of(kTarget, "stays")}};
     for (const auto &[before, after] : before_and_after) {
-        batch.posts.emplace_back(post("receiver", "p")).message.origin = before;
+        batch.posts.emplace_back(post("receiver", "p")).message.sender = before;
     }
     commit(batch);
     EXPECT_EQ(must(store->admin().move_path({0, from, kTarget, true})).states, 1);
@@ -199,7 +193,7 @@ TEST_P(StorePaths, OutcomesFollowTheirSenders) {
     const std::vector<StoredMessage> rows = must(store->admin().list_messages({.path = kPath}));
     ASSERT_EQ(rows.size(), before_and_after.size());
     for (size_t i = 0; i < rows.size(); ++i) {
-        EXPECT_EQ(rows[i].message.origin, before_and_after[i].second) << i;
+        EXPECT_TRUE(rows[i].message.sender == before_and_after[i].second) << i;
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include <future>
 
+#include "core/base/text.h"
 #include "tests/soon.h"
 #include "tests/unit/store/fixture.h"
 
@@ -111,7 +112,7 @@ TEST_F(PostgresFaults, QueriesFailWhenTheServerStopsAcceptingWrites) {
 
 TEST_F(PostgresFaults, RefusesANewerFormat) {
     start();
-    psql("UPDATE motet.store SET format = 99");
+    psql("INSERT INTO motet.store_formats VALUES (99, 99, '9.9')");
     EXPECT_TRUE(fails(store->open("shop"), "has format 99"));
 }
 
@@ -177,14 +178,13 @@ TEST_F(PostgresFaults, StoppedClientHoldsNoLock) {
     start();
     const Session stopped = session("");
     ASSERT_EQ(PQenterPipelineMode(stopped.get()), 1);
-    const std::string held = psql("SELECT array_agg(claims) FROM motet.claims");
+    const std::string held = psql("SELECT array_agg((path, part, owner)) FROM motet.claims");
     const LastCommit before = last;
     const std::string writer = std::to_string(before.writer);
     const char *values[] = {held.c_str(), writer.c_str()};
-    PQsendQueryParams(stopped.get(),
-                      "CALL motet.commit($1, $2, 0, '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', "
-                      "0, 0, 0, 0, NULL, NULL, NULL, NULL)",
-                      2, nullptr, values, nullptr, nullptr, 0);
+    const std::string parts = joined(std::vector<std::string>(16, "NULL"));
+    const std::string call = "CALL motet.commit($1, $2, 0, 0, 0, " + parts + ", 0, 0, NULL, NULL, NULL, NULL)";
+    PQsendQueryParams(stopped.get(), call.c_str(), 2, nullptr, values, nullptr, nullptr, 0);
     PQsendFlushRequest(stopped.get());
     PQclear(PQgetResult(stopped.get()));
     start(2);
@@ -194,7 +194,7 @@ TEST_F(PostgresFaults, StoppedClientHoldsNoLock) {
 TEST_F(PostgresFaults, PostDuringAChangeOfTheCountIsFound) {
     use_unsafe_defaults();
     start();
-    Session blocker = session("BEGIN; LOCK motet.once");  // the sender waits after it has read the count
+    Session blocker = session("BEGIN; LOCK motet.receipts");  // the sender waits after it has read the count
     auto sending =
         in_background([&](Store &other) { return other.commits().commit({.posts = {post("a", "1", "once")}}); });
     EXPECT_TRUE(soon_waiting(1, "Lock"));
@@ -266,10 +266,26 @@ TEST_F(PostgresFaults, UploadBecomesAStateOnlyWhenACommitNamesIt) {
     EXPECT_TRUE(stored->data == large.state->data && stored->type == "Balance" && stored->version == 3);
 
     must(second->queries().upload({&large, 1}));
-    psql("UPDATE motet.states SET version = version - 3 WHERE path = ''");  // minutes
+    psql("UPDATE motet.states SET upload_expires = upload_expires - interval '2 min'");
     must(second->queries().upload({}));
     EXPECT_TRUE(fails(store->commits().commit({claims, {large}}), "is gone"));
     EXPECT_EQ(psql("SELECT count(*) FROM motet.states"), "1");
+}
+
+TEST_F(PostgresFaults, SqlHasTheConstantsOfTheHeaders) {
+    start();
+    const std::vector<int64_t> own{kPost, kOverdue, kAtClaim, kParked, kRowSize, Clear::kMaxCleared};
+    EXPECT_EQ(psql("SELECT motet.due_of_post(), motet.overdue(), motet.at_claim(), motet.parked(), motet.row_size(), "
+                   "motet.most_cleared()"),
+              joined(own, "|", [](int64_t number) { return std::to_string(number); }));
+}
+
+TEST_F(PostgresFaults, AnswerWithoutAColumnIsAnError) {
+    start();
+    psql("ALTER TABLE motet.messages RENAME origin TO source");
+    psql("INSERT INTO motet.messages (path, part, due, key, count, data, hash, size) VALUES ('/a', 0, 0, '', 1, '', 0, "
+         "1)");
+    EXPECT_TRUE(fails(store->admin().list_messages({}), "lacks the column origin"));
 }
 
 TEST_F(PostgresFaults, NoRoutineTakesALockThatEachLoginMayTake) {

@@ -399,15 +399,4 @@ TEST_P(RowsInAFile, BackupHasAnIndexOnJson) {
               "a");
 }
 
-TEST_P(RowsInAFile, VisitorWorksOnTheFormatBefore) {
-    commit({.saves = {save("a", "1"), save("b", "2")}});
-    sql("DELETE FROM formats WHERE format > 6; DROP TABLE row_tables; DROP TABLE row_counters; DROP TABLE row_clears;"
-        "DROP TABLE row_marks; DROP TABLE tasks; DROP TABLE task_hosts; DROP TABLE edits");
-    must(store->open(""));
-    EXPECT_TRUE(fails(store->admin().view_key({{kPath, "a"}}), "earlier release"));
-    must(store->open(""));
-    EXPECT_EQ(must(store->admin().retry({})) + must(store->admin().discard({})), 0);
-    EXPECT_EQ(must(store->admin().move_path({0, kPath, kTarget})).states, 2);
-}
-
 }  // namespace motet::store

@@ -127,7 +127,7 @@ TEST_F(SqliteFaults, DamagedPageIsNeverAMissingState) {
 
 TEST_F(SqliteFaults, RefusesNewerFormatsAndOtherDatabases) {
     store.reset();
-    ASSERT_EQ(run_sql("UPDATE store SET format = 99"), SQLITE_OK);
+    ASSERT_EQ(run_sql("INSERT INTO formats VALUES (99, 99, '9.9')"), SQLITE_OK);
     EXPECT_TRUE(fails(another()->open("shop"), "has format 99"));
     std::filesystem::remove(file);
     ASSERT_EQ(run_sql("CREATE TABLE orders (id)"), SQLITE_OK);

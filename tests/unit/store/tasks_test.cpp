@@ -57,6 +57,7 @@ TEST_P(StoreTasks, GivesEachDueOneToOneNode) {
 TEST_P(StoreTasks, OutcomeReplacesTheTimeoutOnce) {
     Reminder timeout = reminder("a", 50, "late");
     timeout.message.origin = "of the timeout";
+    timeout.message.is_of_task = true;
     commit({.tasks = {task("a", 1)}, .reminders = {timeout}});
     EXPECT_EQ(due().at(0).origin, "of the timeout");
     (void)taken(request("x", 1));
@@ -67,7 +68,9 @@ TEST_P(StoreTasks, OutcomeReplacesTheTimeoutOnce) {
     const Message message = due()[0];
     EXPECT_EQ(std::tie(message.due, message.name, message.origin, message.trace),
               std::tuple(kPost, "a", "origin", "trace"));
-    commit({.tasks = {task("a")}, .reminders = {reminder("a", 0, "", Reminder::Change::cancel)}});
+    commit({.reminders = {reminder("a", 0, "", Reminder::Change::cancel)}});
+    EXPECT_EQ(data_of(due()), "first") << "a reminder can have the name of a task";
+    commit({.tasks = {task("a")}, .reminders = {{Reminder::Change::cancel, timeout.message}}});
     EXPECT_EQ(data_of(due()), "");
 }
 

@@ -1,33 +1,20 @@
-#include "core/store/postgres/postgres_rows.h"
-
-#include <utility>
-
-#include "core/base/text.h"
-#include "core/store/postgres/postgres_schema.h"
-#include "core/store/row_rules.h"
-
-namespace motet::store {
-
-namespace {
-
-// Keys, ids and JSON arrive as bytea in UTF-8. So one that the encoding of the database lacks fails only where it is
-// written. A list has the digits of its numbers as ids.
-constexpr const char *kPgRowTables = R"(
-CREATE TABLE motet.row_tables (name text COLLATE "C" PRIMARY KEY, path text COLLATE "C", collection text, kind text,
-    UNIQUE (path, collection));
-CREATE TABLE motet.row_counters (name text COLLATE "C", key text COLLATE "C", last bigint, trimmed bigint,
-    PRIMARY KEY (name, key)) WITH (fillfactor = 50);
-CREATE TABLE motet.row_clears (name text COLLATE "C", key text COLLATE "C", through bigint, spared text[],
-    PRIMARY KEY (name, key)) WITH (vacuum_truncate = off);
-CREATE TABLE motet.row_marks (path text COLLATE "C", part int, form bytea, PRIMARY KEY (path, part));
+-- The public tables, which hold the rows of entities and their published states.
+--
+-- Keys, ids and JSON arrive as bytea in UTF-8. So one that the encoding of the database lacks fails only where it is
+-- written. A list has the digits of its numbers as ids.
+--
+-- EXECUTE plans a statement each time. But the statistics can still be those of an empty table, and users add indexes.
+-- So no statement joins a public table, and one that needs an order may not sort, which leaves only the primary key.
+-- None has id = ANY (...), for which the planner can read all rows of the key.
 
 CREATE TYPE motet.row_table AS (name text, path text, collection text, kind text);
+-- A clear has a path, a key, `through` and `spared`, and no name if it concerns all tables. The other actions have arrays.
 CREATE TYPE motet.row_write AS (action text, name text, kind text, path text, key bytea, through bigint, spared bytea,
     keys bytea[], ids bytea[], jsons bytea[], all_data bytea[]);
 CREATE TYPE motet.row_counter AS (name text, key bytea, last bigint, trimmed bigint);
 CREATE TYPE motet.row_mark AS (path text, part int, form bytea);
-CREATE TYPE motet.row_range AS (name text, kind text, key bytea, bounds int, first bytea, last bytea, is_reversed int,
-    most int, most_bytes bigint);
+CREATE TYPE motet.row_range AS (name text, kind text, key bytea, first bytea, last bytea, is_reversed bool, most int,
+    most_bytes bigint);
 
 CREATE FUNCTION motet.text_of(bytes bytea) RETURNS text LANGUAGE sql STABLE AS $$SELECT convert_from(bytes, 'UTF8')$$;
 
@@ -38,18 +25,7 @@ CREATE FUNCTION motet.type_of_id(kind text) RETURNS text LANGUAGE sql IMMUTABLE 
 CREATE FUNCTION motet.has_table(name text) RETURNS bool LANGUAGE sql STABLE AS
     $$SELECT to_regclass('motet.' || quote_ident(name)) IS NOT NULL$$;
 
--- These three do the same as their namesakes in row_rules.h.
-CREATE FUNCTION motet.sql_key(raw bytea) RETURNS text LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    BEGIN
-        IF substr(raw, 1, 3) <> decode('efbfbd', 'hex') THEN
-            RETURN motet.text_of(raw);
-        END IF;
-    EXCEPTION WHEN character_not_in_repertoire THEN
-    END;
-    RETURN motet.text_of(decode('efbfbd', 'hex')) || encode(raw, 'hex');
-END $$;
-
+-- These two do the same as their namesakes in row_rules.h.
 CREATE FUNCTION motet.raw_key(key text) RETURNS bytea LANGUAGE sql STABLE AS $$
     SELECT CASE substr(convert_to(key, 'UTF8'), 1, 3) WHEN decode('efbfbd', 'hex')
         THEN decode(encode(substr(convert_to(key, 'UTF8'), 4), 'escape'), 'hex') ELSE convert_to(key, 'UTF8') END $$;
@@ -92,10 +68,11 @@ BEGIN
         PERFORM motet.forget_table(other.name);
     END LOOP;
     IF t.kind = 'list' AND motet.has_table(t.name) THEN
-        EXECUTE format('INSERT INTO motet.row_counters SELECT $1, key, max(id), 0 FROM motet.%I GROUP BY key', t.name)
-            USING t.name;
+        EXECUTE format('INSERT INTO motet.row_counters (name, key, last, trimmed) '
+            'SELECT $1, key, max(id), 0 FROM motet.%I GROUP BY key', t.name) USING t.name;
     END IF;
-    INSERT INTO motet.row_tables VALUES (t.name, t.path, t.collection, t.kind) ON CONFLICT (name) DO NOTHING;
+    INSERT INTO motet.row_tables (name, path, collection, kind) VALUES (t.name, t.path, t.collection, t.kind)
+        ON CONFLICT (name) DO NOTHING;
     DELETE FROM motet.row_marks WHERE t.kind = 'state' AND path = t.path;
     EXECUTE format('CREATE TABLE IF NOT EXISTS motet.%I (key text COLLATE "C", %s) '
         'WITH (toast_tuple_target = 8160, vacuum_truncate = off, fillfactor = %s)', t.name, CASE t.kind
@@ -108,19 +85,15 @@ END $$;
 CREATE PROCEDURE motet.create_tables(wanted motet.row_table[]) LANGUAGE plpgsql AS $$
 DECLARE
     t motet.row_table;
-{begin}
-    {lock shared}
+BEGIN
+    CALL motet.begin();
+    LOCK motet.store IN ROW SHARE MODE;
     FOREACH t IN ARRAY wanted LOOP
         PERFORM motet.create_table(t);
     END LOOP;
     COMMIT;
 END $$;
-)";
 
-// EXECUTE plans a statement each time. But the statistics can still be those of an empty table, and users add indexes.
-// So no statement joins a public table, and one that needs an order may not sort, which leaves only the primary key.
-// None has id = ANY (...), for which the planner can read all rows of the key.
-constexpr const char *kPgRowWrites = R"(
 -- Returns how many rows it has deleted. most: NULL for all. The deleted rows stay in the index until a vacuum, so a
 -- list that is trimmed again and again begins where it has ended the last time.
 CREATE FUNCTION motet.clear_table(t motet.row_tables, its_key text, its_through bigint, its_spared text[], most bigint)
@@ -143,7 +116,7 @@ BEGIN
         GET DIAGNOSTICS gone = ROW_COUNT;
     END IF;
     IF gone = most THEN
-        INSERT INTO motet.row_clears VALUES (t.name, its_key, its_through, its_spared);
+        INSERT INTO motet.row_clears (name, key, through, spared) VALUES (t.name, its_key, its_through, its_spared);
     END IF;
     RETURN gone;
 END $$;
@@ -187,13 +160,13 @@ BEGIN
             PERFORM motet.change_rows(w);
             CONTINUE;
         END IF;
-        FOR t IN SELECT * FROM motet.row_tables WHERE path = w.path AND w.name IN ('', name) LOOP
+        FOR t IN SELECT * FROM motet.row_tables WHERE path = w.path AND (w.name IS NULL OR w.name = name) LOOP
             its_name := t.name;
-            IF w.name = '' THEN
+            IF w.name IS NULL THEN
                 DELETE FROM motet.row_counters WHERE (name, key) = (t.name, motet.text_of(w.key));
             END IF;
             PERFORM motet.clear_table(t, motet.text_of(w.key), w.through,
-                ARRAY(SELECT jsonb_array_elements_text(motet.text_of(w.spared)::jsonb -> t.name)), {most cleared});
+                ARRAY(SELECT jsonb_array_elements_text(motet.text_of(w.spared)::jsonb -> t.name)), motet.most_cleared());
         END LOOP;
     END LOOP;
     FOREACH c IN ARRAY counters LOOP
@@ -201,8 +174,9 @@ BEGIN
         IF c.last = 0 THEN
             DELETE FROM motet.row_counters WHERE (name, key) = (c.name, motet.text_of(c.key));
         ELSE
-            INSERT INTO motet.row_counters VALUES (c.name, motet.text_of(c.key), c.last, c.trimmed)
-                ON CONFLICT (name, key) DO UPDATE SET last = excluded.last, trimmed = excluded.trimmed;
+            INSERT INTO motet.row_counters (name, key, last, trimmed)
+                VALUES (c.name, motet.text_of(c.key), c.last, c.trimmed)
+                ON CONFLICT (name, key) DO UPDATE SET last = excluded.last, trimmed = excluded.trimmed, saved = excluded.saved;
         END IF;
     END LOOP;
     its_name := NULL;
@@ -221,57 +195,45 @@ DECLARE
     m motet.row_mark;
 BEGIN
     FOREACH m IN ARRAY marks LOOP
-        IF m.form = '' THEN
+        IF m.form IS NULL THEN
             DELETE FROM motet.row_marks WHERE (path, part) = (m.path, m.part);
         ELSE
-            INSERT INTO motet.row_marks VALUES (m.path, m.part, m.form)
+            INSERT INTO motet.row_marks (path, part, form) VALUES (m.path, m.part, m.form)
                 ON CONFLICT (path, part) DO UPDATE SET form = excluded.form;
         END IF;
     END LOOP;
 END $$;
-)";
 
-// Users can lock a public table for hours, and all other commits of the node wait behind this one. So it gives up soon.
-constexpr const char *kPgRowsInCommit = R"(IF cardinality(writes) + cardinality(counters) > 0 THEN
-        SET LOCAL lock_timeout = '50ms';
-        PERFORM motet.write_rows(writes, counters);
-        SET LOCAL lock_timeout = '10s';
-    END IF;
-    IF cardinality(marks) > 0 THEN
-        PERFORM motet.mark(marks);
-    END IF;
-    )";
-
-constexpr const char *kPgRowReads = R"(
--- For each of the first ranges, it returns its counter, then its rows, and perhaps an error. Only a row has an id.
--- bounds: 1 for a first id, plus 2 for a last one.
-CREATE FUNCTION motet.scan(held motet.claims[], its_writer bigint, its_number bigint, ranges motet.row_range[],
-    bytes bigint) RETURNS TABLE (what text, its_last bigint, its_trimmed bigint, its_id text, its_data bytea)
-{read settings} SET enable_sort = off SET lock_timeout = '50ms' AS $$
+-- For each of the first ranges, it returns a 'counter', then each 'row', and perhaps 'locked' or an 'error'.
+CREATE FUNCTION motet.scan(held motet.held[], its_writer bigint, its_number bigint, ranges motet.row_range[],
+    bytes bigint) RETURNS TABLE (what text, last bigint, trimmed bigint, id text, data bytea, error text)
+LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan
+SET enable_sort = off SET lock_timeout = '50ms' AS $$
 DECLARE
     r motet.row_range;
 BEGIN
-    IF {is outdated} THEN
+    IF NOT motet.is_current(held, its_writer, its_number) THEN
         RETURN;
     END IF;
     FOREACH r IN ARRAY ranges LOOP
         what := 'counter';
-        its_data := NULL;
-        SELECT last, trimmed INTO its_last, its_trimmed FROM motet.row_counters
+        data := NULL;
+        SELECT c.last, c.trimmed INTO last, trimmed FROM motet.row_counters c
             WHERE r.kind = 'list' AND (name, key) = (r.name, motet.text_of(r.key));
         RETURN NEXT;
         CONTINUE WHEN r.most <= 0;
         what := 'row';
         BEGIN
-            FOR its_id, its_data IN EXECUTE format('SELECT t.id::text, data FROM motet.%1$I t WHERE key = $1'
-                    || CASE WHEN r.bounds & 1 <> 0 THEN ' AND id >= $2::%2$s' ELSE '' END
-                    || CASE WHEN r.bounds & 2 <> 0 THEN ' AND id <= $3::%2$s' ELSE '' END
+            FOR id, data IN EXECUTE format('SELECT t.id::text, data FROM motet.%1$I t WHERE key = $1'
+                    || CASE WHEN r.first IS NOT NULL THEN ' AND id >= $2::%2$s' ELSE '' END
+                    || CASE WHEN r.last IS NOT NULL THEN ' AND id <= $3::%2$s' ELSE '' END
                     || ' ORDER BY t.id %3$s LIMIT $4',
-                    r.name, motet.type_of_id(r.kind), CASE WHEN r.is_reversed <> 0 THEN 'DESC' END)
+                    r.name, motet.type_of_id(r.kind), CASE WHEN r.is_reversed THEN 'DESC' END)
                 USING motet.text_of(r.key), motet.text_of(r.first), motet.text_of(r.last), r.most LOOP
                 RETURN NEXT;
-                bytes := bytes - coalesce(length(its_data), 0);
-                r.most_bytes := r.most_bytes - coalesce(length(its_data), 0);
+                bytes := bytes - coalesce(length(data), 0);
+                r.most_bytes := r.most_bytes - coalesce(length(data), 0);
                 EXIT WHEN r.most_bytes <= 0;
             END LOOP;
         EXCEPTION WHEN OTHERS THEN
@@ -283,7 +245,7 @@ BEGIN
                 RETURN;
             END IF;
             what := 'error';
-            its_data := convert_to(r.name || ': ' || SQLERRM, 'UTF8');
+            error := r.name || ': ' || SQLERRM;
             RETURN NEXT;
         END;
         EXIT WHEN bytes <= 0;
@@ -291,7 +253,9 @@ BEGIN
 END $$;
 
 CREATE FUNCTION motet.row_keys(its_name text, after bytea, most bigint) RETURNS SETOF text
-{read settings} SET enable_sort = off SET lock_timeout = '50ms' AS $$
+LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan
+SET enable_sort = off SET lock_timeout = '50ms' AS $$
 BEGIN
     RETURN QUERY EXECUTE format('SELECT key FROM motet.%I %s ORDER BY key LIMIT $2', its_name,
         CASE WHEN after IS NOT NULL THEN 'WHERE key > $1' END) USING motet.text_of(after), most;
@@ -300,21 +264,6 @@ EXCEPTION WHEN OTHERS THEN
         RAISE;
     END IF;
     RAISE '%: %', its_name, SQLERRM USING ERRCODE = 'MT003';
-END $$;
-)";
-
-constexpr const char *kPgRowOperators = R"(
-CREATE FUNCTION motet.erase_rows(its_path text, raw bytea) RETURNS bigint LANGUAGE plpgsql AS $$
-DECLARE
-    t motet.row_tables;
-    changed bigint := 0;
-BEGIN
-    FOR t IN SELECT * FROM motet.row_tables WHERE path = its_path LOOP
-        DELETE FROM motet.row_counters WHERE (name, key) = (t.name, motet.sql_key(raw));
-        changed := changed + FOUND::int;
-        changed := changed + motet.clear_table(t, motet.sql_key(raw), 9223372036854775807, '{}', NULL);
-    END LOOP;
-    RETURN changed;
 END $$;
 
 -- Moves the keys that have no state under the new path, so it must come before the move of the states. An unfinished
@@ -363,138 +312,3 @@ BEGIN
     END LOOP;
     RETURN has_moved;
 END $$;
-)";
-
-PgText pg_kind(const Table &table) {
-    constexpr std::string_view kKinds[] = {"state", "list", "map"};
-    return {kKinds[static_cast<size_t>(table.kind)]};
-}
-
-}  // namespace
-
-std::string pg_rows_migration(std::string_view earlier) {
-    return std::string(kPgRowTables) + kPgRowWrites + kPgRowReads + kPgRowOperators +
-           pg_amend(
-               earlier, "commit",
-               {{"(held motet.claims[]", "_rows"},
-                {"INOUT purged", "writes motet.row_write[], counters motet.row_counter[], marks motet.row_mark[], "},
-                {"IF cardinality(handled) > 0 THEN", kPgRowsInCommit}}) +
-           pg_amend(earlier, "delete_state",
-                    {{"UPDATE motet.claims", "changed := changed + motet.erase_rows(its_path, its_key);\n    "}}) +
-           pg_amend(earlier, "move_path",
-                    {{"parts int;", "has_moved_rows bool;\n    "},
-                     {"PERFORM motet.end_backlogs",
-                      "has_moved_rows := motet.move_rows(source, target, existing IS NOT NULL);\n        "},
-                     {"moved_states + moved_messages > 0", "has_moved_rows OR "}});
-}
-
-PgRowChanges::PgRowChanges(const RowChanges &changes) {
-    for (const auto &[action, clear, rows] : in_order(changes)) {
-        PgArray keys(PgType::bytea), ids(PgType::bytea), jsons(PgType::bytea), data(PgType::bytea);
-        for (const RowChange *change : rows) {
-            keys.add(sql_key(change->key));
-            ids.add(sql_id(change->id));
-            if (action == RowWrite::Action::put) {
-                jsons.add(change->row->json);
-                data.add(change->row->data);
-            }
-        }
-        constexpr std::string_view kActions[] = {"clear", "erase", "blank", "put"};
-        const PgText verb{kActions[static_cast<size_t>(action)]};
-        if (clear) {
-            writes.add_row(verb, PgText{clear->table}, PgText{}, PgText{clear->path}, sql_key(clear->key),
-                           clear->through, spared_json(*clear), keys, ids, jsons, data);
-        } else {
-            const Table &table = *rows[0]->table;
-            writes.add_row(verb, PgText{table.name}, pg_kind(table), PgText{}, std::string(), int64_t{0}, std::string(),
-                           keys, ids, jsons, data);
-        }
-    }
-    for (const auto &[table, key, counter] : changes.counters) {
-        counters.add_row(PgText{table->name}, sql_key(key), counter.last, counter.trimmed);
-    }
-    for (const auto &[path, partition, form] : changes.published) {
-        marks.add_row(PgText{path}, partition, form);
-    }
-}
-
-Status PostgresRows::create_tables(std::span<const TableRef> tables) {
-    PgArray wanted;
-    for (const TableRef &table : tables) {
-        wanted.add_row(PgText{table->name}, PgText{table->path}, PgText{table->collection}, pg_kind(*table));
-    }
-    return connection_.run("CALL motet.create_tables($1)", {wanted});
-}
-
-Status PostgresRows::list_tables(const std::string &path, std::vector<FormerTable> &former) {
-    const auto on_row = [&](const PgRow &row) {
-        former.push_back(
-            {{path, row.bytes(0), row.bytes(1), static_cast<Table::Kind>(row.small(2))}, row.small(3) != 0});
-    };
-    return connection_.run("SELECT collection, name, array_position(ARRAY['state', 'list', 'map'], kind) - 1, "
-                           "motet.has_table(name)::int FROM motet.row_tables WHERE path = $1",
-                           {path}, on_row);
-}
-
-Status PostgresRows::scan(const Scan &scan, const PgArray &claims, std::vector<FoundRows> &all) {
-    PgArray ranges;
-    for (const auto &[table, key, first, last, is_reversed, most, most_bytes] : scan.ranges) {
-        ranges.add_row(PgText{table->name}, pg_kind(*table), sql_key(key), (first ? 1 : 0) + (last ? 2 : 0),
-                       first ? sql_id(*first) : "", last ? sql_id(*last) : "", int32_t{is_reversed}, most, most_bytes);
-    }
-    const auto on_row = [&](const PgRow &row) {
-        if (row.view(0) == "counter") {
-            all.push_back({.counter = {row.number(1), row.number(2)}});
-        } else if (!all.empty() && all.size() <= scan.ranges.size()) {
-            if (row.view(0) == "row") {
-                all.back().rows.push_back(
-                    {raw_id(row.bytes(3), scan.ranges[all.size() - 1].table->kind), row.bytes(4)});
-            } else if (row.view(0) == "locked") {
-                all.back().is_locked = true;
-            } else {
-                all.back().error = printable(row.view(4));
-            }
-        }
-    };
-    return connection_.run(
-        "SELECT * FROM motet.scan($1, $2, $3, $4, $5)",
-        {claims, pg_bigint(scan.last.writer), pg_bigint(scan.last.number), ranges, pg_bigint(scan.most_bytes)}, on_row);
-}
-
-// A clear has a row for each spared id.
-Status PostgresRows::list_clears(std::vector<Clear> &clears) {
-    const auto on_row = [&](const PgRow &row) {
-        if (row.number(6) <= 1) {
-            clears.push_back({row.bytes(0), raw_key(row.view(1)).value_or(""), row.bytes(2), row.number(3)});
-        }
-        if (row.number(6) > 0 && !clears.empty()) {
-            const Table::Kind kind = row.view(4) == "map" ? Table::Kind::map : Table::Kind::list;
-            clears.back().spared.emplace_back(row.bytes(2), raw_id(row.bytes(5), kind));
-        }
-    };
-    return connection_.run("SELECT path, key, name, through, kind, id, place FROM motet.row_clears "
-                           "JOIN motet.row_tables USING (name) LEFT JOIN unnest(spared) WITH ORDINALITY s(id, place) "
-                           "ON true ORDER BY name, key, place",
-                           {}, on_row);
-}
-
-Status PostgresRows::list_published(const std::string &path, std::vector<Published> &marks) {
-    return connection_.run("SELECT part, form FROM motet.row_marks WHERE path = $1 ORDER BY part", {path},
-                           [&](const PgRow &row) {
-                               marks.push_back({path, row.small(0), row.bytes(1)});
-                           });
-}
-
-Status PostgresRows::list_keys(const Table &table, const std::optional<std::string> &after, int32_t most,
-                               std::vector<std::string> &keys) {
-    const std::string first = after ? sql_key(*after) : "";
-    const auto on_row = [&](const PgRow &row) {
-        if (std::optional<std::string> key = raw_key(row.view(0))) {
-            keys.push_back(std::move(*key));
-        }
-    };
-    return connection_.run("SELECT * FROM motet.row_keys($1, $2, $3)",
-                           {table.name, after ? std::string_view(first) : std::string_view(), pg_bigint(most)}, on_row);
-}
-
-}  // namespace motet::store

@@ -1,0 +1,380 @@
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "core/store/columns.h"
+#include "core/store/keys.h"
+#include "core/store/postgres/postgres_parts.h"
+#include "core/store/postgres/sql.h"
+#include "core/store/row_rules.h"
+#include "core/store/rules.h"
+
+namespace motet::store {
+
+namespace {
+
+// Turns the rows of motet.read() into the results of its partitions.
+class PgReadResult {
+  public:
+    explicit PgReadResult(const Read &read)
+        : read_(read), all_(read.partitions.size(), Due{true}), seen_(all_.size()) {}
+
+    void add(const PgRow &row) {
+        const std::string_view what = row.view("what");
+        if (what == "snapshot") {
+            era_ = row.view("era");
+            oldest_transaction_ = row.number("oldest_xid");
+        }
+        const auto at = static_cast<size_t>(row.number("reader") - 1);
+        if (at >= all_.size()) {
+            return;
+        }
+        Due &due = all_[at];
+        if (what == "lost claim") {
+            due.is_claimed = false;
+        } else if (what == "first rows") {
+            seen_[at].first = {row.number("id"), row.number("due")};
+        } else if (what == "has backlogs") {
+            due.has_backlogs = true;
+        } else if (what == "full") {
+            due.full.push_back(row.bytes("key"));
+        } else {
+            add_message(at, what, row);
+        }
+    }
+
+    // Returns false if the read has used floors that were not valid.
+    bool raise(PgFloors &floors) const {
+        if (!floors.note_snapshot(era_, oldest_transaction_)) {
+            return false;
+        }
+        for (size_t at = 0; at < all_.size(); ++at) {
+            const Claim &claim = read_.partitions[at].claim;
+            all_[at].is_claimed ? floors.raise(claim, seen_[at].first, all_[at].has_backlogs, read_.now)
+                                : floors.forget(claim);
+        }
+        return true;
+    }
+
+    std::vector<Due> &finish() {
+        for (size_t at = 0; at < all_.size(); ++at) {
+            const Read::Partition &asked = read_.partitions[at];
+            const auto &[posts, reminders, backlogs, first] = seen_[at];
+            all_[at].has_more =
+                all_[at].is_claimed && (at >= first_cut_ || std::max(posts, reminders) >= std::max(asked.most, 1) ||
+                                        backlogs >= std::max(asked.most_backlogs, 1));
+        }
+        return all_;
+    }
+
+  private:
+    struct Seen {
+        int32_t posts = 0;
+        int32_t reminders = 0;
+        int32_t backlogs = 0;
+        PgFloors::FirstRows first;
+    };
+
+    void add_message(size_t at, std::string_view what, const PgRow &row) {
+        Due &due = all_[at];
+        const int64_t backlog_due = row.number("backlog_due"), size = row.number("size");
+        if (backlog_due == 0) {
+            ++(row.number("due") == kPost ? seen_[at].posts : seen_[at].reminders);
+        } else if (due.messages.empty() || due.messages.back().actor.key != row.view("key")) {
+            ++seen_[at].backlogs;
+        }
+        if (what == "stray") {
+            ++due.strays;
+        } else if (what == "skipped") {
+            due.skipped.push_back({row.bytes("key"), row.number("id"), size});
+        } else {
+            due.messages.emplace_back(live_message_in(row, read_.partitions[at].claim.path)).backlog_due = backlog_due;
+            if ((bytes_[backlog_due != 0] += size) >= read_.most_bytes) {
+                first_cut_ = std::min(first_cut_, at);
+            }
+        }
+    }
+
+    const Read &read_;
+    std::vector<Due> all_;
+    std::vector<Seen> seen_;
+    int64_t bytes_[2] = {};  // outside of backlogs, and in them
+    size_t first_cut_ = SIZE_MAX;
+    std::string era_;
+    int64_t oldest_transaction_ = 0;
+};
+
+// The arrays of motet.commit(). The files in sql/ define the types of their rows.
+struct PgBatch {
+    PgBatch(const Batch &batch, const PgFloors &floors) {
+        for (const auto &[actor, state, upload] : batch.saves) {
+            if (!state) {
+                deletions.add_row(PgText{actor.path}, actor.key);
+            } else if (upload != 0) {
+                uploads.add_row(PgText{actor.path}, actor.key, state->type, state->version, upload);
+            } else {
+                saves.add_row(PgText{actor.path}, actor.key, state->type, state->version, state->data);
+            }
+        }
+        add_rows(batch.rows);
+        add_tasks(batch.tasks);
+        add_changes_of_messages(batch, floors);
+        add_new_messages(batch);
+    }
+
+    void add_rows(const RowChanges &changes) {
+        for (const auto &[action, clear, rows] : in_order(changes)) {
+            PgArray keys(PgType::bytea), ids(PgType::bytea), jsons(PgType::bytea), data(PgType::bytea);
+            for (const RowChange *change : rows) {
+                keys.add(sql_key(change->key));
+                ids.add(sql_id(change->id));
+                if (action == RowWrite::Action::put) {
+                    jsons.add(change->row->json);
+                    data.add(change->row->data);
+                }
+            }
+            constexpr std::string_view kActions[] = {"clear", "erase", "blank", "put"};
+            const PgText verb{kActions[static_cast<size_t>(action)]};
+            if (clear) {
+                row_writes.add_row(verb, PgText{null_if_empty(clear->table)}, PgText{}, PgText{clear->path},
+                                   sql_key(clear->key), clear->through, spared_json(*clear), keys, ids, jsons, data);
+            } else {
+                const Table &table = *rows[0]->table;
+                row_writes.add_row(verb, PgText{table.name}, PgText{name_of(table.kind)}, PgText{}, PgBytes{},
+                                   int64_t{0}, PgBytes{}, keys, ids, jsons, data);
+            }
+        }
+        for (const auto &[table, key, counter] : changes.counters) {
+            counters.add_row(PgText{table->name}, sql_key(key), counter.last, counter.trimmed);
+        }
+        for (const auto &[path, partition, form] : changes.published) {
+            marks.add_row(PgText{path}, partition, unless_empty(form));
+        }
+    }
+
+    // It leaves out each change that a later one ends, so the server can first end all old tasks, and then add the new.
+    void add_tasks(const std::vector<TaskChange> &changes) {
+        std::set<std::tuple<std::string_view, std::string_view, std::string_view>> later;
+        for (auto each = changes.rbegin(); each != changes.rend(); ++each) {
+            const Task &task = **each;
+            if (!later.contains({task.path, task.key, ""}) && later.emplace(task.path, task.key, task.name).second) {
+                task_changes.add_row(PgText{task.path}, task.key, unless_empty(task.name), pg_hash_of(task.key),
+                                     task.count, PgText{null_if_empty(task.kind)}, task.serial, task.started, task.due,
+                                     task.type, task.trace, task.terms, task.data);
+            }
+        }
+    }
+
+    void add_changes_of_messages(const Batch &batch, const PgFloors &floors) {
+        for (const MessageId &row : batch.handled) {
+            handled.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id);
+        }
+        for (const auto &[row, then, number, error, starts, is_alone, is_final] : batch.attempts) {
+            attempts.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id, PgText{name_of(then)},
+                             number, unless_empty(error), starts, is_alone, is_final);
+        }
+        for (const auto &[actor, partition, due] : batch.backlogs) {
+            backlogs.add_row(backlog_of(actor.key), PgText{actor.path}, partition, due, actor.key);
+        }
+        for (const auto &[path, partition, most] : batch.gathers) {
+            pg_add_part(gathers, floors, path, partition, batch.now, most);
+        }
+        for (const Receipt &each : batch.receipts) {
+            (each.frees_id ? freed : receipts)
+                .add_row(PgText{each.actor.path}, each.actor.key, each.once, each.expires, each.digest, each.client,
+                         each.is_awaited, each.type, each.data);
+        }
+    }
+
+    void add_new_messages(const Batch &batch) {
+        const auto add = [](PgArray &array, const Message &message, const auto &...more) {
+            array.add_row(PgText{message.actor.path}, message.actor.key, pg_hash_of(message.actor.key), message.count,
+                          message.due, message.type, message.data, message.trace, unless_empty(message.origin),
+                          more...);
+        };
+        for (const Reminder &reminder : batch.reminders) {
+            constexpr std::string_view kChanges[] = {"cancel", "replace", "renew"};
+            const Message &message = reminder.message;
+            add(reminders, message, message.name, message.is_of_task, unless_empty(message.schedule),
+                PgText{reminder.cancels_all() ? "cancel all" : kChanges[static_cast<size_t>(reminder.change)]});
+        }
+        std::map<std::string_view, int32_t> numbers;  // so that the server looks up the count of each path once
+        for (const auto &[message, once, expires, digest, client, is_awaited] : batch.posts) {
+            const auto [path, is_new] =
+                numbers.try_emplace(message.actor.path, static_cast<int32_t>(numbers.size() + 1));
+            if (is_new) {
+                paths.add(path->first);
+            }
+            const ActorId &sender = message.sender;
+            add(posts, message, PgText{null_if_empty(sender.path)},
+                sender.path.empty() ? PgBytes{} : PgBytes{sender.key}, message.attempts, unless_empty(message.error),
+                unless_empty(once), expires, digest, client, is_awaited, path->second);
+        }
+    }
+
+    static PgBytes unless_empty(const std::string &bytes) { return {null_if_empty(bytes)}; }
+
+    PgArray saves, deletions, uploads, row_writes, counters, marks, task_changes, handled, attempts, backlogs,
+        reminders, freed, receipts, posts, paths{PgType::text}, gathers;
+};
+
+// A purge begins where the last one has ended, because the deleted rows stay in the index until the next vacuum. Once
+// a day it begins at zero, for the rows that have arrived behind that place.
+class PgPurge {
+  public:
+    Millis position() const { return position_; }
+
+    int64_t limit(const Batch &batch) {
+        constexpr Millis kPause = 1000, kDay = 86'400'000;
+        if (batch.now - began_ >= kDay) {
+            *this = {};
+            began_ = batch.now;
+        }
+        return is_complete_ && std::abs(batch.now - position_) < kPause ? 0 : purge_limit(batch);
+    }
+
+    void advance(Millis position, Millis now) {
+        position_ = position;
+        is_complete_ = position >= now;
+    }
+
+  private:
+    Millis began_ = 0;
+    Millis position_ = 0;
+    bool is_complete_ = false;
+};
+
+class PostgresCommits final : public StoreCommits {
+  public:
+    PostgresCommits(PostgresConnection &connection, PgFloors &floors) : connection_(connection), floors_(floors) {}
+
+    Status claim(std::span<const Claim> claims, int64_t new_writer) override {
+        PgArray wanted;
+        for (const Claim &claim : claims) {
+            floors_.forget(claim);
+            wanted.add_row(PgText{claim.path}, claim.partition, claim.count, claim.owner, claim.cluster,
+                           PgText{claim.node});
+        }
+        return connection_.run(postgres_sql::claim, {wanted, new_writer},
+                               [this](const PgRow &row) { add_horizon(row); });
+    }
+
+    Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
+        Checked stored;
+        const auto on_row = [&](const PgRow &result) {
+            for (const PgRow &row : result.rows("claims", postgres_sql::found_claim_fields)) {
+                if (stored.claims.size() < claims.size()) {
+                    const Claim &own = claims[stored.claims.size()];
+                    stored.claims.push_back(row.is_null("count") ? Claim{own.path, own.partition, own.count}
+                                                                 : claim_in(row, own));
+                }
+            }
+            stored.number = result.number("last_number");
+        };
+        Status status = connection_.run(postgres_sql::check, {pg_held(claims), writer}, on_row);
+        if (status.ok() && stored.claims.size() != claims.size()) {
+            status = {Code::IO, "the server has returned " + std::to_string(stored.claims.size()) +
+                                    " claims instead of " + std::to_string(claims.size())};
+        }
+        return result_of(std::move(status), stored);
+    }
+
+    Result<bool> commit(const Batch &batch, bool *has_repeats) override {
+        floors_.before_commit(batch);
+        const PgBatch all(batch, floors_);
+        const int64_t purge_limit = purge_.limit(batch);
+        const auto on_row = [&](const PgRow &row) {
+            if (purge_limit > 0) {
+                purge_.advance(row.number("purged"), batch.now);
+            }
+            if (has_repeats) {
+                *has_repeats = row.flag("has_repeats");
+            }
+            add_horizon(row);
+        };
+        const auto part = [](const PgArray &array) { return array.null_if_empty(); };
+        Status status =
+            connection_.run(postgres_sql::commit,
+                            {pg_held(batch.claims), batch.last.writer,  batch.last.number,   batch.now,
+                             batch.nonce,           part(all.saves),    part(all.deletions), part(all.uploads),
+                             part(all.row_writes),  part(all.counters), part(all.marks),     part(all.task_changes),
+                             part(all.handled),     part(all.attempts), part(all.backlogs),  part(all.reminders),
+                             part(all.freed),       part(all.receipts), part(all.posts),     part(all.paths),
+                             part(all.gathers),     purge_limit,        purge_.position()},
+                            on_row);
+        if (status.ok() || status.code() == Code::REFUSED) {
+            return status.ok();
+        }
+        return status;
+    }
+
+    Result<Resumed> resume(const Resume &resume) override {
+        const auto &[claim, known, last] = resume;
+        return connection_.one(postgres_sql::resume,
+                               {claim.path, claim.partition, claim.owner, known, last.writer, last.number},
+                               [](const PgRow &result) {
+                                   Resumed resumed{result.flag("is_lost")};
+                                   for (const PgRow &row : result.rows("edited", postgres_sql::edited_key_fields)) {
+                                       resumed.edits.push_back({row.bytes("key"), row.flag("is_erased")});
+                                   }
+                                   return resumed;
+                               });
+    }
+
+    Result<std::vector<Due>> read(const Read &read) override {
+        PgArray readers;
+        for (const auto &[claim, keys, most, most_backlogs, most_ahead, full_at, seen] : read.partitions) {
+            PgArray busy(PgType::bytea);
+            for (const std::string &key : keys) {
+                busy.add(key);
+            }
+            pg_add_part(readers, floors_, claim.path, claim.partition, read.now, most, claim.owner, most_backlogs,
+                        most_ahead, full_at, seen, busy);
+        }
+        PgReadResult result(read);
+        Status status = connection_.run(
+            postgres_sql::read,
+            {readers, read.last.writer, read.last.number, last_due(read.now), read.most_bytes, kMaxOfBacklog},
+            [&](const PgRow &row) { result.add(row); });
+        if (status.ok() && !result.raise(floors_)) {
+            return this->read(read);  // it has no floors now, so this happens only once
+        }
+        return result_of(std::move(status), result.finish());
+    }
+
+    Result<Rival> find_rival(const RivalQuery &query) override {
+        return connection_.one(postgres_sql::find_rival, {query.path, query.cluster}, [](const PgRow &row) {
+            return Rival{row.bytes("node"), row.number("time_left")};
+        });
+    }
+
+    Result<std::vector<Clear>> list_clears() override {
+        return connection_.all(postgres_sql::list_clears, {}, [](const PgRow &row) {
+            Clear clear{row.bytes("path"), raw_key(row.view("key")).value_or(""), row.bytes("name"),
+                        row.number("through")};
+            for (const std::string_view id : row.list("spared")) {
+                clear.spared.emplace_back(clear.table, raw_id(std::string(id), kind_named(row.view("kind"))));
+            }
+            return clear;
+        });
+    }
+
+  private:
+    void add_horizon(const PgRow &row) {
+        floors_.add_horizon(row.view("era"), row.number("last_id"), row.number("xid"));
+    }
+
+    PostgresConnection &connection_;
+    PgFloors &floors_;
+    PgPurge purge_;
+};
+
+}  // namespace
+
+std::unique_ptr<StoreCommits> make_postgres_commits(PostgresConnection &connection, PgFloors &floors) {
+    return std::make_unique<PostgresCommits>(connection, floors);
+}
+
+}  // namespace motet::store

@@ -1,0 +1,240 @@
+#include "core/base/text.h"
+#include "core/store/columns.h"
+#include "core/store/postgres/postgres_inspection.h"
+#include "core/store/postgres/postgres_parts.h"
+#include "core/store/postgres/sql.h"
+#include "core/store/row_rules.h"
+#include "core/store/rules.h"
+
+namespace motet::store {
+
+namespace {
+
+ExchangedTasks pg_exchanged_tasks(const PgRow &all) {
+    ExchangedTasks result;
+    for (const std::string_view serial : all.list("canceled")) {
+        result.canceled.push_back(pg_number_of(serial));
+    }
+    for (const PgRow &row : all.rows("taken", postgres_sql::taken_task_fields)) {
+        result.taken.push_back(taken_task_in(row));
+    }
+    result.next_due = all.number("next_due");
+    for (const PgRow &row : all.rows("own", postgres_sql::task_run_fields)) {
+        result.own.push_back({row.number("serial"), row.number("run")});
+    }
+    for (const PgRow &row : all.rows("hosts", postgres_sql::task_host_fields)) {
+        result.hosts.push_back(task_host_in(row));
+    }
+    return result;
+}
+
+class PostgresQueries final : public StoreQueries {
+  public:
+    PostgresQueries(PostgresConnection &connection, const PgFloors &floors)
+        : connection_(connection), floors_(floors) {}
+
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+        PgArray wanted;
+        for (const ActorId &actor : load.actors) {
+            wanted.add_row(PgText{actor.path}, actor.key);
+        }
+        return connection_.all(postgres_sql::load,
+                               {pg_held(load.claims), load.last.writer, load.last.number, wanted, load.most_bytes},
+                               [](const PgRow &row) {
+                                   return row.is_null("type") ? nullptr : std::make_shared<const State>(state_in(row));
+                               });
+    }
+
+    Result<std::vector<Recalled>> recall(const Recall &recall) override {
+        PgArray wanted;
+        for (const auto &[actor, once, lists_all] : recall.ids) {
+            wanted.add_row(PgText{actor.path}, actor.key, once, lists_all);
+        }
+        const auto read = [](const PgRow &row) {
+            Recalled found;
+            if (!row.is_null("expires")) {
+                found.receipt = receipt_in(row);
+            }
+            if (const auto ids = row.list("listed"); !row.is_null("listed") && std::ssize(ids) <= Recall::kMaxListed) {
+                found.listed.emplace();
+                for (const std::string_view id : ids) {
+                    found.listed->push_back(hash_of_id(id));
+                }
+            }
+            return found;
+        };
+        return connection_.all(postgres_sql::recall,
+                               {pg_held(recall.claims), recall.last.writer, recall.last.number, wanted, recall.now,
+                                recall.most_bytes, Recall::kMaxListed + 1},
+                               read);
+    }
+
+    Result<std::vector<FoundRows>> scan(const Scan &scan) override {
+        PgArray ranges;
+        for (const auto &[table, key, first, last, is_reversed, most, most_bytes] : scan.ranges) {
+            const std::string first_id = first ? sql_id(*first) : "", last_id = last ? sql_id(*last) : "";
+            ranges.add_row(PgText{table->name}, PgText{name_of(table->kind)}, sql_key(key),
+                           first ? PgBytes{first_id} : PgBytes{}, last ? PgBytes{last_id} : PgBytes{}, is_reversed,
+                           most, most_bytes);
+        }
+        std::vector<FoundRows> all;
+        const auto on_row = [&](const PgRow &row) {
+            const std::string_view what = row.view("what");
+            if (what == "counter") {
+                all.push_back({.counter = {row.number("last"), row.number("trimmed")}});
+            } else if (all.empty() || all.size() > scan.ranges.size()) {
+                return;
+            } else if (what == "row") {
+                all.back().rows.push_back(
+                    {raw_id(row.bytes("id"), scan.ranges[all.size() - 1].table->kind), row.bytes("data")});
+            } else if (what == "locked") {
+                all.back().is_locked = true;
+            } else {
+                all.back().error = printable(row.view("error"));
+            }
+        };
+        return result_of(
+            connection_.run(postgres_sql::scan,
+                            {pg_held(scan.claims), scan.last.writer, scan.last.number, ranges, scan.most_bytes},
+                            on_row),
+            all);
+    }
+
+    Status upload(std::span<const Save> saves) override {
+        PgArray numbers(PgType::bigint), data(PgType::bytea);
+        for (const Save &save : saves) {
+            numbers.add(pg_bigint(save.upload));
+            data.add(save.state->data);
+        }
+        return connection_.run(postgres_sql::upload, {numbers, data, kUploadLife});
+    }
+
+    Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) override {
+        PgArray ends, offers, lost(PgType::text);
+        for (const TaskEnd &end : request.ends) {
+            constexpr std::string_view kThen[] = {"succeeds", "fails", "waits"};
+            ends.add_row(end.serial, end.run, PgText{kThen[static_cast<size_t>(end.then)]}, end.due, end.attempts,
+                         end.crashes, PgBytes{null_if_empty(end.error)}, PgBytes{null_if_empty(end.type)}, end.data,
+                         PgBytes{null_if_empty(end.origin)});
+        }
+        for (const auto &[kind, room, takes_failed, is_failing] : request.offers) {
+            offers.add_row(PgText{kind}, room, takes_failed, is_failing);
+        }
+        for (const std::string &node : request.lost) {
+            lost.add(node);
+        }
+        constexpr std::string_view kSuspects[] = {"none", "one", "all"};
+        return connection_.one(postgres_sql::exchange_tasks,
+                               {request.node, request.now, request.nonce, request.lasts, ends, request.leaves,
+                                request.renews, lost, kTaskLostItsNode, offers,
+                                kSuspects[static_cast<size_t>(request.suspects)], kCrashesOfSuspect, request.most_bytes,
+                                request.lists_own, request.lists_hosts},
+                               pg_exchanged_tasks);
+    }
+
+    Status heartbeat(const Heartbeat &heartbeat) override {
+        return connection_.run(postgres_sql::heartbeat, {heartbeat.node, heartbeat.lasts});
+    }
+
+    Result<bool> has_node(const std::string &node, Millis) override {
+        return connection_.one(postgres_sql::has_node, {node}, [](const PgRow &row) { return row.flag("lasts"); });
+    }
+
+    Status create_tables(std::span<const TableRef> tables) override {
+        PgArray wanted;
+        for (const TableRef &table : tables) {
+            wanted.add_row(PgText{table->name}, PgText{table->path}, PgText{table->collection},
+                           PgText{name_of(table->kind)});
+        }
+        return connection_.run(postgres_sql::create_tables, {wanted});
+    }
+
+    Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
+        return connection_.all(postgres_sql::list_tables, {path}, [&](const PgRow &row) {
+            return FormerTable{table_in(row, path), row.flag("exists")};
+        });
+    }
+
+    Result<std::vector<Published>> list_published(const std::string &path) override {
+        return connection_.all(postgres_sql::list_published, {path}, [&](const PgRow &row) {
+            return Published{path, row.small("part"), row.bytes("form")};
+        });
+    }
+
+    Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
+                                                   int32_t most) override {
+        std::vector<std::string> keys;
+        const auto on_row = [&](const PgRow &row) {
+            if (std::optional<std::string> key = raw_key(row.view("key"))) {
+                keys.push_back(std::move(*key));
+            }
+        };
+        const std::optional<std::string> first = after ? std::optional(sql_key(*after)) : std::nullopt;
+        return result_of(connection_.run(postgres_sql::list_row_keys, {table.name, first, most}, on_row), keys);
+    }
+
+    Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
+        return connection_.all(
+            postgres_sql::list_states,
+            {null_if_empty(query.path), query.after.path, query.after.key, query.most, query.most_bytes},
+            [](const PgRow &row) {
+                return StoredState{{row.bytes("path"), row.bytes("key")}, state_in(row)};
+            });
+    }
+
+    Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
+        return connection_.all(postgres_sql::list_keys, {first.path, first.key, most},
+                               [](const PgRow &row) { return row.bytes("key"); });
+    }
+
+    Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
+        PgArray wanted;
+        for (const Claim &claim : claims) {
+            pg_add_part(wanted, floors_, claim.path, claim.partition, now, int32_t{0});
+        }
+        Survey survey;
+        const auto on_messages = [&](const PgRow &row) {
+            if (!row.is_null("parked")) {
+                survey.parked = row.number("parked");
+                survey.cost += survey.parked;
+            } else if (survey.partitions.size() < claims.size()) {
+                survey.partitions.push_back({row.number("outside_backlogs") + row.number("in_backlogs"),
+                                             row.number("bytes"), row.number("since"), row.bytes("oldest_key"),
+                                             row.bytes("oldest_error")});
+                survey.cost += row.number("outside_backlogs") + row.number("backlogs") * kSurveyCostOfBacklog;
+            }
+        };
+        const auto on_tasks = [&](const PgRow &row) {
+            TasksOfKind &each = survey.tasks.emplace_back(tasks_of_kind_in(row));
+            each.oldest = {row.bytes("oldest_path"), row.bytes("oldest_key")};
+            each.failed = {row.bytes("failed_path"), row.bytes("failed_key"), row.small("failed_attempts")};
+            each.error = row.bytes("failed_error");
+            survey.cost += row.number("total");
+        };
+        Status status = connection_.run(postgres_sql::survey, {wanted, last_due(now)}, on_messages);
+        return result_of(status.ok() ? connection_.run(postgres_sql::survey_tasks, {now}, on_tasks) : std::move(status),
+                         survey);
+    }
+
+    Result<Inspection> inspect(std::span<const std::string> paths, Millis now) override {
+        Inspection found;
+        return result_of(pg_inspect(connection_, paths, now, found), found);
+    }
+
+    Result<std::vector<Holder>> find_blockers() override {
+        std::vector<Holder> found;
+        return result_of(pg_find_blockers(connection_, found), found);
+    }
+
+  private:
+    PostgresConnection &connection_;
+    const PgFloors &floors_;
+};
+
+}  // namespace
+
+std::unique_ptr<StoreQueries> make_postgres_queries(PostgresConnection &connection, const PgFloors &floors) {
+    return std::make_unique<PostgresQueries>(connection, floors);
+}
+
+}  // namespace motet::store

@@ -1,0 +1,425 @@
+-- What operators do: they view and edit one key, retry and discard messages, move a path, and fork a store.
+
+-- The newest posts come first. Without claims, each sender has guessed the number of partitions.
+CREATE FUNCTION motet.places_of_posts(its_path text, its_hash bigint)
+RETURNS TABLE (its_part int, its_backlog bigint, its_due bigint) LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    own int := motet.part_of(its_hash, motet.count_of(its_path));
+BEGIN
+    its_part := -1;
+    LOOP
+        its_part := CASE WHEN own IS NULL THEN (SELECT min(part) FROM motet.messages WHERE path = its_path
+            AND part > its_part) WHEN its_part < 0 THEN own END;
+        EXIT WHEN its_part IS NULL;
+        FOR its_backlog, its_due IN
+                VALUES (0, motet.due_of_post()), (motet.backlog_of(its_hash), motet.due_of_post()), (0, motet.parked()) LOOP
+            RETURN NEXT;
+        END LOOP;
+    END LOOP;
+END $$;
+
+-- This search and the next return the messages that they have found, and a row of NULL if they have reached their limit.
+CREATE FUNCTION motet.find_waiting(its_path text, its_key bytea, its_hash bigint, most_read bigint)
+RETURNS TABLE (its_place tid, its_id bigint) LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    FOR its_place, its_id IN SELECT CASE WHEN m.number < most_read THEN m.place END, CASE WHEN m.number < most_read THEN m.id END
+        FROM motet.places_of_posts(its_path, its_hash) p, LATERAL (
+            SELECT ctid AS place, id, key = its_key AND name IS NULL AS is_own, row_number() OVER (ORDER BY id) AS number
+            FROM motet.messages WHERE (path, part, backlog, due) = (its_path, p.its_part, p.its_backlog, p.its_due)
+            ORDER BY id LIMIT most_read) m
+        WHERE m.is_own OR m.number = most_read LOOP
+        RETURN NEXT;
+    END LOOP;
+END $$;
+
+-- It steps from backlog to backlog in the index, so that reminders cost nothing. Those of one partition have the
+-- backlog 0.
+CREATE FUNCTION motet.find_sent(its_path text, its_key bytea, most_read bigint)
+RETURNS TABLE (its_place tid, its_id bigint) LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    at_path text := '';
+    at_part int := 0;
+    at_backlog bigint := 0;
+    is_own bool;
+BEGIN
+    WHILE most_read > 0 LOOP
+        SELECT path, part, backlog INTO at_path, at_part, at_backlog FROM motet.messages
+            WHERE (path, part, backlog) > (at_path, at_part, at_backlog) ORDER BY path, part, backlog LIMIT 1;
+        IF NOT FOUND THEN
+            RETURN;
+        END IF;
+        FOR its_place, its_id, is_own IN SELECT d.* FROM unnest(ARRAY[motet.due_of_post(), motet.parked()]) wanted, LATERAL (
+                SELECT ctid, id, (sender_path, sender_key) = (its_path, its_key)
+                FROM motet.messages WHERE (path, part, backlog, due) = (at_path, at_part, at_backlog, wanted)
+                ORDER BY id LIMIT most_read) d LIMIT most_read LOOP
+            most_read := most_read - 1;
+            IF is_own THEN
+                RETURN NEXT;
+            END IF;
+        END LOOP;
+        most_read := most_read - 1;
+    END LOOP;
+    RETURN QUERY SELECT NULL::tid, NULL::bigint;
+END $$;
+
+-- Returns the lists named, waiting and sent. A row without a message says that its list is partial.
+CREATE FUNCTION motet.messages_of_key(its_path text, its_key bytea, its_hash bigint, most bigint, most_bytes bigint,
+    most_read bigint) RETURNS TABLE (list text, data_size int, message motet.messages) LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+    lowest bytea := motet.first_label(its_path, its_key);
+    highest bytea := motet.last_label(its_path, its_key);
+    place tid;
+BEGIN
+    FOR list, place IN (SELECT 'named', its_place FROM (SELECT ctid AS its_place, due, id FROM motet.messages
+                WHERE label BETWEEN lowest AND highest LIMIT most_read) named ORDER BY due, id LIMIT most)
+            UNION ALL (SELECT 'waiting', its_place FROM motet.find_waiting(its_path, its_key, its_hash, most_read)
+                ORDER BY its_id LIMIT most)
+            UNION ALL (SELECT 'sent', its_place FROM motet.find_sent(its_path, its_key, most_read)
+                ORDER BY its_id LIMIT most) LOOP
+        SELECT * INTO message FROM motet.messages WHERE ctid = place;
+        data_size := length(message.data);
+        message.data := CASE WHEN data_size <= most_bytes THEN message.data END;
+        RETURN NEXT;
+    END LOOP;
+END $$;
+
+-- For each collection it returns a row without an id, and then its rows.
+CREATE FUNCTION motet.rows_of_key(its_path text, its_key bytea, most bigint, most_bytes bigint)
+RETURNS TABLE (collection text, kind text, saved bigint, id text, value text) LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan
+SET enable_sort = off SET lock_timeout = '10s' AS $$
+DECLARE
+    table_name text;
+BEGIN
+    FOR table_name, collection, kind IN SELECT t.name, t.collection, t.kind FROM motet.row_tables t
+            WHERE path = its_path AND t.kind <> 'state' AND motet.has_table(name) ORDER BY t.collection COLLATE "C" LOOP
+        id := NULL;
+        saved := (SELECT extract(epoch FROM c.saved) * 1000 FROM motet.row_counters c
+            WHERE (name, key) = (table_name, motet.text_of(its_key)));
+        RETURN NEXT;
+        FOR id, value IN EXECUTE format('SELECT t.id::text, CASE WHEN octet_length(value::text) <= $2 '
+                'THEN value::text END FROM motet.%I t WHERE key = $1 ORDER BY t.id DESC LIMIT $3', table_name)
+                USING motet.text_of(its_key), most_bytes, most LOOP
+            RETURN NEXT;
+        END LOOP;
+    END LOOP;
+END $$;
+
+CREATE PROCEDURE motet.put(its_path text, its_key bytea, its_hash bigint, row_key bytea, new_type bytea,
+    new_version bigint, new_data bytea, new_json bytea, republishes bool,
+    OUT type bytea, OUT version int, OUT data bytea) LANGUAGE plpgsql AS $$
+BEGIN
+    CALL motet.begin();
+    LOCK motet.store IN EXCLUSIVE MODE;
+    SELECT s.type, s.version, s.data INTO type, version, data FROM motet.states s
+        WHERE (path, key) = (its_path, motet.short(its_key));
+    IF FOUND THEN
+        UPDATE motet.states s SET type = new_type, version = coalesce(new_version, s.version), data = new_data, saved = now()
+            WHERE (path, key) = (its_path, motet.short(its_key));
+        PERFORM motet.suspend(its_path, its_key, its_hash, false);
+        PERFORM motet.write_rows(ARRAY(
+            SELECT ('put', name, kind, NULL, NULL, NULL, NULL, ARRAY[row_key], NULL, ARRAY[new_json], NULL)::motet.row_write
+            FROM motet.row_tables WHERE path = its_path AND kind = 'state' AND motet.has_table(name)), '{}');
+        DELETE FROM motet.row_marks WHERE republishes
+            AND (path, part) = (its_path, motet.part_of(its_hash, motet.count_of(its_path)));
+    END IF;
+    COMMIT;
+END $$;
+
+-- Deletes these messages. One whose sender can still be waiting is parked instead, until a commit replaces it by its
+-- outcome. That update moves its row, so the deletion does not find it.
+CREATE FUNCTION motet.discard_messages(places tid[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    b record;
+BEGIN
+    FOR b IN SELECT path, backlog, count(*), sum(size) FROM motet.messages WHERE ctid = ANY (places) AND backlog <> 0
+            GROUP BY 1, 2 LOOP
+        PERFORM motet.resize(b.path, b.backlog, -b.count, -b.sum);
+    END LOOP;
+    UPDATE motet.messages SET due = motet.parked(), backlog = 0, starts = 0, is_discarded = true, resumes = NULL
+        WHERE ctid = ANY (places) AND origin IS NOT NULL AND (due <> motet.parked() OR resumes IS NOT NULL);
+    DELETE FROM motet.messages WHERE ctid = ANY (places) AND NOT is_discarded;
+END $$;
+
+-- The actor can go on between two rounds. It must not get a post without the earlier ones, so the newest go first.
+CREATE FUNCTION motet.erase_posts(its_path text, its_key bytea, its_hash bigint, most bigint) RETURNS bigint
+LANGUAGE plpgsql AS $$
+DECLARE
+    p record;
+    places tid[] := '{}';
+BEGIN
+    FOR p IN SELECT * FROM motet.places_of_posts(its_path, its_hash) LOOP
+        places := places || ARRAY(SELECT ctid FROM motet.messages
+            WHERE (path, part, backlog, due) = (its_path, p.its_part, p.its_backlog, p.its_due) AND key = its_key
+                AND name IS NULL AND NOT is_discarded ORDER BY id DESC LIMIT most - cardinality(places));
+    END LOOP;
+    PERFORM motet.discard_messages(places);
+    RETURN cardinality(places);
+END $$;
+
+-- A receipt without a type belongs to a post that can still be handled, until the last round. most: NULL for all.
+CREATE FUNCTION motet.erase_replies(its_path text, its_key bytea, lowest bytea, with_pending bool, most bigint,
+    new_type bytea, new_data bytea, OUT changed bigint, OUT reached bytea) LANGUAGE plpgsql AS $$
+BEGIN
+    WITH own AS (UPDATE motet.receipts SET type = new_type, data = new_data WHERE ctid = ANY (ARRAY(
+            SELECT ctid FROM motet.receipts WHERE (path, key) = (its_path, motet.short(its_key)) AND once >= lowest
+                AND (with_pending OR type IS NOT NULL) AND data IS DISTINCT FROM new_data ORDER BY once LIMIT most))
+        RETURNING once)
+    SELECT count(*), (SELECT once FROM own ORDER BY once DESC LIMIT 1) INTO changed, reached FROM own;
+END $$;
+
+CREATE FUNCTION motet.all_sent(its_path text, its_key bytea) RETURNS motet.handled[]
+LANGUAGE plpgsql STABLE SET enable_seqscan = on AS $$
+BEGIN
+    RETURN ARRAY(SELECT (path, part, motet.backlog_of(hash), due, id)::motet.handled FROM motet.messages
+        WHERE (sender_path, sender_key) = (its_path, its_key));
+END $$;
+
+-- One round of an Erasure. To find the sent posts it reads all messages, so it does that before it takes the lock, for
+-- which all commits wait.
+CREATE PROCEDURE motet.erase(its_path text, its_key bytea, its_hash bigint, row_key bytea, anonymous bytea,
+    new_type bytea, new_data bytea, most bigint, INOUT reached bytea, OUT changed bigint, OUT has_more bool)
+LANGUAGE plpgsql AS $$
+DECLARE
+    sent motet.handled[] := '{}';
+    h motet.handled;
+    replies record;
+BEGIN
+    CALL motet.begin();
+    IF anonymous IS NOT NULL THEN
+        sent := motet.all_sent(its_path, its_key);
+    END IF;
+    LOCK motet.store IN EXCLUSIVE MODE;
+    FOREACH h IN ARRAY sent LOOP
+        UPDATE motet.messages SET origin = anonymous, sender_path = NULL, sender_key = NULL
+            WHERE (path, part, due, id) = (h.path, h.part, h.due, h.id) AND backlog IN (0, h.backlog);
+    END LOOP;
+    changed := motet.erase_posts(its_path, its_key, its_hash, most);
+    replies := motet.erase_replies(its_path, its_key, reached, false, CASE WHEN changed < most THEN most ELSE 0 END,
+        new_type, new_data);
+    reached := coalesce(replies.reached, reached);
+    has_more := greatest(changed, replies.changed) >= most;
+    IF changed > 0 OR NOT has_more THEN
+        PERFORM motet.suspend(its_path, its_key, its_hash, true);
+    END IF;
+    changed := changed + replies.changed;
+    IF NOT has_more THEN
+        replies := motet.erase_replies(its_path, its_key, '', true, NULL, new_type, new_data);
+        changed := changed + replies.changed;
+        DELETE FROM motet.states WHERE (path, key) = (its_path, motet.short(its_key));
+        PERFORM motet.cancel_all(its_path, its_key);
+        PERFORM motet.cancel_tasks(ARRAY(SELECT motet.tasks_of(its_path, its_key)));
+        PERFORM motet.write_rows(ARRAY[
+            ('clear', NULL, NULL, its_path, row_key, 9223372036854775807, '{}', NULL, NULL, NULL, NULL)::motet.row_write], '{}');
+    END IF;
+    COMMIT;
+END $$;
+
+CREATE FUNCTION motet.clears_of(its_path text, row_key bytea) RETURNS motet.row_write[] LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ARRAY(SELECT ('clear', name, NULL, its_path, row_key, through,
+            convert_to(jsonb_build_object(name, spared)::text, 'UTF8'), NULL, NULL, NULL, NULL)::motet.row_write
+        FROM motet.row_clears JOIN motet.row_tables USING (name) WHERE path = its_path AND key = motet.text_of(row_key));
+END $$;
+
+CREATE PROCEDURE motet.finish_edit(its_path text, its_hash bigint, row_key bytea, OUT has_rows bool,
+    OUT awaits_owner bool) LANGUAGE plpgsql AS $$
+DECLARE
+    its_part int;
+BEGIN
+    CALL motet.begin();
+    IF cardinality(motet.clears_of(its_path, row_key)) > 0 THEN
+        LOCK motet.store IN EXCLUSIVE MODE;
+        PERFORM motet.write_rows(motet.clears_of(its_path, row_key), '{}');
+    END IF;
+    LOCK motet.store IN ROW SHARE MODE;
+    its_part := motet.part_of(its_hash, motet.count_of(its_path));
+    UPDATE motet.claims c SET owner = 0 WHERE (path, part) = (its_path, its_part) AND owner <> 0 AND is_suspended
+        AND NOT EXISTS (SELECT FROM motet.nodes WHERE node = c.node AND expires > now());
+    DELETE FROM motet.edits e WHERE (SELECT owner = e.owner AND is_suspended FROM motet.claims
+        WHERE (path, part) = (e.path, e.part)) IS NOT TRUE;
+    has_rows := cardinality(motet.clears_of(its_path, row_key)) > 0;
+    awaits_owner := EXISTS (SELECT FROM motet.edits WHERE (path, part) = (its_path, its_part));
+    COMMIT;
+END $$;
+
+-- Takes the lock of an operator, and returns the places of the messages of a Selection. A condition that is NULL does
+-- not apply. No index has the ids, so that search can take long. It comes before the lock, for which all commits wait.
+CREATE FUNCTION motet.lock_and_select(only_parked bool, its_id bigint, its_nonce bigint, its_path text, its_key bytea)
+RETURNS tid[] LANGUAGE plpgsql SET plan_cache_mode = force_custom_plan SET enable_seqscan = on AS $$
+DECLARE
+    its_part int;
+BEGIN
+    IF its_id IS NOT NULL THEN
+        SELECT path, part INTO its_path, its_part FROM motet.messages WHERE (id, nonce) = (its_id, its_nonce)
+            AND (NOT only_parked OR due = motet.parked()) AND (its_path IS NULL OR path = its_path);
+        IF NOT FOUND THEN
+            RETURN '{}';
+        END IF;
+    END IF;
+    LOCK motet.store IN EXCLUSIVE MODE;
+    RETURN ARRAY(SELECT ctid FROM motet.messages WHERE (NOT only_parked OR due = motet.parked())
+        AND (its_id IS NULL OR (id, nonce) = (its_id, its_nonce)) AND (its_path IS NULL OR path = its_path)
+        AND (its_part IS NULL OR part = its_part) AND (its_key IS NULL OR key = its_key));
+END $$;
+
+CREATE FUNCTION motet.paused_tasks(its_path text, its_key bytea) RETURNS bigint[]
+LANGUAGE plpgsql STABLE SET enable_seqscan = on AS $$
+BEGIN
+    RETURN ARRAY(SELECT serial FROM motet.tasks
+        WHERE state = 'paused' AND (its_path IS NULL OR path = its_path) AND (its_key IS NULL OR key = its_key));
+END $$;
+
+CREATE PROCEDURE motet.retry(its_id bigint, its_nonce bigint, its_path text, its_key bytea, OUT changed bigint)
+LANGUAGE plpgsql AS $$
+DECLARE
+    places tid[];
+    serials bigint[];
+BEGIN
+    CALL motet.begin();
+    places := motet.lock_and_select(true, its_id, its_nonce, its_path, its_key);
+    UPDATE motet.messages SET resumes = NULL, attempts = 0, error = NULL,
+            due = coalesce(resumes, CASE WHEN name IS NULL THEN motet.due_of_post() ELSE motet.overdue() END)
+        WHERE ctid = ANY (places) AND NOT is_final AND NOT is_discarded;
+    GET DIAGNOSTICS changed = ROW_COUNT;
+    IF its_id IS NULL THEN
+        serials := motet.paused_tasks(its_path, its_key);
+        UPDATE motet.tasks SET state = 'waiting' WHERE serial = ANY (serials);
+        changed := changed + cardinality(serials);
+    END IF;
+    UPDATE motet.store SET revision = revision + 1;
+    COMMIT;
+END $$;
+
+CREATE PROCEDURE motet.discard(only_parked bool, its_id bigint, its_nonce bigint, its_path text, its_key bytea,
+    OUT changed bigint) LANGUAGE plpgsql AS $$
+DECLARE
+    places tid[];
+    serials bigint[];
+    p record;
+BEGIN
+    CALL motet.begin();
+    places := motet.lock_and_select(only_parked, its_id, its_nonce, its_path, its_key);
+    FOR p IN SELECT DISTINCT path, part FROM motet.messages WHERE ctid = ANY (places) AND due <> motet.parked() LOOP
+        UPDATE motet.claims SET owner = 0 WHERE (path, part) = (p.path, p.part) AND owner <> 0;
+    END LOOP;
+    PERFORM motet.discard_messages(places);
+    changed := cardinality(places);
+    IF its_id IS NULL THEN
+        serials := motet.paused_tasks(its_path, its_key);
+        DELETE FROM motet.tasks WHERE serial = ANY (serials);
+        changed := changed + cardinality(serials);
+    END IF;
+    COMMIT;
+END $$;
+
+CREATE PROCEDURE motet.fork(new_id text, reason bytea, OUT host text, OUT paused bigint) LANGUAGE plpgsql AS $$
+DECLARE
+    paused_tasks bigint;
+BEGIN
+    CALL motet.begin();
+    LOCK motet.store IN EXCLUSIVE MODE;
+    host := (SELECT node FROM motet.nodes WHERE expires > now() LIMIT 1);
+    IF host IS NULL THEN
+        DELETE FROM motet.backlogs;
+        UPDATE motet.messages SET backlog = 0, resumes = due, due = motet.parked(), error = reason, starts = 0,
+            is_alone = false WHERE due <> motet.parked();
+        GET DIAGNOSTICS paused = ROW_COUNT;
+        DELETE FROM motet.task_hosts;
+        DELETE FROM motet.tasks WHERE state = 'canceled';
+        UPDATE motet.tasks SET state = 'paused', node = NULL, run = NULL, is_alone = false WHERE state <> 'paused';
+        GET DIAGNOSTICS paused_tasks = ROW_COUNT;
+        paused := paused + paused_tasks;
+        UPDATE motet.claims SET owner = 0, node = NULL;
+        UPDATE motet.store SET id = new_id, revision = revision + 1;
+        IF to_regclass('motet.members') IS NOT NULL THEN
+            DELETE FROM motet.members;
+            DELETE FROM motet.beats;
+            DELETE FROM motet.clients;
+        END IF;
+    END IF;
+    COMMIT;
+END $$;
+
+-- Returns the next paths that have claims, and also states or messages.
+CREATE FUNCTION motet.paths(after text, only_unhosted bool, most bigint) RETURNS TABLE (its_path text, its_host text)
+LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    its_path := after;
+    WHILE most > 0 LOOP
+        its_path := (SELECT min(path) FROM motet.claims WHERE path > its_path COLLATE "C");
+        EXIT WHEN its_path IS NULL;
+        its_host := motet.host_of(its_path);
+        CONTINUE WHEN only_unhosted AND its_host IS NOT NULL;
+        CONTINUE WHEN NOT EXISTS (SELECT FROM motet.states WHERE path = its_path)
+            AND NOT EXISTS (SELECT FROM motet.messages WHERE path = its_path);
+        most := most - 1;
+        RETURN NEXT;
+    END LOOP;
+END $$;
+
+CREATE FUNCTION motet.has_state(its_path text, its_key bytea) RETURNS bool LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM motet.states WHERE (path, key) = (its_path, motet.short(its_key)));
+END $$;
+
+-- A message that is not parked can be in the memory of its owner, whose claim therefore ends.
+CREATE FUNCTION motet.move_senders(source text, target text) RETURNS void LANGUAGE plpgsql SET enable_seqscan = on AS $$
+DECLARE
+    p record;
+BEGIN
+    FOR p IN WITH moved AS (UPDATE motet.messages SET sender_path = target
+                WHERE sender_path = source AND NOT motet.has_state(source, sender_key) RETURNING path, part, due)
+            SELECT DISTINCT path, part FROM moved WHERE due <> motet.parked() LOOP
+        UPDATE motet.claims SET owner = 0 WHERE (path, part) = (p.path, p.part);
+    END LOOP;
+END $$;
+
+-- The states go first, so that those which are left name the keys whose messages and tasks stay. The target gets a claim
+-- without an owner if it has none, because the paths are found by their claims.
+CREATE PROCEDURE motet.move_path(source text, target text, skips bool, OUT host text, OUT existing bigint,
+    OUT example bytea, OUT moved_states bigint, OUT moved_messages bigint) LANGUAGE plpgsql AS $$
+DECLARE
+    parts int;
+    has_moved_rows bool;
+BEGIN
+    CALL motet.begin();
+    LOCK motet.store IN EXCLUSIVE MODE;
+    host := motet.host_of(source);
+    IF host IS NULL THEN
+        SELECT count(*) OVER (), coalesce(long_key, key) INTO existing, example FROM motet.states s WHERE path = source
+            AND (SELECT true FROM motet.states WHERE (path, key) = (target, s.key)) ORDER BY key LIMIT 1;
+    END IF;
+    IF host IS NULL AND (existing IS NULL OR skips) THEN
+        has_moved_rows := motet.move_rows(source, target, existing IS NOT NULL);
+        PERFORM motet.end_backlogs(source);
+        UPDATE motet.store SET revision = revision + 1;
+        parts := coalesce(motet.count_of(target), motet.count_of(source), 1);
+        UPDATE motet.states s SET path = target WHERE path = source
+            AND (SELECT true FROM motet.states WHERE (path, key) = (target, s.key)) IS NULL;
+        GET DIAGNOSTICS moved_states = ROW_COUNT;
+
+        DELETE FROM motet.tasks t WHERE path = source AND NOT motet.has_state(source, key)
+            AND (SELECT true FROM motet.tasks WHERE label = motet.label_of(target, t.key, t.name, true));
+        UPDATE motet.tasks SET path = target, count = parts, label = motet.label_of(target, key, name, true)
+            WHERE path = source AND NOT motet.has_state(source, key);
+
+        PERFORM motet.move_senders(source, target);
+        DELETE FROM motet.messages m WHERE path = source AND name IS NOT NULL AND NOT motet.has_state(source, key)
+            AND (SELECT true FROM motet.messages WHERE label = motet.label_of(target, m.key, m.name, m.is_of_task));
+        UPDATE motet.messages SET path = target, count = parts, part = motet.part_of(hash, parts),
+                label = motet.label_of(target, key, name, is_of_task)
+            WHERE path = source AND NOT motet.has_state(source, key);
+        GET DIAGNOSTICS moved_messages = ROW_COUNT;
+    END IF;
+    IF has_moved_rows OR moved_states + moved_messages > 0 THEN
+        INSERT INTO motet.receipts (path, key, once, expires, digest, client, is_awaited, type, data)
+            SELECT target, key, once, expires, digest, client, is_awaited, type, data FROM motet.receipts
+            WHERE path = source ON CONFLICT DO NOTHING;
+        INSERT INTO motet.claims (path, part, count) VALUES (target, 0, parts) ON CONFLICT DO NOTHING;
+        UPDATE motet.claims SET owner = 0 WHERE path IN (source, target);
+    END IF;
+    COMMIT;
+END $$;

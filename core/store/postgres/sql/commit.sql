@@ -1,0 +1,109 @@
+-- The one procedure that stores the steps of actors. It takes a store::Batch, and writes all of it or nothing.
+--
+-- A part that the batch lacks is NULL, which costs the server less than an empty array. The functions that write the
+-- parts are in states.sql, rows.sql, tasks.sql and messages.sql.
+
+CREATE TYPE motet.save AS (path text, key bytea, type bytea, version int, data bytea);
+
+CREATE PROCEDURE motet.commit(
+    held motet.held[], its_writer bigint, its_number bigint, now bigint, nonce bigint,
+    saves motet.save[], deletions motet.actor[], uploads motet.upload[],
+    row_writes motet.row_write[], counters motet.row_counter[], marks motet.row_mark[],
+    task_changes motet.task_change[],
+    handled motet.handled[], attempts motet.attempt[], backlogs motet.backlog[], reminders motet.reminder[],
+    freed motet.receipt[], receipts motet.receipt[], posts motet.post[], paths text[], gathers motet.part[],
+    purge_limit bigint, INOUT purged bigint,
+    OUT has_repeats bool, OUT era text, OUT last_id bigint, OUT xid xid8)
+LANGUAGE plpgsql AS $$
+DECLARE
+    c motet.held;
+    a motet.actor;
+    g motet.part;
+BEGIN
+    CALL motet.begin();
+    IF (reminders IS NOT NULL OR posts IS NOT NULL) AND motet.has_moved() THEN
+        PERFORM motet.catch_up();
+    END IF;
+    LOCK motet.store IN ROW SHARE MODE;
+    IF handled IS NOT NULL OR attempts IS NOT NULL OR gathers IS NOT NULL THEN
+        SELECT * INTO era, last_id, xid FROM motet.horizon();
+    END IF;
+
+    -- The fence. It only locks the claims, because an update would make a version of each row, over which later commits
+    -- would pass while a snapshot is open. A shared lock would let the commits of an old owner overtake a new one. The
+    -- fence also gives the transaction its id before any post gets one.
+    FOREACH c IN ARRAY held LOOP
+        PERFORM FROM motet.claims WHERE (path, part, owner) = (c.path, c.part, c.owner) AND NOT is_suspended
+            FOR NO KEY UPDATE;
+        IF NOT FOUND THEN
+            RAISE 'a claim has another owner' USING ERRCODE = 'MT001';
+        END IF;
+    END LOOP;
+    UPDATE motet.commits SET number = its_number + 1, made = now() WHERE (writer, number) = (its_writer, its_number);
+    IF NOT FOUND AND its_writer <> 0 THEN
+        RAISE 'the last commit of this writer has another number' USING ERRCODE = 'MT001';
+    END IF;
+
+    IF saves IS NOT NULL THEN
+        INSERT INTO motet.states (path, key, type, version, data, long_key)
+            SELECT path, motet.short(key), type, version, data, CASE WHEN length(key) > 512 THEN key END FROM unnest(saves)
+            ON CONFLICT (path, key) DO UPDATE
+            SET type = excluded.type, version = excluded.version, data = excluded.data, saved = excluded.saved;
+    END IF;
+    IF deletions IS NOT NULL THEN
+        FOREACH a IN ARRAY deletions LOOP
+            DELETE FROM motet.states WHERE (path, key) = (a.path, motet.short(a.key));
+        END LOOP;
+    END IF;
+    IF uploads IS NOT NULL THEN
+        PERFORM motet.take_uploads(uploads);
+    END IF;
+
+    -- Users can lock a public table for hours, and all other commits of the node wait behind this one. So it gives up soon.
+    IF row_writes IS NOT NULL OR counters IS NOT NULL THEN
+        SET LOCAL lock_timeout = '50ms';
+        PERFORM motet.write_rows(coalesce(row_writes, '{}'), coalesce(counters, '{}'));
+        SET LOCAL lock_timeout = '10s';
+    END IF;
+    IF marks IS NOT NULL THEN
+        PERFORM motet.mark(marks);
+    END IF;
+
+    -- Tasks come before messages. So a cancel waits for an exchange that ends the same task, and then finds its outcome.
+    IF task_changes IS NOT NULL THEN
+        PERFORM motet.change_tasks(task_changes);
+    END IF;
+
+    IF handled IS NOT NULL THEN
+        PERFORM motet.remove(handled);
+    END IF;
+    IF attempts IS NOT NULL THEN
+        PERFORM motet.record(attempts);
+    END IF;
+    IF backlogs IS NOT NULL THEN
+        PERFORM motet.set_backlogs(backlogs);
+    END IF;
+    IF reminders IS NOT NULL THEN
+        PERFORM motet.remind(reminders, now, nonce);
+    END IF;
+    IF freed IS NOT NULL THEN
+        PERFORM motet.forget_receipts(freed);
+    END IF;
+    IF receipts IS NOT NULL THEN
+        PERFORM motet.remember(receipts, handled IS NULL AND attempts IS NULL);
+    END IF;
+    IF posts IS NOT NULL THEN
+        has_repeats := motet.send(posts, paths, now, nonce);
+    END IF;
+
+    -- The purge follows all other receipts, so that no batch waits for another one while it holds these rows.
+    IF purge_limit > 0 THEN
+        purged := motet.purge(purged, now, purge_limit);
+    END IF;
+    IF gathers IS NOT NULL THEN
+        FOREACH g IN ARRAY gathers LOOP
+            PERFORM motet.gather(g, greatest(now, motet.overdue()));
+        END LOOP;
+    END IF;
+    COMMIT;
+END $$;

@@ -1,0 +1,172 @@
+-- The statements that nodes and commands send to a store, in the order of store.h. cmake/sql.cmake explains the lines
+-- with a name. Each NULL in a CALL stands for a result. A number is always sent as a bigint.
+
+-- name: identify()
+SELECT id, system FROM motet.store;
+
+-- StoreCommits
+
+-- name: claim(claims, new_writer)
+CALL motet.claim(:claims, :new_writer, NULL, NULL, NULL);
+
+-- name: check(claims, writer)
+CALL motet.check(:claims, :writer, NULL, NULL);
+
+-- name: commit(held, writer, number, now, nonce, saves, deletions, uploads, row_writes, counters, marks, task_changes, handled, attempts, backlogs, reminders, freed, receipts, posts, paths, gathers, purge_limit, purged)
+CALL motet.commit(:held, :writer, :number, :now, :nonce, :saves, :deletions, :uploads, :row_writes, :counters, :marks,
+    :task_changes, :handled, :attempts, :backlogs, :reminders, :freed, :receipts, :posts, :paths, :gathers, :purge_limit,
+    :purged, NULL, NULL, NULL, NULL);
+
+-- name: resume(path, part, owner, known, writer, number)
+CALL motet.resume(:path, :part, :owner, :known, :writer, :number, NULL, NULL);
+
+-- name: read(readers, writer, number, last_due, most_bytes, most_of_backlog)
+SELECT * FROM motet.read(:readers, :writer, :number, :last_due, :most_bytes, :most_of_backlog);
+
+-- name: find_rival(path, cluster)
+SELECT * FROM motet.rival(:path, :cluster);
+
+-- name: list_clears()
+SELECT path, key, name, kind, through, spared FROM motet.row_clears JOIN motet.row_tables USING (name) ORDER BY name, key;
+
+-- StoreQueries
+
+-- name: load(held, writer, number, actors, most_bytes)
+SELECT * FROM motet.load(:held, :writer, :number, :actors, :most_bytes);
+
+-- name: recall(held, writer, number, ids, now, most_bytes, most_listed)
+SELECT * FROM motet.recall(:held, :writer, :number, :ids, :now, :most_bytes, :most_listed);
+
+-- name: scan(held, writer, number, ranges, most_bytes)
+SELECT * FROM motet.scan(:held, :writer, :number, :ranges, :most_bytes);
+
+-- name: upload(numbers, data, lasts)
+CALL motet.upload(:numbers, :data, :lasts);
+
+-- name: exchange_tasks(node, now, nonce, lasts, ends, leaves, renews, lost, reason, offers, suspects, suspect_at, most_bytes, lists_own, lists_hosts)
+CALL motet.exchange_tasks(:node, :now, :nonce, :lasts, :ends, :leaves, :renews, :lost, :reason, :offers, :suspects,
+    :suspect_at, :most_bytes, :lists_own, :lists_hosts, NULL, NULL, NULL, NULL, NULL);
+
+-- name: heartbeat(node, lasts)
+CALL motet.heartbeat(:node, :lasts);
+
+-- name: has_node(node)
+SELECT EXISTS (SELECT FROM motet.nodes WHERE node = :node AND expires > now()) AS lasts;
+
+-- name: create_tables(tables)
+CALL motet.create_tables(:tables);
+
+-- name: list_tables(path)
+SELECT collection, name, kind, motet.has_table(name) AS exists FROM motet.row_tables WHERE path = :path
+ORDER BY collection COLLATE "C";
+
+-- name: list_published(path)
+SELECT part, form FROM motet.row_marks WHERE path = :path ORDER BY part;
+
+-- name: list_row_keys(table, after, most)
+SELECT key FROM motet.row_keys(:table, :after, :most) key;
+
+-- name: list_states(path, after_path, after_key, most, most_bytes)
+-- The server plans this and list_messages with their parameters, and so drops the conditions that do not apply.
+SELECT path, coalesce(long_key, key) AS key, type, version, data FROM (
+    SELECT *, sum(length(data)) OVER (ORDER BY path, key ROWS UNBOUNDED PRECEDING) - length(data) AS bytes
+    FROM motet.states WHERE path > '' AND (:path::text IS NULL OR path = :path)
+        AND (path, key) > (:after_path, motet.short(:after_key))
+    ORDER BY path, key LIMIT :most) page
+WHERE bytes < :most_bytes ORDER BY page.path, page.key;
+
+-- name: list_keys(path, first, most)
+SELECT coalesce(long_key, key) AS key FROM motet.states s WHERE path = :path AND key >= motet.short(:first)
+ORDER BY s.key LIMIT :most;
+
+-- name: survey(parts, last_due)
+SELECT * FROM motet.survey(:parts, :last_due);
+
+-- name: survey_tasks(now)
+SELECT * FROM motet.survey_tasks(:now);
+
+-- StoreAdmin
+
+-- name: state_of_key(path, key)
+SELECT type, version, data, (extract(epoch FROM saved) * 1000)::bigint AS saved FROM motet.states
+WHERE path = :path AND key = motet.short(:key);
+
+-- name: rows_of_key(path, row_key, most, most_bytes)
+SELECT * FROM motet.rows_of_key(:path, :row_key, :most, :most_bytes);
+
+-- name: tasks_of_key(path, key, most, most_read)
+SELECT name, kind, started, due, type, terms, attempts, error, node, state FROM motet.tasks
+WHERE serial = ANY (ARRAY(SELECT motet.tasks_of(:path, :key) LIMIT :most_read)) ORDER BY started, serial LIMIT :most;
+
+-- name: messages_of_key(path, key, hash, most, most_bytes, most_read)
+SELECT list, data_size, (message).* FROM motet.messages_of_key(:path, :key, :hash, :most, :most_bytes, :most_read);
+
+-- name: put(path, key, hash, row_key, type, version, data, json, republishes)
+CALL motet.put(:path, :key, :hash, :row_key, :type, :version, :data, :json, :republishes, NULL, NULL, NULL);
+
+-- name: erase(path, key, hash, row_key, anonymous, type, data, most, after)
+CALL motet.erase(:path, :key, :hash, :row_key, :anonymous, :type, :data, :most, :after, NULL, NULL);
+
+-- name: finish_edit(path, hash, row_key)
+CALL motet.finish_edit(:path, :hash, :row_key, NULL, NULL);
+
+-- name: list_messages(path, key, only_parked, after_path, after_part, after_backlog, after_due, after_id, most, most_bytes)
+SELECT * FROM (
+    SELECT *, sum(length(data)) OVER (ORDER BY path, part, backlog, due, id ROWS UNBOUNDED PRECEDING) - length(data)
+        AS bytes
+    FROM motet.messages WHERE (:path::text IS NULL OR path = :path) AND (:key::bytea IS NULL OR key = :key)
+        AND (NOT :only_parked OR due = motet.parked())
+        AND (path, part, backlog, due, id) > (:after_path, :after_part::bigint, :after_backlog, :after_due, :after_id)
+    ORDER BY path, part, backlog, due, id LIMIT :most) page
+WHERE bytes < :most_bytes ORDER BY path, part, backlog, due, id;
+
+-- name: retry(id, nonce, path, key)
+CALL motet.retry(:id, :nonce, :path, :key, NULL);
+
+-- name: discard(only_parked, id, nonce, path, key)
+CALL motet.discard(:only_parked, :id, :nonce, :path, :key, NULL);
+
+-- name: list_paths(after, only_unhosted, most)
+-- motet.paths() finds the paths that have claims. The search for the others looks only between those, because the index
+-- of a path in use begins with many deleted rows. Each path begins with a slash, and so comes before '0'.
+SELECT * FROM (WITH RECURSIVE claimed(path) AS (SELECT :after::text COLLATE "C"
+        UNION ALL SELECT (SELECT min(path) FROM motet.claims WHERE path > c.path) FROM claimed c WHERE path < '0'),
+    unclaimed(path, next, is_found) AS (
+        SELECT path, lead(path, 1, '0') OVER (ORDER BY path), false FROM claimed WHERE path < '0'
+        UNION ALL SELECT (SELECT min(path) FROM motet.messages WHERE path > u.path AND path < u.next), next, true
+            FROM unclaimed u WHERE path IS NOT NULL)
+    SELECT path, NULL::text AS host FROM unclaimed WHERE is_found AND path IS NOT NULL
+    UNION ALL SELECT * FROM motet.paths(:after, :only_unhosted, :most)) found
+ORDER BY path LIMIT :most;
+
+-- name: move_path(source, target, skips_existing)
+CALL motet.move_path(:source, :target, :skips_existing, NULL, NULL, NULL, NULL, NULL);
+
+-- name: fork(new_id, reason)
+CALL motet.fork(:new_id, :reason, NULL, NULL);
+
+-- The table of members
+
+-- name: member_round(cluster, timeout, kind, uid, address, wait, unreachable, era, settles, removals, evictions, min_version, key)
+CALL motet.member_round(:cluster, :timeout, :kind, :uid, :address, :wait, :unreachable, :era, :settles, :removals,
+    :evictions, :min_version, :key, NULL, NULL, NULL, NULL, NULL);
+
+-- name: set_member_key(cluster, uid, key)
+UPDATE motet.members SET key = :key WHERE cluster = :cluster AND uid = :uid AND key <> :key;
+
+-- name: peer_keys(cluster, timeout, uid, workers)
+CALL motet.peer_keys(:cluster, :timeout, :uid, :workers, NULL);
+
+-- name: client_keys(cluster, timeout, key, address, lasts)
+CALL motet.client_keys(:cluster, :timeout, :key, :address, :lasts, NULL);
+
+-- name: list_members()
+SELECT key, address FROM motet.members WHERE NOT evicted ORDER BY since;
+
+-- name: add_operator(key, member, lasts)
+CALL motet.add_operator(:key, :member, :lasts);
+
+-- name: may_write_members()
+-- It returns no row if there is no such table.
+SELECT has_table_privilege(pg_class.oid, 'INSERT') AS may_write
+FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace WHERE nspname = 'motet' AND relname = 'members';

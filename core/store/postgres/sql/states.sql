@@ -1,0 +1,54 @@
+-- Loads of states, and uploads of large ones. motet.commit() saves them.
+
+CREATE TYPE motet.actor AS (path text, key bytea);
+CREATE TYPE motet.upload AS (path text, key bytea, type bytea, version int, number bigint);
+
+-- Returns a row for each of the first actors, with NULL if it has no state. All statements of a stable function see one
+-- snapshot.
+CREATE FUNCTION motet.load(held motet.held[], its_writer bigint, its_number bigint, actors motet.actor[], bytes bigint)
+RETURNS TABLE (type bytea, version int, data bytea) LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    IF NOT motet.is_current(held, its_writer, its_number) THEN
+        RETURN;
+    END IF;
+    FOR type, version, data IN SELECT s.type, s.version, s.data FROM unnest(actors) WITH ORDINALITY a LEFT JOIN LATERAL
+            (SELECT * FROM motet.states WHERE (path, key) = (a.path, motet.short(a.key)) LIMIT 1) s ON true
+            ORDER BY a.ordinality LOOP
+        RETURN NEXT;
+        bytes := bytes - coalesce(length(data), 0);
+        EXIT WHEN bytes <= 0;
+    END LOOP;
+END $$;
+
+CREATE FUNCTION motet.forget_uploads() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    DELETE FROM motet.states WHERE ctid = ANY (ARRAY(SELECT ctid FROM motet.states
+        WHERE path = '' AND upload_expires < now() FOR UPDATE SKIP LOCKED));
+END $$;
+
+CREATE PROCEDURE motet.upload(numbers bigint[], all_data bytea[], lasts bigint) LANGUAGE plpgsql AS $$
+BEGIN
+    CALL motet.begin();
+    SET LOCAL synchronous_commit = local;
+    PERFORM motet.forget_uploads();
+    INSERT INTO motet.states (path, key, data, upload_expires)
+        SELECT '', int8send(number), data, now() + lasts * interval '1 ms' FROM unnest(numbers, all_data) u(number, data);
+    COMMIT;
+END $$;
+
+-- It does not touch the data, which PostgreSQL keeps apart.
+CREATE FUNCTION motet.take_uploads(uploads motet.upload[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    u motet.upload;
+BEGIN
+    FOREACH u IN ARRAY uploads LOOP
+        DELETE FROM motet.states WHERE (path, key) = (u.path, motet.short(u.key));
+        UPDATE motet.states SET path = u.path, key = motet.short(u.key), type = u.type, version = u.version,
+                long_key = CASE WHEN length(u.key) > 512 THEN u.key END, saved = now(), upload_expires = NULL
+            WHERE (path, key) = ('', int8send(u.number));
+        IF NOT FOUND THEN
+            RAISE 'the upload of a large state is gone, so it must be sent again';
+        END IF;
+    END LOOP;
+END $$;

@@ -1,0 +1,98 @@
+-- What operators do with messages and receipts.
+
+-- name: messages_after(path, part, backlog, due, id)
+SELECT * FROM messages WHERE (path, part, backlog, due, id) > (:path, :part, :backlog, :due, :id)
+ORDER BY path, part, backlog, due, id;
+
+-- name: parked_after(path, part, backlog, due, id)
+SELECT * FROM messages INDEXED BY parked
+WHERE due = 9223372036854775807 AND (path, part, backlog, due, id) > (:path, :part, :backlog, :due, :id)
+ORDER BY path, part, backlog, due, id;
+
+-- name: retry_message(id)
+UPDATE messages SET due = coalesce(resumes, iif(name IS NULL, 0, 1)), resumes = NULL, attempts = 0, error = NULL
+WHERE id = :id AND NOT is_final AND NOT is_discarded;
+
+-- name: revoke_claim_of_message(id)
+-- A message that is not parked can be in the memory of its owner.
+UPDATE claims SET owner = 0
+WHERE (path, part) = (SELECT path, part FROM messages WHERE id = :id AND due <> 9223372036854775807);
+
+-- name: park_discarded(id)
+-- It changes no row if no sender can still be waiting.
+UPDATE messages SET due = 9223372036854775807, backlog = 0, starts = 0, is_discarded = 1, resumes = NULL
+WHERE id = :id AND origin IS NOT NULL AND (due <> 9223372036854775807 OR resumes IS NOT NULL OR is_discarded);
+
+-- name: due_of_message(id)
+SELECT due FROM messages WHERE id = :id;
+
+-- One key
+
+-- name: queue_of_posts(path, part, backlog, due)
+SELECT id, key, name IS NULL AS is_post, sender_path, sender_key FROM messages INDEXED BY due
+WHERE path = :path AND part = :part AND backlog = :backlog AND due = :due ORDER BY id;
+
+-- name: newest_posts(path, part, backlog, due, key)
+SELECT id FROM messages INDEXED BY due
+WHERE path = :path AND part = :part AND backlog = :backlog AND due = :due AND key = :key AND name IS NULL
+    AND NOT is_discarded
+ORDER BY id DESC;
+
+-- name: all_sent(path, key)
+SELECT id FROM messages WHERE sender_path = :path AND sender_key = :key;
+
+-- name: forget_sender(id, origin)
+UPDATE messages SET origin = :origin, sender_path = NULL, sender_key = NULL WHERE id = :id;
+
+-- name: replies_to_erase(path, key, first, with_pending, data)
+SELECT rowid AS place, once FROM receipts
+WHERE path = :path AND key = :key AND once >= :first AND (:with_pending OR type IS NOT NULL) AND data IS NOT :data
+ORDER BY once;
+
+-- name: replace_reply(place, type, data)
+UPDATE receipts SET type = :type, data = :data WHERE rowid = :place;
+
+-- Moves. They follow that of the states, so the states that are left name the keys which stay.
+
+-- name: move_messages(source, target, count)
+UPDATE OR IGNORE messages SET path = :target, count = :count, part = partition_of(key, :count)
+WHERE path = :source AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = messages.key);
+
+-- name: delete_unmoved_reminders(source)
+DELETE FROM messages WHERE path = :source AND name IS NOT NULL
+    AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = messages.key);
+
+-- name: sent_by_moved(source)
+SELECT id FROM messages WHERE sender_path = :source
+    AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = messages.sender_key);
+
+-- name: move_sender(id, target)
+UPDATE messages SET sender_path = :target WHERE id = :id;
+
+-- name: copy_receipts(source, target)
+INSERT OR IGNORE INTO receipts (path, key, once, expires, digest, client, is_awaited, type, data)
+SELECT :target, key, once, expires, digest, client, is_awaited, type, data FROM receipts WHERE path = :source;
+
+-- Forks and copies
+
+-- name: delete_all_backlogs()
+DELETE FROM backlogs;
+
+-- name: pause_messages(reason)
+UPDATE messages SET backlog = 0, resumes = due, due = 9223372036854775807, error = :reason, starts = 0, is_alone = 0
+WHERE due <> 9223372036854775807;
+
+-- name: last_format()
+SELECT max(format) FROM formats;
+
+-- name: schema_objects()
+SELECT type, name FROM sqlite_master WHERE substr(name, 1, 7) <> 'sqlite_';
+
+-- name: columns_of_table(table)
+SELECT name FROM pragma_table_xinfo(:table);
+
+-- name: public_tables()
+SELECT name, kind FROM row_tables JOIN sqlite_master USING (name) ORDER BY name;
+
+-- name: page_size()
+PRAGMA page_size;

@@ -1,0 +1,143 @@
+-- The public tables, which hold the rows of entities and their published states. The name of a table cannot be a
+-- parameter, so SqliteRows puts it in the place of @table, and that of a second one in the place of @target.
+
+-- What is noted about them
+
+-- name: table_exists(name)
+SELECT 1 FROM sqlite_master WHERE name = :name AND type = 'table';
+
+-- name: tables_of_path(path)
+SELECT collection, name, kind FROM row_tables WHERE path = :path ORDER BY collection;
+
+-- name: is_table_noted(name, path, collection, kind)
+SELECT 1 FROM row_tables WHERE (name, path, collection, kind) = (:name, :path, :collection, :kind);
+
+-- name: clashing_tables(name, path, collection)
+SELECT name, path FROM row_tables WHERE name = :name OR (path, collection) = (:path, :collection);
+
+-- name: note_table(name, path, collection, kind)
+INSERT INTO row_tables (name, path, collection, kind) VALUES (:name, :path, :collection, :kind);
+
+-- name: forget_table(name)
+DELETE FROM row_tables WHERE name = :name;
+
+-- name: find_counter(name, key)
+SELECT last, trimmed, saved FROM row_counters WHERE name = :name AND key = :key;
+
+-- name: save_counter(name, key, last, trimmed, now)
+INSERT INTO row_counters (name, key, last, trimmed, saved) VALUES (:name, :key, :last, :trimmed, :now)
+ON CONFLICT DO UPDATE SET last = :last, trimmed = :trimmed, saved = :now;
+
+-- name: delete_counter(name, key)
+DELETE FROM row_counters WHERE name = :name AND key = :key;
+
+-- name: forget_counters(name)
+DELETE FROM row_counters WHERE name = :name;
+
+-- name: restore_counters(name)
+INSERT INTO row_counters (name, key, last, trimmed) SELECT :name, key, max(id), 0 FROM @table GROUP BY key;
+
+-- name: note_clear(name, key, through, spared)
+REPLACE INTO row_clears (name, key, through, spared)
+VALUES (:name, :key, :through, json_object(:name, json(coalesce(json_extract(:spared, '$.' || :name), '[]'))));
+
+-- name: forget_clear(name, key)
+DELETE FROM row_clears WHERE name = :name AND key = :key;
+
+-- name: forget_clears(name)
+DELETE FROM row_clears WHERE name = :name;
+
+-- name: list_clears()
+SELECT path, key, name, through, kind, spared FROM row_clears CROSS JOIN row_tables USING (name) ORDER BY name, key;
+
+-- name: spared_ids(spared, name)
+SELECT value FROM json_each(:spared, '$.' || :name);
+
+-- name: list_marks(path)
+SELECT part, form FROM row_marks WHERE path = :path ORDER BY part;
+
+-- name: save_mark(path, part, form)
+REPLACE INTO row_marks (path, part, form) VALUES (:path, :part, :form);
+
+-- name: delete_mark(path, part)
+DELETE FROM row_marks WHERE path = :path AND part = :part;
+
+-- name: delete_marks(path)
+DELETE FROM row_marks WHERE path = :path;
+
+-- The table of a state
+
+-- name: create_state_table()
+CREATE TABLE IF NOT EXISTS @table (key TEXT NOT NULL, value TEXT, PRIMARY KEY (key));
+
+-- name: put_state_row(key, value)
+INSERT INTO @table (key, value) VALUES (:key, :value) ON CONFLICT (key) DO UPDATE SET value = :value;
+
+-- name: blank_state_row(key)
+UPDATE @table SET value = NULL WHERE key = :key;
+
+-- name: delete_state_row(key)
+DELETE FROM @table WHERE key = :key;
+
+-- name: row_keys_from(key, includes_it)
+SELECT key FROM @table WHERE key >= :key AND (:includes_it OR key <> :key) ORDER BY key;
+
+-- The table of a list or a map. Each id is less than a blob, so x'' stands for no upper bound.
+
+-- name: create_list_table()
+CREATE TABLE IF NOT EXISTS @table (key TEXT NOT NULL, id INTEGER NOT NULL, value TEXT, data BLOB, PRIMARY KEY (key, id));
+
+-- name: create_map_table()
+CREATE TABLE IF NOT EXISTS @table (key TEXT NOT NULL, id TEXT NOT NULL, value TEXT, data BLOB, PRIMARY KEY (key, id));
+
+-- name: put_row(key, id, value, data)
+INSERT INTO @table (key, id, value, data) VALUES (:key, :id, :value, :data)
+ON CONFLICT (key, id) DO UPDATE SET value = :value, data = :data;
+
+-- name: blank_row(key, id)
+UPDATE @table SET value = NULL WHERE key = :key AND id = :id;
+
+-- name: delete_row(key, id)
+DELETE FROM @table WHERE key = :key AND id = :id;
+
+-- name: clear_rows(name, key, is_list, through, spared, most)
+DELETE FROM @table WHERE key = :key AND id IN (SELECT id FROM @table
+    WHERE key = :key AND id <= iif(:is_list, :through, x'') AND id NOT IN (SELECT value FROM json_each(:spared, '$.' || :name))
+    ORDER BY id LIMIT :most);
+
+-- name: rows_ascending(key, first, has_last, last)
+SELECT id, data FROM @table WHERE key = :key AND id BETWEEN :first AND iif(:has_last, :last, x'') ORDER BY id;
+
+-- name: rows_descending(key, first, has_last, last)
+SELECT id, data FROM @table WHERE key = :key AND id BETWEEN :first AND iif(:has_last, :last, x'') ORDER BY id DESC;
+
+-- name: latest_values(key, most, most_bytes)
+SELECT id, iif(length(CAST(value AS BLOB)) <= :most_bytes, value, '') AS value FROM @table WHERE key = :key
+ORDER BY id DESC LIMIT :most;
+
+-- Moves. They take the keys that have no state under the new path, and so come before the move of the states.
+
+-- name: rename_table()
+ALTER TABLE @table RENAME TO @target;
+
+-- name: rename_counters(name, new_name)
+UPDATE row_counters SET name = :new_name WHERE name = :name;
+
+-- name: rename_noted_table(name, new_name, path)
+UPDATE row_tables SET name = :new_name, path = :path WHERE name = :name;
+
+-- name: copy_state_rows(path)
+INSERT INTO @target (key, value) SELECT key, value FROM @table
+WHERE NOT EXISTS (SELECT 1 FROM states WHERE path = :path AND key = raw_key(@table.key))
+ON CONFLICT (key) DO UPDATE SET value = excluded.value;
+
+-- name: copy_rows(path)
+INSERT INTO @target (key, id, value, data) SELECT key, id, value, data FROM @table
+WHERE NOT EXISTS (SELECT 1 FROM states WHERE path = :path AND key = raw_key(@table.key));
+
+-- name: delete_moved_rows(path)
+DELETE FROM @table WHERE NOT EXISTS (SELECT 1 FROM states WHERE path = :path AND key = raw_key(@table.key));
+
+-- name: move_counters(name, new_name, path)
+UPDATE row_counters SET name = :new_name
+WHERE name = :name AND NOT EXISTS (SELECT 1 FROM states WHERE path = :path AND key = raw_key(row_counters.key));

@@ -1,0 +1,144 @@
+-- The tables of a store in SQLite. The headers in core/store say what the values mean, and docs/internals/store.md
+-- explains the protocol. Until the first release this folder is changed in place, which must raise kFirstFormat.
+--
+-- A time has the milliseconds since 1970. Some values of `due` are no times: 0 is kPost, 1 is kOverdue,
+-- 9223372036854775806 is kAtClaim, and 9223372036854775807 is kParked. A statement uses a partial index only if it
+-- repeats its condition, so such statements have these numbers too.
+
+PRAGMA application_id = 0x4d6f7465;
+
+-- It has one row. `revision` rises with each claim, and with each change by an operator.
+CREATE TABLE store (id TEXT NOT NULL, system TEXT NOT NULL, last_message INTEGER NOT NULL, revision INTEGER NOT NULL);
+CREATE TABLE formats (format INTEGER PRIMARY KEY, needs INTEGER NOT NULL, motet_version TEXT NOT NULL);
+
+CREATE TABLE claims (
+    path TEXT,
+    part INTEGER,
+    count INTEGER NOT NULL,
+    owner INTEGER NOT NULL DEFAULT 0,  -- 0: revoked, or never claimed
+    is_suspended INTEGER NOT NULL DEFAULT 0,
+    cluster INTEGER NOT NULL DEFAULT 0,
+    node TEXT,
+    PRIMARY KEY (path, part)
+) WITHOUT ROWID;
+
+-- The keys that an operator has changed while this owner's claim is suspended.
+CREATE TABLE edits (number INTEGER PRIMARY KEY, path TEXT, part INTEGER, owner INTEGER, key BLOB, is_erased INTEGER);
+
+-- The last commit of each writer. `made` is in seconds.
+CREATE TABLE commits (writer INTEGER PRIMARY KEY, number INTEGER NOT NULL, node TEXT, made INTEGER NOT NULL);
+CREATE TABLE nodes (node TEXT PRIMARY KEY, expires INTEGER NOT NULL) WITHOUT ROWID;
+
+CREATE TABLE states (path TEXT, key BLOB, type TEXT, version INTEGER, saved INTEGER, data BLOB, PRIMARY KEY (path, key));
+
+-- Posts, reminders, and the timeouts and outcomes of tasks. The large columns come last, so that a search skips them.
+CREATE TABLE messages (
+    id INTEGER PRIMARY KEY,
+    path TEXT NOT NULL,
+    key BLOB NOT NULL,
+    count INTEGER NOT NULL,
+    part INTEGER NOT NULL,
+    backlog INTEGER NOT NULL DEFAULT 0,  -- 0: it is in none
+    due INTEGER NOT NULL,
+    resumes INTEGER,                     -- its due time before a fork has parked it
+    size INTEGER NOT NULL,
+    nonce INTEGER,
+    stored INTEGER,
+    attempts INTEGER NOT NULL DEFAULT 0,
+    starts INTEGER NOT NULL DEFAULT 0,
+    is_alone INTEGER NOT NULL DEFAULT 0,
+    is_of_task INTEGER NOT NULL DEFAULT 0,
+    is_final INTEGER NOT NULL DEFAULT 0,
+    is_discarded INTEGER NOT NULL DEFAULT 0,
+    name TEXT,
+    schedule TEXT,
+    sender_path TEXT,
+    sender_key BLOB,
+    error TEXT,
+    type TEXT,
+    trace BLOB,
+    origin BLOB,
+    data BLOB,
+    CHECK (name IS NOT NULL OR NOT is_of_task),
+    CHECK (due = 9223372036854775807 OR NOT (is_final OR is_discarded))
+);
+CREATE INDEX due ON messages (path, part, backlog, due);
+CREATE INDEX parked ON messages (path, part, backlog, due) WHERE due = 9223372036854775807;
+CREATE UNIQUE INDEX named ON messages (path, key, name, is_of_task) WHERE name IS NOT NULL;
+
+-- The triggers keep the number and size of each backlog right, and end one that is empty and not held. A trigger would
+-- slow each deletion, so a message is taken out of its backlog before it is deleted.
+CREATE TABLE backlogs (path TEXT, id INTEGER, part INTEGER, due INTEGER, count INTEGER, size INTEGER, key BLOB,
+    PRIMARY KEY (path, id)) WITHOUT ROWID;
+CREATE INDEX due_backlogs ON backlogs (path, part, due);
+CREATE INDEX large_backlogs ON backlogs (path, part, size);
+CREATE TRIGGER taken_out AFTER UPDATE OF backlog ON messages WHEN old.backlog <> 0 AND new.backlog = 0 BEGIN
+    UPDATE backlogs SET count = count - 1, size = size - old.size WHERE path = old.path AND id = old.backlog;
+END;
+CREATE TRIGGER put_in AFTER UPDATE OF backlog ON messages WHEN old.backlog = 0 AND new.backlog <> 0 BEGIN
+    INSERT INTO backlogs (path, id, part, due, count, size, key)
+        VALUES (new.path, new.backlog, new.part, 1, 1, new.size, new.key)
+        ON CONFLICT DO UPDATE SET count = count + 1, size = size + new.size;
+END;
+CREATE TRIGGER emptied AFTER UPDATE ON backlogs WHEN new.count = 0 AND new.due <> 9223372036854775806 BEGIN
+    DELETE FROM backlogs WHERE path = new.path AND id = new.id;
+END;
+
+-- The idempotency keys of each actor, with the replies to their posts.
+CREATE TABLE receipts (
+    path TEXT,
+    key BLOB,
+    once BLOB,
+    expires INTEGER NOT NULL,
+    digest INTEGER,
+    client INTEGER,
+    is_awaited INTEGER NOT NULL DEFAULT 0,
+    type TEXT,  -- this and the data are NULL until the post has been handled
+    data BLOB,
+    PRIMARY KEY (path, key, once)
+);
+CREATE INDEX expiring ON receipts (expires);
+
+-- A task is paused by a fork. One that is canceled while it runs keeps its row until its node has learned of that, but
+-- loses all that has come from its actor.
+CREATE TABLE tasks (
+    serial INTEGER PRIMARY KEY,
+    state TEXT NOT NULL DEFAULT 'waiting',
+    node TEXT,
+    run INTEGER,  -- the nonce of the exchange that has given it to its node
+    kind TEXT NOT NULL,
+    started INTEGER NOT NULL,
+    due INTEGER NOT NULL,
+    runs INTEGER NOT NULL DEFAULT 0,
+    attempts INTEGER NOT NULL DEFAULT 0,
+    crashes INTEGER NOT NULL DEFAULT 0,
+    is_alone INTEGER NOT NULL DEFAULT 0,
+    error TEXT,
+    path TEXT,
+    key BLOB,
+    count INTEGER,
+    name TEXT,
+    type TEXT,
+    trace BLOB,
+    terms BLOB,
+    data BLOB,
+    CHECK (iif(node IS NULL, state IN ('waiting', 'paused'), state IN ('running', 'canceled')))
+);
+CREATE INDEX due_tasks ON tasks (kind, due) WHERE state = 'waiting';
+CREATE INDEX taken_tasks ON tasks (node, state) WHERE node IS NOT NULL;
+CREATE UNIQUE INDEX named_tasks ON tasks (path, key, name);
+CREATE TABLE task_hosts (node TEXT, kind TEXT, expires INTEGER, is_failing INTEGER, PRIMARY KEY (node, kind)) WITHOUT ROWID;
+
+-- What Motet notes about the public tables, whose names begin with rows_. Their keys are those of sql_key(). The column
+-- `spared` has the result of spared_json(), for its table alone.
+CREATE TABLE row_tables (
+    name TEXT PRIMARY KEY,
+    path TEXT NOT NULL,
+    collection TEXT NOT NULL,
+    kind TEXT NOT NULL CHECK (kind IN ('state', 'list', 'map')),
+    UNIQUE (path, collection)
+) WITHOUT ROWID;
+CREATE TABLE row_counters (name TEXT, key TEXT, last INTEGER, trimmed INTEGER, saved INTEGER, PRIMARY KEY (name, key))
+    WITHOUT ROWID;
+CREATE TABLE row_clears (name TEXT, key TEXT, through INTEGER, spared TEXT, PRIMARY KEY (name, key));
+CREATE TABLE row_marks (path TEXT, part INTEGER, form BLOB, PRIMARY KEY (path, part)) WITHOUT ROWID;

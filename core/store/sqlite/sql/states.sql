@@ -1,0 +1,24 @@
+-- The states of actors.
+
+-- name: find_state(path, key)
+SELECT type, version, saved, data FROM states WHERE path = :path AND key = :key;
+
+-- name: save_state(path, key, type, version, data, now)
+INSERT INTO states (path, key, type, version, data, saved) VALUES (:path, :key, :type, :version, :data, :now)
+ON CONFLICT DO UPDATE SET type = :type, version = :version, data = :data, saved = :now;
+
+-- name: delete_state(path, key)
+DELETE FROM states WHERE path = :path AND key = :key;
+
+-- name: states_from(path, key)
+SELECT path, key, type, version, data FROM states WHERE (path, key) >= (:path, :key) ORDER BY path, key;
+
+-- name: keys_from(path, key, most)
+SELECT key FROM states WHERE path = :path AND key >= :key ORDER BY key LIMIT :most;
+
+-- name: keys_of_both(source, target)
+SELECT count(*) AS count, min(key) AS example FROM states AS own
+WHERE path = :source AND EXISTS (SELECT 1 FROM states WHERE path = :target AND key = own.key);
+
+-- name: move_states(source, target)
+UPDATE OR IGNORE states SET path = :target WHERE path = :source;

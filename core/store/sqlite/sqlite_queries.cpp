@@ -1,0 +1,137 @@
+#include <algorithm>
+
+#include "core/store/columns.h"
+#include "core/store/sqlite/sql.h"
+#include "core/store/sqlite/sqlite_inspection.h"
+#include "core/store/sqlite/sqlite_parts.h"
+
+namespace motet::store {
+
+namespace {
+
+class SqliteQueries final : public StoreQueries, SqliteTables {
+  public:
+    using SqliteTables::SqliteTables;
+
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+        file_.begin_read();
+        std::vector<std::shared_ptr<const State>> states;
+        if (!is_current(load.last, load.claims)) {
+            return file_.finish(std::move(states));
+        }
+        int64_t bytes = 0;
+        for (const ActorId &actor : load.actors) {
+            states.push_back(find_state(actor));
+            bytes += states.back() ? std::ssize(states.back()->data) : 0;
+            if (bytes >= load.most_bytes) {
+                break;
+            }
+        }
+        return file_.finish(std::move(states));
+    }
+
+    Result<std::vector<Recalled>> recall(const Recall &recall) override {
+        file_.begin_read();
+        return file_.finish(is_current(recall.last, recall.claims) ? messages_.recall(recall)
+                                                                   : std::vector<Recalled>());
+    }
+
+    Result<std::vector<FoundRows>> scan(const Scan &scan) override {
+        file_.begin_read();
+        return file_.finish(is_current(scan.last, scan.claims) ? rows_.scan(scan) : std::vector<FoundRows>());
+    }
+
+    Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) override {
+        ExchangedTasks result;
+        if (tasks_.has_work(request)) {
+            file_.begin_write();
+            tasks_.change(request, result);
+        }
+        tasks_.list(request, result);
+        return file_.finish(std::move(result));
+    }
+
+    Status heartbeat(const Heartbeat &heartbeat) override {
+        file_.begin_write();
+        file_.run(sqlite_sql::forget_nodes, heartbeat.now);
+        file_.run(sqlite_sql::heartbeat, heartbeat.node, heartbeat.now + heartbeat.lasts);
+        return file_.finish();
+    }
+
+    Result<bool> has_node(const std::string &node, Millis now) override {
+        return file_.finish(file_.number(sqlite_sql::has_node, node, now) != 0);
+    }
+
+    Status create_tables(std::span<const TableRef> tables) override {
+        if (std::ranges::all_of(tables, [&](const TableRef &table) { return rows_.has_table(*table); }) ||
+            !file_.is_ok()) {
+            return file_.finish();
+        }
+        file_.begin_write();
+        for (const TableRef &table : tables) {
+            if (Status rejection = rows_.create_table(*table); !rejection.ok()) {
+                return file_.reject(std::move(rejection));
+            }
+        }
+        return file_.finish();
+    }
+
+    Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
+        return file_.finish(rows_.former_tables(path));
+    }
+
+    Result<std::vector<Published>> list_published(const std::string &path) override {
+        return file_.finish(rows_.list_published(path));
+    }
+
+    Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
+                                                   int32_t most) override {
+        std::vector<std::string> keys;
+        if (const Status rejection = rows_.list_keys(table, after, most, keys); !rejection.ok()) {
+            return file_.reject({Code::INVALID, rejection.message()});
+        }
+        return file_.finish(std::move(keys));
+    }
+
+    Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
+        std::vector<StoredState> page;
+        const ActorId first = std::max(query.after, ActorId{query.path, ""});
+        int64_t bytes = 0;
+        for (auto rows = file_.query(sqlite_sql::states_from, first.path, Blob{first.key});
+             std::ssize(page) < query.most && bytes < query.most_bytes && rows.next() &&
+             (query.path.empty() || rows.bytes("path") == query.path);) {
+            if (ActorId actor{rows.bytes("path"), rows.bytes("key")}; actor != query.after) {
+                page.push_back({std::move(actor), state_in(rows)});
+                bytes += std::ssize(page.back().state.data);
+            }
+        }
+        return file_.finish(std::move(page));
+    }
+
+    Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
+        std::vector<std::string> keys;
+        for (auto rows = file_.query(sqlite_sql::keys_from, first.path, Blob{first.key}, most); rows.next();) {
+            keys.push_back(rows.bytes("key"));
+        }
+        return file_.finish(std::move(keys));
+    }
+
+    Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
+        file_.begin_read();
+        Survey survey = messages_.survey(claims, now);
+        tasks_.add_to(survey, now);
+        return file_.finish(std::move(survey));
+    }
+
+    Result<Inspection> inspect(std::span<const std::string> paths, Millis now) override {
+        return file_.finish(sqlite_inspect(file_, paths, now));
+    }
+
+    Result<std::vector<Holder>> find_blockers() override { return sqlite_blockers(file_.path()); }
+};
+
+}  // namespace
+
+std::unique_ptr<StoreQueries> make_sqlite_queries(SqliteFile &file) { return std::make_unique<SqliteQueries>(file); }
+
+}  // namespace motet::store
