@@ -74,6 +74,14 @@ TEST_P(StoreTasks, OutcomeReplacesTheTimeoutOnce) {
     EXPECT_EQ(data_of(due()), "");
 }
 
+TEST_P(StoreTasks, SuccessWithoutAMessageIsNotFollowedByAFailure) {
+    commit({.tasks = {task("a", 1)}});
+    (void)taken(request("x", 1));
+    const TaskEnd of_earlier_run{.then = Then::succeeds, .serial = 1, .run = 77};
+    (void)taken(request("y", 0, {of_earlier_run, outcome(Then::fails, 1, 1, "failed")}));
+    EXPECT_EQ(data_of(due()), "");
+}
+
 TEST_P(StoreTasks, CanceledOneIsReportedAndHasNoOutcome) {
     commit({.tasks = {task("a", 1), task("b", 2), task("a", 3, 10, "other")}});
     EXPECT_EQ(taken(request("x", 1)), "1");

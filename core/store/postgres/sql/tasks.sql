@@ -54,7 +54,8 @@ BEGIN
 END $$;
 
 -- Only the owner of a partition writes its backlogs. A timeout that is in one has been due, and so stays the outcome.
--- The addition keeps the planner from taking the primary key of the messages.
+-- Two runs of a task can end in one exchange, and then the first one counts. The addition keeps the planner from taking
+-- the primary key of the messages.
 CREATE FUNCTION motet.end_tasks(ends motet.task_end[], now bigint, its_nonce bigint) RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -77,7 +78,8 @@ BEGIN
             nonce, stored, size)
         SELECT path, motet.part_of(hash, coalesce(parts, count)), motet.due_of_post(), key, hash, coalesce(parts, count),
             name, true, label, type, data, trace, origin, its_nonce, now, motet.row_size() + length(data)
-        FROM unnest(ended) WITH ORDINALITY JOIN paths USING (path) WHERE type IS NOT NULL ORDER BY ordinality
+        FROM (SELECT DISTINCT ON (place) * FROM unnest(ended) WITH ORDINALITY ORDER BY place, ordinality) first_ends
+            JOIN paths USING (path) WHERE type IS NOT NULL ORDER BY ordinality
         ON CONFLICT (label) WHERE label IS NOT NULL DO NOTHING;
 END $$;
 
