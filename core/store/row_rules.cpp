@@ -88,13 +88,7 @@ std::vector<RowWrite> in_order(const RowChanges &changes) {
         sorted[{clear.round, Action::clear, "", sorted.size()}].clear = &clear;
     }
     for (const RowChange &change : changes.rows) {
-        const auto add = [&](Action action) {
-            sorted[{change.round, action, change.table->name, 0}].rows.push_back(&change);
-        };
-        add(change.row ? Action::put : Action::erase);
-        if (change.row && changes.allows_swaps) {
-            add(Action::blank);
-        }
+        sorted[{change.round, change.row ? Action::put : Action::erase, change.table->name, 0}].rows.push_back(&change);
     }
     std::vector<RowWrite> writes;
     for (auto &[place, write] : sorted) {

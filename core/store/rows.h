@@ -96,10 +96,6 @@ struct RowChanges {
     std::vector<CounterChange> counters;  // after all rounds; each at most once
     std::vector<Published> published;
 
-    // A unique index is checked row by row, so two rows cannot swap their values. With this flag, the store first sets
-    // the JSON of the rows that a round replaces to null. That costs a second write, so it is only for a second try.
-    bool allows_swaps = false;
-
     bool is_empty() const { return clears.empty() && rows.empty() && counters.empty() && published.empty(); }
 };
 

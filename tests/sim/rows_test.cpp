@@ -185,10 +185,12 @@ TEST_F(RowsTest, ViolationIsTheOutcomeOfItsPostAndLaterPostsRunAgain) {
     EXPECT_EQ(count("messages WHERE due = " + std::to_string(store::kParked)), 1);
 }
 
-TEST_F(RowsTest, RowsOfOneStepCanSwapTheirUniqueValues) {
-    make_users_unique();
-    run("put-user ada 1; put-user bob 2");
-    EXPECT_EQ(run("put-user ada 2; put-user bob 1; save ok"), "ok");
+// A comparison with NULL is never true, so this trigger would let a step pass that first sets the value to NULL.
+TEST_F(RowsTest, TriggerThatForbidsAChangeRefusesItsStep) {
+    run("put-user ada 1");
+    notes.store().run_sql("CREATE TRIGGER final BEFORE UPDATE ON rows_notes_users WHEN old.value <> new.value "
+                          "BEGIN SELECT RAISE(ABORT, 'it is final'); END");
+    EXPECT_EQ(run("put-user ada 2; save ok"), "REFUSAL");
 }
 
 TEST_F(RowsTest, DroppedTableFailsOnlyTheStepsThatUseIt) {

@@ -131,7 +131,6 @@ void Committer::build_batch(Nanos now) {
     size_t steps = 0;
     size_t bytes = 0;
     suspects_ = std::min(suspects_, steps_.size());
-    builder.batch().rows.allows_swaps = suspects_ == 1;
     const size_t most = suspects_ > 0 ? (suspects_ + 1) / 2 : std::min(steps_.size(), kMaxSteps);
     for (; steps < most && bytes < kMaxBytes; ++steps) {
         const Request &next = steps_[steps];
@@ -184,7 +183,7 @@ Status Committer::reject(const Status &why, Nanos now) {
         return {};
     }
     const OpenBatch rejected = *std::exchange(open_, std::nullopt);
-    const bool is_alone = rejected.batch.rows.allows_swaps && rejected.steps == 1;
+    const bool is_alone = rejected.steps == 1;
     undo_changes(rejected.batch.claims);
     const std::set<const store::Table *> tables = tables_to_blame(steps_, rejected.steps, why);
     if (rejected.is_upkeep) {

@@ -135,7 +135,7 @@ struct PgBatch {
                     data.add(change->row->data);
                 }
             }
-            constexpr std::string_view kActions[] = {"clear", "erase", "blank", "put"};
+            constexpr std::string_view kActions[] = {"clear", "erase", "put"};
             const PgText verb{kActions[static_cast<size_t>(action)]};
             if (clear) {
                 row_writes.add_row(verb, PgText{null_if_empty(clear->table)}, PgText{}, PgText{clear->path},

@@ -133,10 +133,8 @@ Status SqliteRows::change(RowWrite::Action action, std::span<const RowChange *co
     using namespace sqlite_sql;
     const Table &table = *rows[0]->table;
     const bool is_state = table.kind == Table::Kind::state, is_put = action == RowWrite::Action::put;
-    const char *const statement = sql(is_put                              ? (is_state ? put_state_row : put_row)
-                                      : action == RowWrite::Action::erase ? (is_state ? delete_state_row : delete_row)
-                                                                          : (is_state ? blank_state_row : blank_row),
-                                      table.name);
+    const char *const statement =
+        sql(is_put ? (is_state ? put_state_row : put_row) : (is_state ? delete_state_row : delete_row), table.name);
     for (const RowChange *each : rows) {
         const std::string key = sql_key(each->key);
         if (is_state) {

@@ -286,18 +286,10 @@ TEST_P(StoreTables, UniqueIndexRefusesTheBatchAndSeesEachRound) {
     EXPECT_EQ(mails(), "b|secret");
 }
 
-TEST_P(StoreTables, RowsSwapUniqueValuesOnlyAtTheSecondTry) {
-    sql("CREATE UNIQUE INDEX one_seat ON rows_accounts_team_members (key, value)");
+TEST_P(StoreTables, UniqueIndexRefusesASwap) {
     make_mail_unique();
-    write({.rows = {publish("a", "x"), publish("b", "y"), put(members, "a", "p", "", "1"),
-                    put(members, "a", "q", "", "2")}});
-    RowChanges swap{.rows = {publish("a", "y"), publish("b", "x"), put(members, "a", "p", "", "2"),
-                             put(members, "a", "q", "", "1")}};
-    EXPECT_TRUE(rejection(swap).starts_with("REFUSAL"));
-    swap.allows_swaps = true;
-    write(swap);
-    EXPECT_EQ(mails(), "a|y\nb|x");
-    EXPECT_TRUE(rejection({.rows = {publish("a", "x")}, .allows_swaps = true}).starts_with("REFUSAL"));
+    write({.rows = {publish("a", "x"), publish("b", "y")}});
+    EXPECT_TRUE(rejection({.rows = {publish("a", "y"), publish("b", "x")}}).starts_with("REFUSAL"));
 }
 
 TEST_P(StoreTables, TriggersAndExpressionsRefuseValues) {
@@ -358,6 +350,14 @@ TEST_P(RowsInPostgres, DeferredConstraintRefusesTheBatch) {
               "REFUSAL rows_accounts: duplicate key value violates unique constraint \"one_value\"");
 }
 
+TEST_P(RowsInPostgres, DeferredConstraintAllowsASwap) {
+    sql("ALTER TABLE rows_accounts ADD EXCLUDE ((value->>'mail') WITH =) DEFERRABLE INITIALLY DEFERRED");
+    write({.rows = {publish("a", "x"), publish("b", "y")}});
+    write({.rows = {publish("a", "y"), publish("b", "x")}});
+    EXPECT_EQ(mails(), "a|y\nb|x");
+    EXPECT_TRUE(rejection({.rows = {publish("a", "x")}}).starts_with("REFUSAL"));
+}
+
 TEST_P(RowsInPostgres, DeadlockIsAnOrdinaryError) {
     sql("CREATE FUNCTION stop() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE deadlock_detected; END$$;"
         "CREATE TRIGGER stop BEFORE INSERT ON rows_accounts EXECUTE FUNCTION stop()");
@@ -383,8 +383,7 @@ TEST_P(RowsInPostgres, StatisticsOfAnEmptyTableMakeNoRequestReadAllRows) {
     reopen();  // the counts are those of a session
     EXPECT_EQ(found({lines, "a", {}, 1000, true, 2, 99}), "1000 999");
     write({.clears = {{kPath, "a", lines->name, 2}},
-           .rows = {{lines, "a", 10}, {lines, "a", 2900}, put(lines, "a", 2000, ""), publish("a", "x", 1)},
-           .allows_swaps = true});
+           .rows = {{lines, "a", 10}, {lines, "a", 2900}, put(lines, "a", 2000, ""), publish("a", "x", 1)}});
     EXPECT_EQ(sql("SELECT rows BETWEEN 5 AND 50 FROM counts"), "t");
 }
 

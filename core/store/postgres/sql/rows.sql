@@ -126,10 +126,9 @@ DECLARE
     keys bytea[] := w.keys;  -- a field finds an element only by passing over those before it
     ids bytea[] := w.ids;
 BEGIN
-    IF w.action <> 'put' THEN
+    IF w.action = 'erase' THEN
         FOR place IN 1..cardinality(w.keys) LOOP
-            EXECUTE format(CASE w.action WHEN 'erase' THEN 'DELETE FROM motet.%I' ELSE 'UPDATE motet.%I SET value = NULL' END
-                    || ' WHERE key = $1' || CASE w.kind WHEN 'state' THEN '' ELSE ' AND id = $2::%s' END,
+            EXECUTE format('DELETE FROM motet.%I WHERE key = $1' || CASE w.kind WHEN 'state' THEN '' ELSE ' AND id = $2::%s' END,
                     w.name, motet.type_of_id(w.kind))
                 USING motet.text_of(keys[place]), motet.text_of(ids[place]);
         END LOOP;

@@ -73,9 +73,6 @@ CREATE TABLE IF NOT EXISTS @table (key TEXT NOT NULL, value TEXT, PRIMARY KEY (k
 -- name: put_state_row(key, value)
 INSERT INTO @table (key, value) VALUES (:key, :value) ON CONFLICT (key) DO UPDATE SET value = :value;
 
--- name: blank_state_row(key)
-UPDATE @table SET value = NULL WHERE key = :key;
-
 -- name: delete_state_row(key)
 DELETE FROM @table WHERE key = :key;
 
@@ -93,9 +90,6 @@ CREATE TABLE IF NOT EXISTS @table (key TEXT NOT NULL, id TEXT NOT NULL, value TE
 -- name: put_row(key, id, value, data)
 INSERT INTO @table (key, id, value, data) VALUES (:key, :id, :value, :data)
 ON CONFLICT (key, id) DO UPDATE SET value = :value, data = :data;
-
--- name: blank_row(key, id)
-UPDATE @table SET value = NULL WHERE key = :key AND id = :id;
 
 -- name: delete_row(key, id)
 DELETE FROM @table WHERE key = :key AND id = :id;
