@@ -69,7 +69,7 @@ struct Put {
 struct Erasure {
     ActorId actor;
     // Unless it is empty, the posts that the actor has sent get this origin and lose their sender, so that their
-    // outcomes do not bring it back. One round is enough for that.
+    // outcomes do not bring it back. It marks the first round, which fails if a table would refuse the last one.
     std::string anonymous = {};
     State reply = {};        // replaces each stored one
     std::string after = {};  // from the previous round

@@ -56,6 +56,7 @@ struct RowChange {
 
 // Deletes many rows of one key. A commit deletes at most kMaxCleared from each table, so that other actors do not wait
 // for it. If it reaches that limit, the store remembers the clear for that table; otherwise it forgets an earlier one.
+// If a trigger or a foreign key can refuse a deletion, the commit deletes all rows, so that a refusal undoes all of it.
 struct Clear {
     static constexpr int32_t kMaxCleared = 2000;
 

@@ -453,7 +453,9 @@ class StoreQueries {
 
     // Creates the tables that are missing, and notes them for their paths. A new table of a state has no Published.
     // A list that exists without a note, as after a renaming by a user, goes on behind the last row of each key.
-    // Error that leaves the store open: INVALID if a name is in use for another kind, path or collection.
+    // Error that leaves the store open: INVALID if a name is in use for another kind, path or collection, or if a user
+    // has made or changed a table so that it could lose a write, change a row by itself, or return rows in another
+    // order.
     virtual Status create_tables(std::span<const TableRef> tables) = 0;
 
     // Returns the tables that are noted for a path.

@@ -157,7 +157,7 @@ Status TableUpkeep::create_tables(Jobs &jobs, const Layout &layout, const std::f
         if (created.ok()) {
             conflicts_.erase(path);
         } else if (const std::string text =
-                       path + " does not run, because its tables cannot be created: " + created.message();
+                       path + " does not run, because one of its tables cannot be used: " + created.message();
                    std::exchange(conflicts_[path], text) != text) {
             system_.log().error(text);
         }

@@ -74,6 +74,14 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
         if (posts > 0 || !erased.has_more) {
             suspend(actor, true);
         }
+        const RowChanges clear{.clears = {{actor.path, actor.key, ""}}};
+        if (erased.has_more && !erasure.anonymous.empty()) {
+            file_.run(sqlite_sql::begin_trial);
+            if (Status rejection = rows_.write(clear, erasure.now); !rejection.ok()) {
+                return file_.reject(std::move(rejection));
+            }
+            file_.run(sqlite_sql::undo_trial);
+        }
         if (erased.has_more) {
             return file_.finish(std::move(erased));
         }
@@ -82,7 +90,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
         file_.run(sqlite_sql::delete_state, actor.path, Blob{actor.key});
         messages_.erase_named(actor);
         tasks_.cancel(actor.path, actor.key, "");
-        return write_and_finish({.clears = {{actor.path, actor.key, ""}}}, erasure.now, std::move(erased));
+        return write_and_finish(clear, erasure.now, std::move(erased));
     }
 
     Result<Unfinished> finish_edit(const ActorId &actor, Millis now) override {

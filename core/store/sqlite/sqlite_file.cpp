@@ -200,7 +200,7 @@ void SqliteFile::configure() {
     };
     sqlite3_wal_hook(connection_, has_committed, this);  // this replaces the automatic checkpoints
     run_script("PRAGMA synchronous = FULL; PRAGMA cache_size = -65536; PRAGMA journal_size_limit = 67108864;"
-               "PRAGMA cell_size_check = ON; PRAGMA secure_delete = FAST");
+               "PRAGMA cell_size_check = ON; PRAGMA secure_delete = FAST; PRAGMA foreign_keys = ON");
 }
 
 // The locks of SQLite are busy only because of a reader, another program, or a connection that opens or closes.
@@ -340,6 +340,13 @@ Status SqliteFile::take_rejection() {
         error_ = {};
     }
     return std::exchange(rejection_, {});
+}
+
+bool SqliteFile::violates_deferred_key() const {
+    int has_some = 0, ignored = 0;
+    return error_.ok() &&
+           sqlite3_db_status(connection_, SQLITE_DBSTATUS_DEFERRED_FKS, &has_some, &ignored, 0) == SQLITE_OK &&
+           has_some != 0;
 }
 
 void SqliteFile::roll_back() {

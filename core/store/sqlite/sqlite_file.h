@@ -140,6 +140,9 @@ class SqliteFile {
     // and INVALID if the statement no longer fits the table. The transaction may have ended then.
     Status take_rejection();
 
+    // Returns whether a deferred foreign key would fail the commit, where its error cannot be told from others.
+    bool violates_deferred_key() const;
+
     Status copy_to(const std::string &target);
 
     // Replaces all content by that of another database. REQUIRES: both are open, and in memory.

@@ -63,7 +63,9 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
     }
 
     Status create_tables(std::span<const TableRef> tables) override {
-        if (std::ranges::all_of(tables, [&](const TableRef &table) { return rows_.has_table(*table); }) ||
+        if (std::ranges::all_of(
+                tables,
+                [&](const TableRef &table) { return rows_.has_table(*table) && rows_.check_table(*table).ok(); }) ||
             !file_.is_ok()) {
             return file_.finish();
         }

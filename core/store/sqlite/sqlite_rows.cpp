@@ -10,6 +10,11 @@
 
 namespace motet::store {
 
+static Status skipped_by_trigger(const Table &table, const char *what) {
+    return {Code::REFUSAL,
+            table.name + ": a trigger has skipped the " + what + " of a row; let it raise an error instead"};
+}
+
 // Returns a statement with the names of these tables.
 const char *SqliteRows::sql(const char *text, const std::string &table, const std::string &target) {
     std::string statement = text;
@@ -58,9 +63,23 @@ void SqliteRows::forget(const std::string &name) {
     file_.run(sqlite_sql::forget_clears, name);
 }
 
+const char *SqliteRows::definition_of(const Table &table) {
+    return sql(table.kind == Table::Kind::state  ? sqlite_sql::create_state_table
+               : table.kind == Table::Kind::list ? sqlite_sql::create_list_table
+                                                 : sqlite_sql::create_map_table,
+               table.name);
+}
+
+Status SqliteRows::check_table(const Table &table) {
+    auto row = file_.query(sqlite_sql::fault_of_table, table.name, name_of(table.kind));
+    return !row.next() ? Status()
+                       : Status(Code::INVALID, table.name + ": " + printable(row.bytes("fault")) +
+                                                   (row.flag("needs_definition") ? definition_of(table) : ""));
+}
+
 Status SqliteRows::create_table(const Table &table) {
     if (has_table(table)) {
-        return {};
+        return check_table(table);
     }
     if (table.name.size() > kMaxTableName) {
         return {Code::INVALID, table.name + ": the name of a table has at most 63 characters"};
@@ -78,6 +97,9 @@ Status SqliteRows::create_table(const Table &table) {
             }
             forget(name);
         }
+        if (Status fault = check_table(table); !fault.ok()) {
+            return fault;
+        }
         if (table.kind == Table::Kind::list && exists(table.name)) {
             file_.run(sql(sqlite_sql::restore_counters, table.name), table.name);
         }
@@ -86,30 +108,41 @@ Status SqliteRows::create_table(const Table &table) {
     if (table.kind == Table::Kind::state) {
         file_.run(sqlite_sql::delete_marks, table.path);
     }
-    file_.run(sql(table.kind == Table::Kind::state  ? sqlite_sql::create_state_table
-                  : table.kind == Table::Kind::list ? sqlite_sql::create_list_table
-                                                    : sqlite_sql::create_map_table,
-                  table.name));
+    file_.run(definition_of(table));
     const Status status = blame(table.name);
-    return status.ok() ? Status() : Status(Code::INVALID, status.message());
+    return status.ok() ? check_table(table) : Status(Code::INVALID, status.message());
 }
 
-// Returns how many rows it has deleted. most: -1 for all. It also remembers or forgets the clear.
-int64_t SqliteRows::clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,
-                                int64_t most) {
-    int64_t count = 0;
-    if (exists(table.name) && table.kind == Table::Kind::state) {
-        count = file_.run(sql(sqlite_sql::delete_state_row, table.name), key);
-    } else if (exists(table.name)) {
-        count = file_.run(sql(sqlite_sql::clear_rows, table.name), table.name, key, table.kind == Table::Kind::list,
-                          through, spared, most);
+// It deletes at most `most` rows, or with -1 all, and remembers or forgets the clear. A later commit could not undo the
+// first part, so it also deletes the rest if the table can refuse that.
+Status SqliteRows::clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,
+                               int64_t most) {
+    file_.run(sqlite_sql::forget_clear, table.name, key);
+    if (!exists(table.name)) {
+        return {};
     }
-    if (count == most) {
-        file_.run(sqlite_sql::note_clear, table.name, key, through, spared);
-    } else {
-        file_.run(sqlite_sql::forget_clear, table.name, key);
+    if (table.kind == Table::Kind::state) {
+        return erase_row(table, key, {});
     }
-    return count;
+    const bool is_list = table.kind == Table::Kind::list;
+    const auto erase = [&](int64_t limit) {
+        return file_.run(sql(sqlite_sql::clear_rows, table.name), table.name, key, is_list, through, spared, limit) ==
+               limit;
+    };
+    if (file_.number(sqlite_sql::has_delete_trigger, table.name) != 0) {
+        erase(-1);
+        if (file_.number(sql(sqlite_sql::has_rows_to_clear, table.name), table.name, key, is_list, through, spared) !=
+            0) {
+            return skipped_by_trigger(table, "deletion");
+        }
+    } else if (erase(most)) {
+        if (file_.number(sqlite_sql::is_referenced, table.name) != 0) {
+            erase(-1);
+        } else {
+            file_.run(sqlite_sql::note_clear, table.name, key, through, spared);
+        }
+    }
+    return blame(table.name);
 }
 
 Status SqliteRows::clear(const Clear &clear) {
@@ -119,33 +152,40 @@ Status SqliteRows::clear(const Clear &clear) {
             file_.run(sqlite_sql::delete_counter, table.name, key);
         }
         if (clear.table.empty() || clear.table == table.name) {
-            clear_table(table, key, clear.through, spared, Clear::kMaxCleared);
-        }
-        if (Status status = blame(table.name); !status.ok()) {
-            return status;
+            if (Status status = clear_table(table, key, clear.through, spared, Clear::kMaxCleared); !status.ok()) {
+                return status;
+            }
         }
     }
     return {};
 }
 
+Status SqliteRows::erase_row(const Table &table, const std::string &key, const std::string &id) {
+    using namespace sqlite_sql;
+    const bool remains = table.kind == Table::Kind::state ? file_.run(sql(delete_state_row, table.name), key) == 0 &&
+                                                                file_.number(sql(has_state_row, table.name), key) != 0
+                                                          : file_.run(sql(delete_row, table.name), key, id) == 0 &&
+                                                                file_.number(sql(has_row, table.name), key, id) != 0;
+    return remains ? skipped_by_trigger(table, "deletion") : blame(table.name);
+}
+
 // rows: of one table.
 Status SqliteRows::change(RowWrite::Action action, std::span<const RowChange *const> rows) {
-    using namespace sqlite_sql;
     const Table &table = *rows[0]->table;
-    const bool is_state = table.kind == Table::Kind::state, is_put = action == RowWrite::Action::put;
-    const char *const statement =
-        sql(is_put ? (is_state ? put_state_row : put_row) : (is_state ? delete_state_row : delete_row), table.name);
+    const bool is_state = table.kind == Table::Kind::state;
+    const char *const put = sql(is_state ? sqlite_sql::put_state_row : sqlite_sql::put_row, table.name);
     for (const RowChange *each : rows) {
-        const std::string key = sql_key(each->key);
-        if (is_state) {
-            is_put ? file_.run(statement, key, each->row->json) : file_.run(statement, key);
-        } else if (is_put) {
-            file_.run(statement, key, sql_id(each->id), each->row->json, SqliteFile::Blob{each->row->data});
-        } else {
-            file_.run(statement, key, sql_id(each->id));
+        const std::string key = sql_key(each->key), id = sql_id(each->id);
+        if (action == RowWrite::Action::erase) {
+            if (Status status = erase_row(table, key, id); !status.ok()) {
+                return status;
+            }
+        } else if ((is_state ? file_.run(put, key, each->row->json)
+                             : file_.run(put, key, id, each->row->json, SqliteFile::Blob{each->row->data})) == 0) {
+            return file_.is_ok() ? skipped_by_trigger(table, "write") : blame(table.name);
         }
     }
-    return blame(table.name);
+    return {};
 }
 
 Status SqliteRows::write(const RowChanges &changes, Millis now) {
@@ -156,6 +196,9 @@ Status SqliteRows::write(const RowChanges &changes, Millis now) {
         if (Status status = cleared ? clear(*cleared) : change(action, rows); !status.ok()) {
             return status;
         }
+    }
+    if (file_.violates_deferred_key()) {
+        return {Code::REFUSAL, "a deferred FOREIGN KEY constraint failed"};
     }
     for (const auto &[table, key, counter] : changes.counters) {
         if (counter.last == 0) {
@@ -281,7 +324,7 @@ void SqliteRows::finish_clears(const std::string &path) {
     for (const Table &table : tables_of(path)) {
         for (const Clear &clear : clears) {
             if (clear.table == table.name) {
-                clear_table(table, sql_key(clear.key), clear.through, spared_json(clear), -1);
+                file_.fail(clear_table(table, sql_key(clear.key), clear.through, spared_json(clear), -1));
             }
         }
     }

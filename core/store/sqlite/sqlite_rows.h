@@ -15,6 +15,7 @@ class SqliteRows {
 
     bool has_table(const Table &table);
     std::vector<FormerTable> former_tables(const std::string &path);
+    Status check_table(const Table &table);
     Status create_table(const Table &table);
 
     Status write(const RowChanges &changes, Millis now);
@@ -36,13 +37,15 @@ class SqliteRows {
     bool is_noted(const Table &table);
     std::vector<Table> tables_of(const std::string &path);
     const char *sql(const char *text, const std::string &table, const std::string &target = {});
+    const char *definition_of(const Table &table);
     Status blame(const std::string &table);
     void rename_table(const Table &from, const Table &to);
     void forget(const std::string &name);
     Status clear(const Clear &clear);
+    Status erase_row(const Table &table, const std::string &key, const std::string &id);
     Status change(RowWrite::Action action, std::span<const RowChange *const> rows);
-    int64_t clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,
-                        int64_t most);
+    Status clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,
+                       int64_t most);
     void finish_clears(const std::string &path);
     int64_t move_table(const Table &from, const Table &to);
     FoundRows read(const RowRange &range, int64_t &bytes);

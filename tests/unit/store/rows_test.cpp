@@ -307,6 +307,83 @@ TEST_P(StoreTables, TriggersAndExpressionsRefuseValues) {
     EXPECT_EQ(all(lines, "a"), "1");
 }
 
+TEST_P(StoreTables, TriggerThatSkipsARowRefusesTheBatch) {
+    fill("a", 3);
+    write({.rows = {publish("a", "x")}});
+    if (is_postgres) {
+        sql("CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'");
+    }
+    for (const std::string name : {"rows_accounts", "rows_accounts_lines"}) {
+        for (const std::string event : {"INSERT", "DELETE"}) {
+            sql("CREATE TRIGGER " + name + event + " BEFORE " + event + " ON " + name +
+                (is_postgres ? " FOR EACH ROW EXECUTE FUNCTION skip()" : " BEGIN SELECT RAISE(IGNORE); END"));
+        }
+    }
+    const std::string skipped = ": a trigger has skipped the ", advice = " of a row; let it raise an error instead";
+    EXPECT_EQ(rejection({.rows = {publish("b", "y")}}), "REFUSAL rows_accounts" + skipped + "write" + advice);
+    EXPECT_EQ(rejection({.rows = {put(lines, "a", 4, "")}}),
+              "REFUSAL rows_accounts_lines" + skipped + "write" + advice);
+    EXPECT_EQ(rejection({.rows = {{state, "a", 0}}}), "REFUSAL rows_accounts" + skipped + "deletion" + advice);
+    for (const RowChanges &deletion :
+         {RowChanges{.rows = {{lines, "a", 2}}}, {.clears = {{kPath, "a", lines->name, 1}}}}) {
+        EXPECT_EQ(rejection(deletion), "REFUSAL rows_accounts_lines" + skipped + "deletion" + advice);
+    }
+    EXPECT_TRUE(fails(store->admin().erase({{kPath, "a"}}), "skipped the deletion"));
+    write({.clears = {{kPath, "b"}}, .rows = {{lines, "a", 9}}});  // there is nothing to skip
+}
+
+TEST_P(StoreTables, LongClearThatAForeignKeyRefusesIsUndoneWhole) {
+    constexpr int64_t kRows = 2 * Clear::kMaxCleared + 1;
+    fill("a", kRows);
+    commit({.posts = {post("a", "1"), post("a", "2")}});
+    for (const std::string timing : {"", " DEFERRABLE INITIALLY DEFERRED"}) {
+        sql("DROP TABLE IF EXISTS reports; CREATE TABLE reports (key text, id bigint, FOREIGN KEY (key, id) REFERENCES "
+            "rows_accounts_lines" +
+            timing + "); INSERT INTO reports VALUES ('a', " + std::to_string(kRows) + ")");
+        EXPECT_TRUE(rejection({.clears = {{kPath, "a", lines->name}}}).starts_with("REFUSAL")) << timing;
+        EXPECT_EQ(store->admin().erase({.actor = {kPath, "a"}, .anonymous = "first", .most = 1}).status().code(),
+                  Code::REFUSAL);
+        EXPECT_EQ(sql("SELECT count(*) FROM rows_accounts_lines"), std::to_string(kRows));
+        EXPECT_EQ(data_of(due()), "12");
+    }
+    sql("DELETE FROM reports");
+    EXPECT_TRUE(must(store->admin().erase({.actor = {kPath, "a"}, .anonymous = "first", .most = 1})).has_more);
+    EXPECT_EQ(sql("SELECT count(*) FROM rows_accounts_lines"), std::to_string(kRows))
+        << "only the last round deletes rows";
+    start();
+    write({.clears = {{kPath, "a", lines->name}}});
+    EXPECT_EQ(all(lines, "a"), "");
+    EXPECT_TRUE(must(store->commits().list_clears()).empty());
+}
+
+TEST_P(StoreTables, TableOfAMigrationIsAdoptedOnlyIfItFits) {
+    const TableRef items = table("items", Table::Kind::map);
+    const auto adoption = [&](const std::string &id, const std::string &rest) {
+        sql("DROP TABLE IF EXISTS rows_accounts_items; CREATE TABLE rows_accounts_items (key text" +
+            std::string(is_postgres ? " COLLATE \"C\", value jsonb, data bytea" : ", value text, data blob") + ", id " +
+            id + ", note text, " + rest + ")");
+        return store->queries().create_tables({&items, 1}).message();
+    };
+    const std::string text = is_postgres ? "text COLLATE \"C\"" : "text", key = "PRIMARY KEY (key, id)";
+    const std::string refusal = adoption(is_postgres ? "text" : "text COLLATE NOCASE", key);
+    EXPECT_TRUE(refusal.starts_with("rows_accounts_items: it needs the columns, collations and primary key"))
+        << refusal;
+    EXPECT_EQ(adoption("bigint", key), refusal);
+    EXPECT_EQ(adoption(text, "PRIMARY KEY (id, key)"), refusal);
+    EXPECT_EQ(adoption(text, "PRIMARY KEY (key, id, note)"), refusal);
+    EXPECT_EQ(adoption(text, "UNIQUE (key, id)"), refusal);
+    sql("CREATE TABLE products (name text PRIMARY KEY)");
+    EXPECT_TRUE(adoption(text, key + ", FOREIGN KEY (id) REFERENCES products ON DELETE CASCADE")
+                    .ends_with("behind their entity; use NO ACTION or RESTRICT"));
+    EXPECT_EQ(adoption(text, key + ", FOREIGN KEY (id) REFERENCES products"), "success");
+    EXPECT_TRUE(rejection({.rows = {put(items, "a", "unknown", "")}}).starts_with("REFUSAL rows_accounts_items: "));
+
+    sql("DROP TABLE rows_accounts_items; CREATE VIEW rows_accounts_items AS SELECT * FROM rows_accounts_team_members");
+    EXPECT_TRUE(fails(store->queries().create_tables({&items, 1}), "is a view"));
+    sql("DROP VIEW rows_accounts_items; " + refusal.substr(refusal.find("CREATE TABLE")));
+    must(store->queries().create_tables({&items, 1}));
+}
+
 TEST_P(StoreTables, DroppedTableIsInvalidUntilItIsCreatedAgain) {
     fill("a", Clear::kMaxCleared + 1);
     write({.clears = {{kPath, "a", lines->name}}, .rows = {publish("a", "x")}, .published = {{kPath, 0, "form"}}});
@@ -356,6 +433,52 @@ TEST_P(RowsInPostgres, DeferredConstraintAllowsASwap) {
     write({.rows = {publish("a", "y"), publish("b", "x")}});
     EXPECT_EQ(mails(), "a|y\nb|x");
     EXPECT_TRUE(rejection({.rows = {publish("a", "x")}}).starts_with("REFUSAL"));
+}
+
+TEST_P(RowsInPostgres, TableThatCanLoseAWriteIsRefused) {
+    const auto check = [&] { return store->queries().create_tables({&lines, 1}); };
+    sql("ALTER TABLE rows_accounts_lines SET UNLOGGED");
+    EXPECT_TRUE(fails(check(), "rows_accounts_lines is an unlogged table"));
+    sql("ALTER TABLE rows_accounts_lines SET LOGGED; CREATE RULE keep AS ON DELETE TO rows_accounts_lines DO INSTEAD "
+        "NOTHING");
+    EXPECT_TRUE(fails(check(), "its rule keep"));
+    sql("ALTER TABLE rows_accounts_lines RENAME TO old; CREATE TABLE rows_accounts_lines (LIKE old INCLUDING ALL) "
+        "PARTITION BY HASH (key);"
+        "CREATE UNLOGGED TABLE only_part PARTITION OF rows_accounts_lines FOR VALUES WITH (MODULUS 1, REMAINDER 0)");
+    EXPECT_TRUE(fails(check(), "only_part is an unlogged table"));
+    sql("ALTER TABLE only_part SET LOGGED");
+    must(check());
+    fill("a", 2);
+    EXPECT_EQ(all(lines, "a"), "1 2");
+}
+
+// A superuser is above all policies, so the store gets the rights of an ordinary owner.
+TEST_P(RowsInPostgres, PolicyThatAppliesToMotetFailsEachRequest) {
+    fill("a", 2);
+    sql("DROP ROLE IF EXISTS tenant_owner; CREATE ROLE tenant_owner; GRANT ALL ON SCHEMA motet TO tenant_owner;"
+        "GRANT ALL ON ALL TABLES IN SCHEMA motet TO tenant_owner; GRANT ALL ON ALL SEQUENCES IN SCHEMA motet TO "
+        "tenant_owner;"
+        "ALTER TABLE rows_accounts_lines OWNER TO tenant_owner, ENABLE ROW LEVEL SECURITY");
+    url += "?options=-crole%3Dtenant_owner";
+    reopen();
+    must(store->queries().create_tables({&lines, 1}));
+    EXPECT_EQ(all(lines, "a"), "1 2");
+
+    sql("ALTER TABLE rows_accounts_lines FORCE ROW LEVEL SECURITY");
+    const std::string error = "rows_accounts_lines: row-level security applies to the login tenant_owner";
+    EXPECT_TRUE(fails(store->queries().create_tables({&lines, 1}), error));
+    EXPECT_TRUE(find({.table = lines, .key = "a", .most = 9}).error.starts_with(error));
+    EXPECT_TRUE(rejection({.rows = {{lines, "a", 1}}}).starts_with("INVALID " + error));
+    EXPECT_TRUE(fails(store->admin().erase({{kPath, "a"}}), error));
+    EXPECT_TRUE(fails(store->admin().view_key({{kPath, "a"}}), error));
+    EXPECT_EQ(load("a"), "none") << "the store is still open";
+}
+
+TEST_P(RowsInPostgres, ErrorOfATableKeepsItsDetail) {
+    sql("CREATE FUNCTION stop() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE feature_not_supported USING DETAIL = "
+        "'why'; END$$;"
+        "CREATE TRIGGER stop BEFORE INSERT ON rows_accounts EXECUTE FUNCTION stop()");
+    EXPECT_EQ(rejection({.rows = {publish("a", "x")}}), "INVALID rows_accounts: feature_not_supported: why");
 }
 
 TEST_P(RowsInPostgres, DeadlockIsAnOrdinaryError) {

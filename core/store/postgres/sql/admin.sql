@@ -94,6 +94,7 @@ DECLARE
 BEGIN
     FOR table_name, collection, kind IN SELECT t.name, t.collection, t.kind FROM motet.row_tables t
             WHERE path = its_path AND t.kind <> 'state' AND motet.has_table(name) ORDER BY t.collection COLLATE "C" LOOP
+        PERFORM motet.check_policies(table_name);
         id := NULL;
         saved := (SELECT extract(epoch FROM c.saved) * 1000 FROM motet.row_counters c
             WHERE (name, key) = (table_name, motet.text_of(its_key)));
@@ -104,6 +105,8 @@ BEGIN
             RETURN NEXT;
         END LOOP;
     END LOOP;
+EXCEPTION WHEN insufficient_privilege THEN
+    RAISE '%: %', table_name, SQLERRM USING ERRCODE = 'MT003';
 END $$;
 
 CREATE PROCEDURE motet.put(its_path text, its_key bytea, its_hash bigint, row_key bytea, new_type bytea,
@@ -185,6 +188,7 @@ DECLARE
     sent motet.handled[] := '{}';
     h motet.handled;
     replies record;
+    clear motet.row_write := ('clear', NULL, NULL, its_path, row_key, 9223372036854775807, '{}', NULL, NULL, NULL, NULL);
 BEGIN
     CALL motet.begin();
     IF anonymous IS NOT NULL THEN
@@ -210,8 +214,14 @@ BEGIN
         DELETE FROM motet.states WHERE (path, key) = (its_path, motet.short(its_key));
         PERFORM motet.cancel_all(its_path, its_key);
         PERFORM motet.cancel_tasks(ARRAY(SELECT motet.tasks_of(its_path, its_key)));
-        PERFORM motet.write_rows(ARRAY[
-            ('clear', NULL, NULL, its_path, row_key, 9223372036854775807, '{}', NULL, NULL, NULL, NULL)::motet.row_write], '{}');
+        PERFORM motet.write_rows(ARRAY[clear], '{}');
+    ELSIF anonymous IS NOT NULL THEN
+        -- If a table refuses the last round, nothing may be gone by then. So the first one tries that, and undoes it.
+        BEGIN
+            PERFORM motet.write_rows(ARRAY[clear], '{}');
+            RAISE SQLSTATE 'MT005';
+        EXCEPTION WHEN SQLSTATE 'MT005' THEN
+        END;
     END IF;
     COMMIT;
 END $$;

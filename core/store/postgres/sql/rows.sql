@@ -45,12 +45,73 @@ CREATE FUNCTION motet.forget_table(its_name text) RETURNS void LANGUAGE sql AS $
     DELETE FROM motet.row_counters WHERE name = its_name;
     DELETE FROM motet.row_clears WHERE name = its_name $$;
 
+CREATE FUNCTION motet.definition_of(name text, kind text) RETURNS text STABLE
+    RETURN format('CREATE TABLE motet.%I (key text COLLATE "C", %s) '
+        'WITH (toast_tuple_target = 8160, vacuum_truncate = off, fillfactor = %s)', name, CASE kind
+            WHEN 'state' THEN 'value jsonb, PRIMARY KEY (key)'
+            WHEN 'list' THEN 'id bigint, value jsonb, data bytea, PRIMARY KEY (key, id)'
+            ELSE 'id text COLLATE "C", value jsonb, data bytea, PRIMARY KEY (key, id)' END,
+        CASE kind WHEN 'list' THEN 100 ELSE 70 END);
+
+-- Returns a table and all its partitions. Unlike pg_partition_tree(), it takes no lock.
+CREATE FUNCTION motet.with_partitions(name text) RETURNS oid[] LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ARRAY(WITH RECURSIVE tree(id) AS (SELECT to_regclass('motet.' || quote_ident(name))::oid
+        UNION ALL SELECT inhrelid FROM tree JOIN pg_inherits ON inhparent = id) SELECT id FROM tree);
+END $$;
+
+-- A policy would hide rows from reads and deletions without an error. Setting row_security to off would turn that into
+-- an error too, but also in the triggers of users.
+CREATE FUNCTION motet.check_policies(name text) RETURNS void LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF row_security_active('motet.' || quote_ident(name)) THEN
+        RAISE insufficient_privilege USING MESSAGE = format('row-level security applies to the login %s, which must see '
+            'all rows; make it the owner of the table without FORCE ROW LEVEL SECURITY, or give it BYPASSRLS', current_user);
+    END IF;
+END $$;
+
+-- Raises an error if a table could lose a write, change a row behind its entity, or return rows in another order.
+CREATE FUNCTION motet.check_table(t motet.row_table) RETURNS void LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    tree oid[] := motet.with_partitions(t.name);
+    own_columns text[] := CASE t.kind WHEN 'state' THEN '{key text C, value jsonb}'
+        WHEN 'list' THEN '{key text C, id bigint, value jsonb, data bytea}'
+        ELSE '{key text C, id text C, value jsonb, data bytea}' END;
+    fault text;
+BEGIN
+    PERFORM motet.check_policies(t.name);
+    fault := coalesce(
+        (SELECT format('%s is %s, in which a write can get lost; use an ordinary table', relname,
+                CASE WHEN relkind IN ('r', 'p') THEN 'an unlogged table' WHEN relkind = 'f' THEN 'a foreign table' ELSE 'a view' END)
+            FROM pg_class WHERE oid = ANY (tree) AND (relkind NOT IN ('r', 'p') OR relpersistence <> 'p') LIMIT 1),
+        (SELECT format('its rule %s can replace a write; use a trigger instead', rulename)
+            FROM pg_rewrite WHERE ev_class = tree[1] LIMIT 1),
+        (SELECT format('its foreign key %s would change rows behind their entity; use NO ACTION or RESTRICT', conname)
+            FROM pg_constraint WHERE conrelid = ANY (tree) AND contype = 'f'
+                AND (confdeltype NOT IN ('a', 'r') OR confupdtype NOT IN ('a', 'r')) LIMIT 1));
+    IF fault IS NULL AND NOT (own_columns <@ ARRAY(SELECT concat_ws(' ', attname, format_type(atttypid, atttypmod), collname)
+                FROM pg_attribute LEFT JOIN pg_collation c ON c.oid = attcollation WHERE attrelid = tree[1])
+            AND EXISTS (SELECT FROM pg_constraint WHERE conrelid = tree[1] AND contype = 'p' AND NOT condeferrable
+                AND ARRAY(SELECT (SELECT attname::text FROM pg_attribute WHERE (attrelid, attnum) = (conrelid, number))
+                    FROM unnest(conkey) number) = CASE t.kind WHEN 'state' THEN '{key}'::text[] ELSE '{key, id}' END)) THEN
+        fault := 'it needs the columns, collations and primary key of this statement: ' || motet.definition_of(t.name, t.kind);
+    END IF;
+    IF fault IS NOT NULL THEN
+        RAISE insufficient_privilege USING MESSAGE = fault;
+    END IF;
+EXCEPTION WHEN insufficient_privilege THEN
+    RAISE '%: %', t.name, SQLERRM USING ERRCODE = 'MT003';
+END $$;
+
 CREATE FUNCTION motet.create_table(t motet.row_table) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     other motet.row_tables;
 BEGIN
     IF length(t.name) > 63 THEN
         RAISE '%: the name of a table has at most 63 characters', t.name USING ERRCODE = 'MT003';
+    END IF;
+    IF motet.has_table(t.name) AND NOT EXISTS (SELECT FROM motet.row_tables WHERE name = t.name AND kind <> t.kind) THEN
+        PERFORM motet.check_table(t);
     END IF;
     FOR attempt IN 1..2 LOOP
         IF EXISTS (SELECT FROM motet.row_tables WHERE (name, path, collection, kind) = (t.name, t.path, t.collection, t.kind))
@@ -74,12 +135,9 @@ BEGIN
     INSERT INTO motet.row_tables (name, path, collection, kind) VALUES (t.name, t.path, t.collection, t.kind)
         ON CONFLICT (name) DO NOTHING;
     DELETE FROM motet.row_marks WHERE t.kind = 'state' AND path = t.path;
-    EXECUTE format('CREATE TABLE IF NOT EXISTS motet.%I (key text COLLATE "C", %s) '
-        'WITH (toast_tuple_target = 8160, vacuum_truncate = off, fillfactor = %s)', t.name, CASE t.kind
-            WHEN 'state' THEN 'value jsonb, PRIMARY KEY (key)'
-            WHEN 'list' THEN 'id bigint, value jsonb, data bytea, PRIMARY KEY (key, id)'
-            ELSE 'id text COLLATE "C", value jsonb, data bytea, PRIMARY KEY (key, id)' END,
-        CASE t.kind WHEN 'list' THEN 100 ELSE 70 END);
+    IF NOT motet.has_table(t.name) THEN
+        EXECUTE motet.definition_of(t.name, t.kind);
+    END IF;
 END $$;
 
 CREATE PROCEDURE motet.create_tables(wanted motet.row_table[]) LANGUAGE plpgsql AS $$
@@ -94,44 +152,76 @@ BEGIN
     COMMIT;
 END $$;
 
--- Returns how many rows it has deleted. most: NULL for all. The deleted rows stay in the index until a vacuum, so a
--- list that is trimmed again and again begins where it has ended the last time.
-CREATE FUNCTION motet.clear_table(t motet.row_tables, its_key text, its_through bigint, its_spared text[], most bigint)
-RETURNS bigint LANGUAGE plpgsql SET enable_sort = off AS $$
+-- Returns whether a user's addition can refuse or skip a deletion. A foreign key that points at the table is a trigger
+-- on it, and the bit 8 stands for DELETE.
+CREATE FUNCTION motet.guards_deletions(name text) RETURNS bool LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    gone bigint := 0;
+    tree oid[] := motet.with_partitions(name);
+BEGIN
+    RETURN EXISTS (SELECT FROM pg_trigger WHERE tgrelid = ANY (tree) AND tgtype & 8 <> 0)
+        OR EXISTS (SELECT FROM pg_rewrite WHERE ev_class = tree[1]);
+END $$;
+
+-- It deletes at most `most` rows, or with NULL all. A later commit could not undo the first part, so it also deletes all
+-- if the table can refuse that. The deleted rows stay in the index until a vacuum, so a list that is trimmed again and
+-- again begins where it has ended the last time.
+CREATE FUNCTION motet.clear_table(t motet.row_tables, its_key text, its_through bigint, its_spared text[], most bigint)
+RETURNS void LANGUAGE plpgsql SET enable_sort = off AS $$
+DECLARE
+    cleared text := 'key = $1' || CASE t.kind WHEN 'state' THEN '' WHEN 'map' THEN ' AND id <> ALL ($4)'
+        ELSE ' AND id > $2 AND id::text <> ALL ($4)' END;
+    through text := CASE t.kind WHEN 'list' THEN ' AND id <= $3' ELSE '' END;
     lowest bigint := 0;
+    is_guarded bool;
+    gone bigint;
 BEGIN
     DELETE FROM motet.row_clears WHERE (name, key) = (t.name, its_key);
     IF NOT FOUND AND t.kind = 'list' THEN
         lowest := coalesce((SELECT trimmed FROM motet.row_counters WHERE (name, key) = (t.name, its_key)), 0);
     END IF;
-    IF motet.has_table(t.name) THEN
-        EXECUTE format('DELETE FROM motet.%1$I WHERE key = $1' || CASE t.kind WHEN 'state' THEN '' ELSE
-                ' AND %2$s AND id <= (SELECT max(id) FROM '
-                '(SELECT id FROM motet.%1$I WHERE key = $1 AND %2$s %3$s ORDER BY id LIMIT $5) chunk)' END,
-                t.name, CASE t.kind WHEN 'list' THEN 'id > $2 AND ' ELSE '' END || 'id::text <> ALL ($4)',
-                CASE t.kind WHEN 'list' THEN 'AND id <= $3' END)
-            USING its_key, lowest, its_through, its_spared, most;
-        GET DIAGNOSTICS gone = ROW_COUNT;
+    IF NOT motet.has_table(t.name) THEN
+        RETURN;
     END IF;
+    PERFORM motet.check_policies(t.name);
+    is_guarded := motet.guards_deletions(t.name);
+    most := CASE WHEN NOT is_guarded THEN most END;
+    EXECUTE format('DELETE FROM motet.%1$I WHERE %2$s' || CASE t.kind WHEN 'state' THEN '' ELSE
+            ' AND id <= (SELECT max(id) FROM (SELECT id FROM motet.%1$I WHERE %2$s%3$s ORDER BY id LIMIT $5) chunk)' END,
+            t.name, cleared, through)
+        USING its_key, lowest, its_through, its_spared, most;
+    GET DIAGNOSTICS gone = ROW_COUNT;
     IF gone = most THEN
         INSERT INTO motet.row_clears (name, key, through, spared) VALUES (t.name, its_key, its_through, its_spared);
+    ELSIF is_guarded THEN
+        EXECUTE format('SELECT EXISTS (SELECT FROM motet.%I WHERE %s%s)', t.name, cleared, through) INTO is_guarded
+            USING its_key, lowest, its_through, its_spared;
+        IF is_guarded THEN
+            RAISE 'a trigger has skipped the deletion of a row; let it raise an error instead';
+        END IF;
     END IF;
-    RETURN gone;
 END $$;
 
 CREATE FUNCTION motet.change_rows(w motet.row_write) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     keys bytea[] := w.keys;  -- a field finds an element only by passing over those before it
     ids bytea[] := w.ids;
+    one_row text;
+    changed bigint;
 BEGIN
+    PERFORM motet.check_policies(w.name);
     IF w.action = 'erase' THEN
-        FOR place IN 1..cardinality(w.keys) LOOP
-            EXECUTE format('DELETE FROM motet.%I WHERE key = $1' || CASE w.kind WHEN 'state' THEN '' ELSE ' AND id = $2::%s' END,
-                    w.name, motet.type_of_id(w.kind))
-                USING motet.text_of(keys[place]), motet.text_of(ids[place]);
+        one_row := format('FROM motet.%I WHERE key = $1' || CASE w.kind WHEN 'state' THEN '' ELSE ' AND id = $2::%s' END,
+            w.name, motet.type_of_id(w.kind));
+        FOR place IN 1..cardinality(keys) LOOP
+            EXECUTE 'DELETE ' || one_row USING motet.text_of(keys[place]), motet.text_of(ids[place]);
+            GET DIAGNOSTICS changed = ROW_COUNT;
+            CONTINUE WHEN changed > 0;
+            EXECUTE 'SELECT count(*) ' || one_row INTO changed USING motet.text_of(keys[place]), motet.text_of(ids[place]);
+            IF changed > 0 THEN
+                RAISE 'a trigger has skipped the deletion of a row; let it raise an error instead';
+            END IF;
         END LOOP;
+        RETURN;
     ELSIF w.kind = 'state' THEN
         EXECUTE format('INSERT INTO motet.%I (key, value) SELECT convert_from(unnest($1), ''UTF8''), '
             'convert_from(unnest($2), ''UTF8'')::jsonb ON CONFLICT (key) DO UPDATE SET value = excluded.value', w.name)
@@ -142,9 +232,14 @@ BEGIN
             'ON CONFLICT (key, id) DO UPDATE SET value = excluded.value, data = excluded.data',
             w.name, motet.type_of_id(w.kind)) USING w.keys, w.ids, w.jsons, w.all_data;
     END IF;
+    GET DIAGNOSTICS changed = ROW_COUNT;
+    IF changed < cardinality(keys) THEN
+        RAISE 'a trigger has skipped the write of a row; let it raise an error instead';
+    END IF;
 END $$;
 
--- A deferred constraint would fail in COMMIT, where its error cannot be told from others.
+-- A deferred constraint would fail in COMMIT, where its error cannot be told from others. The detail of an error can quote
+-- the row of another entity, so it is kept only if the table is to blame, and not a value.
 CREATE FUNCTION motet.write_rows(writes motet.row_write[], counters motet.row_counter[]) RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -152,6 +247,7 @@ DECLARE
     c motet.row_counter;
     t motet.row_tables;
     its_name text;
+    detail text;
 BEGIN
     FOREACH w IN ARRAY writes LOOP
         IF w.action <> 'clear' THEN
@@ -186,7 +282,10 @@ EXCEPTION WHEN OTHERS OR assert_failure THEN
     ELSIF its_name IS NULL THEN
         GET STACKED DIAGNOSTICS its_name = TABLE_NAME;
     END IF;
-    RAISE '%', concat_ws(': ', nullif(its_name, ''), SQLERRM) USING ERRCODE = motet.blame(SQLSTATE);
+    IF motet.blame(SQLSTATE) = 'MT003' THEN
+        GET STACKED DIAGNOSTICS detail = PG_EXCEPTION_DETAIL;
+    END IF;
+    RAISE '%', concat_ws(': ', nullif(its_name, ''), SQLERRM, nullif(detail, '')) USING ERRCODE = motet.blame(SQLSTATE);
 END $$;
 
 CREATE FUNCTION motet.mark(marks motet.row_mark[]) RETURNS void LANGUAGE plpgsql AS $$
@@ -224,6 +323,7 @@ BEGIN
         CONTINUE WHEN r.most <= 0;
         what := 'row';
         BEGIN
+            PERFORM motet.check_policies(r.name);
             FOR id, data IN EXECUTE format('SELECT t.id::text, data FROM motet.%1$I t WHERE key = $1'
                     || CASE WHEN r.first IS NOT NULL THEN ' AND id >= $2::%2$s' ELSE '' END
                     || CASE WHEN r.last IS NOT NULL THEN ' AND id <= $3::%2$s' ELSE '' END
@@ -256,6 +356,7 @@ LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan
 SET enable_sort = off SET lock_timeout = '50ms' AS $$
 BEGIN
+    PERFORM motet.check_policies(its_name);
     RETURN QUERY EXECUTE format('SELECT key FROM motet.%I %s ORDER BY key LIMIT $2', its_name,
         CASE WHEN after IS NOT NULL THEN 'WHERE key > $1' END) USING motet.text_of(after), most;
 EXCEPTION WHEN OTHERS THEN
@@ -296,6 +397,7 @@ BEGIN
             UPDATE motet.row_tables SET name = new_name, path = target WHERE name = t.name;
             has_moved := true;
         ELSIF motet.has_table(t.name) THEN
+            PERFORM motet.check_policies(t.name);
             PERFORM motet.create_table(ROW(new_name, target, t.collection, t.kind));
             EXECUTE format('WITH gone AS (DELETE FROM motet.%1$I own WHERE %2$s RETURNING %3$s) '
                 'INSERT INTO motet.%4$I (%3$s) SELECT * FROM gone %5$s', t.name, moves,

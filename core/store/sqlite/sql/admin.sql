@@ -44,6 +44,12 @@ SELECT id FROM messages WHERE sender_path = :path AND sender_key = :key;
 -- name: forget_sender(id, origin)
 UPDATE messages SET origin = :origin, sender_path = NULL, sender_key = NULL WHERE id = :id;
 
+-- name: begin_trial()
+SAVEPOINT trial;
+
+-- name: undo_trial()
+ROLLBACK TO trial;
+
 -- name: replies_to_erase(path, key, first, with_pending, data)
 SELECT rowid AS place, once FROM receipts
 WHERE path = :path AND key = :key AND once >= :first AND (:with_pending OR type IS NOT NULL) AND data IS NOT :data

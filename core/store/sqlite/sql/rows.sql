@@ -6,6 +6,34 @@
 -- name: table_exists(name)
 SELECT 1 FROM sqlite_master WHERE name = :name AND type = 'table';
 
+-- name: fault_of_table(name, kind)
+-- It returns no row for a table that has no fault or does not exist. A type only has to give its column the right affinity.
+SELECT 'it is a view, in which a write can get lost; use an ordinary table' AS fault, 0 AS needs_definition
+FROM sqlite_master WHERE name = :name AND type = 'view'
+UNION ALL
+SELECT 'its clause ON CONFLICT can replace or skip a write; remove it', 0
+FROM sqlite_master WHERE name = :name AND type = 'table' AND (sql LIKE '%conflict replace%' OR sql LIKE '%conflict ignore%')
+UNION ALL
+SELECT 'its foreign key to ' || "table" || ' would change rows behind their entity; use NO ACTION or RESTRICT', 0
+FROM pragma_foreign_key_list(:name) WHERE on_delete NOT IN ('NO ACTION', 'RESTRICT') OR on_update NOT IN ('NO ACTION', 'RESTRICT')
+UNION ALL
+SELECT 'it needs the columns, collations and primary key of this statement: ', 1
+FROM sqlite_master WHERE name = :name AND type = 'table' AND (
+    (SELECT count(*) FROM pragma_table_info(:name) WHERE CASE name
+        WHEN 'key' THEN pk = 1 AND (type LIKE '%text%' OR type LIKE '%char%')
+        WHEN 'id' THEN pk = 2 AND iif(:kind = 'list', type LIKE '%int%', type LIKE '%text%' OR type LIKE '%char%')
+        WHEN 'value' THEN type LIKE '%text%'
+        WHEN 'data' THEN :kind <> 'state' END) <> iif(:kind = 'state', 2, 4)
+    OR (SELECT sum(iif(c.coll LIKE 'binary', 1, 9)) FROM pragma_index_list(:name) i, pragma_index_xinfo(i.name) c
+        WHERE i.origin = 'pk' AND c.key) IS NOT iif(:kind = 'state', 1, 2));
+
+-- name: has_delete_trigger(name)
+SELECT 1 FROM sqlite_master WHERE type = 'trigger' AND tbl_name = :name COLLATE NOCASE AND sql LIKE '%delete%';
+
+-- name: is_referenced(name)
+SELECT 1 FROM sqlite_master other, pragma_foreign_key_list(other.name) reference
+WHERE other.type = 'table' AND reference."table" = :name COLLATE NOCASE;
+
 -- name: tables_of_path(path)
 SELECT collection, name, kind FROM row_tables WHERE path = :path ORDER BY collection;
 
@@ -76,6 +104,9 @@ INSERT INTO @table (key, value) VALUES (:key, :value) ON CONFLICT (key) DO UPDAT
 -- name: delete_state_row(key)
 DELETE FROM @table WHERE key = :key;
 
+-- name: has_state_row(key)
+SELECT 1 FROM @table WHERE key = :key;
+
 -- name: row_keys_from(key, includes_it)
 SELECT key FROM @table WHERE key >= :key AND (:includes_it OR key <> :key) ORDER BY key;
 
@@ -94,10 +125,17 @@ ON CONFLICT (key, id) DO UPDATE SET value = :value, data = :data;
 -- name: delete_row(key, id)
 DELETE FROM @table WHERE key = :key AND id = :id;
 
+-- name: has_row(key, id)
+SELECT 1 FROM @table WHERE key = :key AND id = :id;
+
 -- name: clear_rows(name, key, is_list, through, spared, most)
 DELETE FROM @table WHERE key = :key AND id IN (SELECT id FROM @table
     WHERE key = :key AND id <= iif(:is_list, :through, x'') AND id NOT IN (SELECT value FROM json_each(:spared, '$.' || :name))
     ORDER BY id LIMIT :most);
+
+-- name: has_rows_to_clear(name, key, is_list, through, spared)
+SELECT 1 FROM @table
+WHERE key = :key AND id <= iif(:is_list, :through, x'') AND id NOT IN (SELECT value FROM json_each(:spared, '$.' || :name));
 
 -- name: rows_ascending(key, first, has_last, last)
 SELECT id, data FROM @table WHERE key = :key AND id BETWEEN :first AND iif(:has_last, :last, x'') ORDER BY id;
