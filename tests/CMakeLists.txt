@@ -141,7 +141,12 @@ if(MOTET_BINDINGS)
     add_test(NAME search/types COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/search/types_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME source/api COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/api --build ${PROJECT_BINARY_DIR})
     add_test(NAME durable/one_file COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/durable/one_file_test.py)
-    set_tests_properties(durable/one_file PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
+    set(seed /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/durable/seed_test.py)
+    add_test(NAME durable/seed/sqlite COMMAND ${seed})
+    add_test(NAME durable/seed/postgres COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py ${seed})
+    set_tests_properties(durable/one_file durable/seed/sqlite durable/seed/postgres
+        PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
+    set_tests_properties(durable/seed/postgres PROPERTIES LABELS postgres)
     foreach(database sqlite postgres)
         add_test(NAME security/table_keys/${database}
             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/security/table_keys_test.py ${database})

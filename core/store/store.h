@@ -348,8 +348,8 @@ struct RivalQuery {
 
 // A node of another cluster that has a claim of the path.
 struct Rival {
-    std::string node;  // empty: there is none whose heartbeat still lasts
-    Millis left = 0;   // until its heartbeat expires
+    std::string node;
+    Millis left = 0;  // until its heartbeat expires
 };
 
 struct Move {
@@ -416,8 +416,11 @@ class StoreCommits {
     // differs. Otherwise it returns a number that changes with each claim, and with each change by an operator.
     virtual Result<int64_t> revision_if_idle(LastCommit, Millis) { return int64_t{0}; }
 
-    // Returns the rival whose heartbeat lasts longest.
-    virtual Result<Rival> find_rival(const RivalQuery &query) = 0;
+    // Returns the rivals whose heartbeats still last, the one that lasts longest first.
+    virtual Result<std::vector<Rival>> find_rivals(const RivalQuery &query) = 0;
+
+    // Writes the cluster of each of these claims that still has its owner. They are sorted.
+    virtual Status change_cluster(std::span<const Claim> claims, int32_t cluster) = 0;
 
     // Returns the clears that no commit has finished, each for one table. They are rare, so it returns all of them.
     virtual Result<std::vector<Clear>> list_clears() = 0;

@@ -222,6 +222,39 @@ TEST(Durable, SecondClusterIsRefusedUntilTheFirstHasEnded) {
     notes.simulation.crash(2);
 }
 
+// Node 1 keeps claims from the cluster of its store when it becomes a seed node. Its heartbeats always last longer than
+// those of the rival, so the store names node 1 first.
+TEST(Durable, RivalIsNotHiddenByAMemberWithClaimsOfItsFormerCluster) {
+    Notes notes(1, 0);
+    const auto start = [&notes](uint8_t number, const std::string &seeds) {
+        Config config;
+        ASSERT_TRUE(config.set("system.name", "Sim").ok() && config.set("log.level", "off").ok() &&
+                    config.set("cluster.seed-nodes", seeds).ok());
+        notes.nodes[number] = notes.simulation.start(number, config).value();
+        spawn(notes.system(number), "notes", notes.properties, std::bind_front(&Notes::receive, &notes));
+    };
+    start(1, "");
+    EXPECT_EQ(notes.add("a", "1"), "1");
+    const auto rival = store::connect(notes.simulation.database);
+    const std::vector<store::Claim> claims = {{"/user/notes", 0, 5, 1, "rival", 2}};
+    const auto keep_alive = [&](Nanos time) {
+        for (; time > 0; time -= 100 * kMillisecond) {
+            EXPECT_TRUE(rival->queries().heartbeat({"rival", durable::wall_time(notes.system()), 10'500}).ok());
+            notes.run_for(100 * kMillisecond);
+        }
+    };
+    ASSERT_TRUE(rival->open("").ok() && rival->commits().claim(claims, 0).ok());
+    keep_alive(kSecond);
+    start(2, notes.system().address().text());
+    keep_alive(15 * kSecond);
+    EXPECT_EQ(rival->commits().check(claims, 0).value().claims.at(0).node, "rival");
+    notes.run_for(20 * kSecond);
+    EXPECT_NE(rival->commits().check(claims, 0).value().claims.at(0).node, "rival");
+    EXPECT_EQ(notes.add("a", "2"), "12");
+    notes.simulation.crash(1);
+    notes.simulation.crash(2);
+}
+
 TEST(Durable, CloseStoresTheWaitingMessages) {
     Notes notes(1, 1);
     const Receive receive = std::bind_front(&Notes::receive, &notes);

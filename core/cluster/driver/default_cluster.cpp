@@ -1,5 +1,7 @@
 #include "core/cluster/driver/default_cluster.h"
 
+#include <algorithm>
+
 namespace motet {
 
 static bool stays_alone(const Membership &machine) {
@@ -29,6 +31,10 @@ std::optional<Status> DefaultCluster::before_join(Membership &machine, const std
     const Address &self = machine.self().address;
     if (machine.ended()) {
         return std::nullopt;
+    }
+    const auto is_peer = [&](const Address &seed) { return !(seed == self) && machine.state().living_at(seed); };
+    if (choice_ == Choice::store && std::ranges::any_of(seeds, is_peer)) {  // their store has joined them already
+        return Status();
     }
     if (is_host_ && seeds != std::vector{self}) {
         return Status(Code::INVALID_STATE, "this node has started a cluster of its own to host entities; "

@@ -1,5 +1,7 @@
 #include "core/entity/partition/starter.h"
 
+#include <algorithm>
+
 #include "core/base/random.h"
 #include "core/entity/durable/durables.h"
 #include "core/entity/durable/properties.h"
@@ -50,6 +52,13 @@ std::shared_ptr<const Starter> make_starter(System &system, const PartitionSetti
         layout->cluster = [cluster] {
             const Id128 id = cluster->inspect([](const Membership &machine, Now) { return machine.cluster(); });
             return static_cast<int32_t>(Random::mix(id.high ^ Random::mix(id.low)) >> 33 | 1);
+        };
+        layout->is_member = [cluster](const std::string &node) {
+            return cluster->inspect([&node](const Membership &machine, Now) {
+                return std::ranges::any_of(machine.state().members(), [&node](const MemberRef &member) {
+                    return !member->gone() && durable::name_in_store(member->node) == node;
+                });
+            });
         };
         layout->check_post = [allocator, &own = durable::Durables::of(system)] { return allocator->check_post(own); };
         layout->may_claim = [allocator, cluster](int32_t number) {

@@ -37,6 +37,11 @@ struct Durability {
     TaskSettings tasks;
 };
 
+// Returns the name of an instance in the store: in its claims, its heartbeats and its tasks.
+inline std::string name_in_store(const UniqueAddress &node) {
+    return node.address.text() + "#" + std::to_string(instance_of(node.uid));
+}
+
 struct Layout {
     std::string path;
     Durability settings;
@@ -49,6 +54,7 @@ struct Layout {
     std::function<std::optional<Address>(int32_t number)> owner_of = {};
     std::function<bool(int32_t number)> may_claim = {};
     std::function<int32_t()> cluster = {};  // returns its number for store::Claim::cluster, which is above 0
+    std::function<bool(const std::string &node)> is_member = {};  // node: see name_in_store()
     // Returns INCOMPATIBLE if the members that run the actors do not read the store of this node.
     std::function<Status()> check_post = {};
     std::vector<store::TableRef> tables = {};  // see tables_of()

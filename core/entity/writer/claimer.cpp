@@ -34,7 +34,7 @@ Status Claimer::choose(Round &round) {
         const bool is_first = chosen_.empty() || chosen_.back().path != path;
         Result<bool> may_claim = !hosted.is_over() && (layout.is_plain() || layout.may_claim(number));
         if (const int32_t cluster = cluster_in_claim(layout); may_claim.value() && is_first && cluster != 0) {
-            may_claim = paths_.admits(path, cluster);
+            may_claim = paths_.admits(layout, cluster);
         }
         if (!may_claim.ok()) {
             return std::move(may_claim.status());

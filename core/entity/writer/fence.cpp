@@ -11,7 +11,7 @@ namespace motet::durable {
 Fence::Fence(System &system, store::StoreCommits &store, StoreReport &report, Partitions &partitions,
              TableUpkeep &upkeep)
     : system_(system), store_(store), report_(report), partitions_(partitions), upkeep_(upkeep),
-      node_(system.address().text() + "#" + std::to_string(system.uid())) {}
+      node_(name_in_store({system.address(), system.uid()})) {}
 
 void Fence::advance(Nanos now) {
     ++last_.number;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "core/base/text.h"
 #include "core/entity/step/stored_message.h"
@@ -35,21 +36,23 @@ void PathWatch::withdraw(Jobs &jobs, const std::string &node) {
 // last heartbeat is fresh, which delays a start after a crash by 2.5 s. One that has shown that it runs keeps its
 // partitions until its heartbeat has expired. It also gets some more checks, because no node can send heartbeats while
 // the store is away.
-Result<bool> PathWatch::admits(const std::string &path, int32_t cluster) {
+Result<bool> PathWatch::admits(const Layout &layout, int32_t cluster) {
     constexpr Nanos kBetweenChecks = 200 * kMillisecond;
     constexpr int kChecksAfterExpiry = 12;
+    const std::string &path = layout.path;
     const Nanos now = system_.clock().mono();
     heartbeat_at_ = std::exchange(is_in_cluster_, true) ? heartbeat_at_ : now;
     const auto known = refusals_.find(path);
     if (known != refusals_.end() && now - known->second.checked_at < kBetweenChecks) {
         return false;
     }
-    Result<store::Rival> rival = store_.find_rival({wall_time(system_), path, cluster});
-    if (!rival.ok()) {
-        return std::move(rival.status());
+    Result<std::vector<store::Rival>> found = store_.find_rivals({wall_time(system_), path, cluster});
+    if (!found.ok()) {
+        return std::move(found.status());
     }
-    const bool is_absent = rival.value().node.empty();
-    const bool is_fresh = !is_absent && kHeartbeatLasts - rival.value().left < kFreshHeartbeat;
+    const auto rival = std::ranges::find_if_not(found.value(), layout.is_member, &store::Rival::node);
+    const bool is_absent = rival == found.value().end();
+    const bool is_fresh = !is_absent && kHeartbeatLasts - rival->left < kFreshHeartbeat;
     Refusal &refusal = refusals_.try_emplace(path, Refusal{"", now}).first->second;
     refusal.checked_at = now;
     refusal.absent = is_absent ? refusal.absent + 1 : 0;
@@ -58,13 +61,37 @@ Result<bool> PathWatch::admits(const std::string &path, int32_t cluster) {
         return true;
     }
     if (is_fresh) {
-        refusal.node = rival.value().node;
+        refusal.node = rival->node;
         if (now - refusal.since > (kFreshHeartbeat + 500) * kMillisecond &&
             !std::exchange(refusal.is_confirmed, true)) {
             system_.log().error(describe_rival());
         }
     }
     return false;
+}
+
+// The owners stay the same, so no actor notices it.
+Status PathWatch::follow_cluster(Hosted &hosted) {
+    const Nanos now = system_.clock().mono();
+    if (now < follow_at_) {
+        return {};
+    }
+    follow_at_ = now + kSecond / 2;
+    std::vector<store::Claim> changed;
+    int32_t cluster = 0;
+    for (const auto &[id, each] : hosted) {
+        if (const Layout &layout = *each.partition->layout; each.claim && !layout.is_plain()) {
+            cluster = cluster != 0 ? cluster : layout.cluster();
+            if (each.claim->cluster != cluster && !each.is_over() && layout.may_claim(id.second)) {
+                changed.push_back(*each.claim);
+            }
+        }
+    }
+    Status status = changed.empty() ? Status() : store_.change_cluster(changed, cluster);
+    for (size_t at = 0; status.ok() && at < changed.size(); ++at) {
+        hosted.at({changed[at].path, changed[at].partition}).claim->cluster = cluster;
+    }
+    return status;
 }
 
 // A path that is no longer checked is no longer wanted here.

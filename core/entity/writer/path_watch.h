@@ -3,6 +3,10 @@
 //
 // The same heartbeats show whether another cluster runs a path. Two clusters know nothing of each other, so each would
 // claim the partitions again whenever it has lost them.
+//
+// A claim names the cluster of its node. But a node can take its partitions into another cluster, as when it has begun
+// alone and becomes a seed node. Its new peers must then not take it for a rival, and the nodes of its former cluster
+// must.
 // Knows: when a node counts as running. Must never know: members, the kind of store.
 #pragma once
 
@@ -10,6 +14,7 @@
 #include <string>
 
 #include "core/entity/job/jobs.h"
+#include "core/entity/writer/partition_writer.h"
 #include "core/local/actor/system.h"
 #include "core/store/store.h"
 
@@ -29,7 +34,11 @@ class PathWatch {
     void withdraw(Jobs &jobs, const std::string &node);
 
     // Returns whether this node may claim partitions of a path, which it may not while another cluster runs it.
-    Result<bool> admits(const std::string &path, int32_t cluster);
+    Result<bool> admits(const Layout &layout, int32_t cluster);
+
+    // Gives the claims of this node its present cluster, if that has changed. REQUIRES: no batch is open.
+    Status follow_cluster(Hosted &hosted);
+
     // Returns a sentence if another cluster keeps this node from claiming; otherwise an empty text.
     std::string describe_rival() const;
 
@@ -46,6 +55,7 @@ class PathWatch {
     store::StoreCommits &store_;
     const std::string store_name_;
     Nanos heartbeat_at_ = 0;
+    Nanos follow_at_ = 0;
     bool is_in_cluster_ = false;
     std::map<std::string, Refusal> refusals_;  // by path
 };

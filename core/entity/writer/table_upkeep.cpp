@@ -121,7 +121,7 @@ Result<Orphans> find_orphans(store::StoreQueries &store, const OrphanQuery &quer
 
 }  // namespace
 
-// `then` gets INVALID if the tables cannot be created. It is not called after another error.
+// `then` gets INVALID if a table cannot be created or used. It is not called after another error.
 void TableUpkeep::add_creation(Jobs &jobs, const Layout &layout, std::function<Status(Status)> then) {
     const Durability &declared = layout.settings;
     WantedTables wanted{layout.path, layout.tables, declared.row_lists};

@@ -99,7 +99,7 @@ class TableUpkeep {
     std::string form_of(const Layout &layout) const;
 
     System &system_;
-    std::map<std::string, std::string> conflicts_;  // by path: why its tables cannot be created
+    std::map<std::string, std::string> conflicts_;  // by path: why one of its tables cannot be used
     bool needs_list_ = false;
     std::map<store::ActorId, Clearing> clears_;
     std::map<std::string, Fill> fills_;  // by path

@@ -216,10 +216,11 @@ Status Writer::recall() {
 
 Status Writer::watch_paths() {
     link_.report.rival = paths_.describe_rival();
-    if (!partitions_.all().empty()) {
+    Status status = paths_.follow_cluster(partitions_.all());
+    if (status.ok() && !partitions_.all().empty()) {
         paths_.heartbeat(jobs_, node());
     }
-    return {};
+    return status;
 }
 
 Status Writer::poll() {

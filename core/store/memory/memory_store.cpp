@@ -273,8 +273,12 @@ class MemoryCommits final : public StoreCommits {
         return link_.request([&](Store &sql) { return sql.commits().revision_if_idle(last, now); });
     }
 
-    Result<Rival> find_rival(const RivalQuery &query) override {
-        return link_.request([&](Store &sql) { return sql.commits().find_rival(query); });
+    Result<std::vector<Rival>> find_rivals(const RivalQuery &query) override {
+        return link_.request([&](Store &sql) { return sql.commits().find_rivals(query); });
+    }
+
+    Status change_cluster(std::span<const Claim> claims, int32_t cluster) override {
+        return link_.request([&](Store &sql) { return sql.commits().change_cluster(claims, cluster); });
     }
 
     Result<std::vector<Clear>> list_clears() override {

@@ -344,10 +344,14 @@ class PostgresCommits final : public StoreCommits {
         return result_of(std::move(status), result.finish());
     }
 
-    Result<Rival> find_rival(const RivalQuery &query) override {
-        return connection_.one(postgres_sql::find_rival, {query.path, query.cluster}, [](const PgRow &row) {
+    Result<std::vector<Rival>> find_rivals(const RivalQuery &query) override {
+        return connection_.all(postgres_sql::find_rivals, {query.path, query.cluster}, [](const PgRow &row) {
             return Rival{row.bytes("node"), row.number("time_left")};
         });
+    }
+
+    Status change_cluster(std::span<const Claim> claims, int32_t cluster) override {
+        return connection_.run(postgres_sql::change_cluster, {pg_held(claims), cluster});
     }
 
     Result<std::vector<Clear>> list_clears() override {

@@ -102,12 +102,20 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
         return file_.finish(is_current(last) && messages_.is_idle(now) ? file_.number(sqlite_sql::revision) : 0);
     }
 
-    Result<Rival> find_rival(const RivalQuery &query) override {
-        Rival rival;
-        if (auto row = file_.query(sqlite_sql::find_rival, query.path, query.cluster, query.now); row.next()) {
-            rival = {row.bytes("node"), row.number("expires") - query.now};
+    Result<std::vector<Rival>> find_rivals(const RivalQuery &query) override {
+        std::vector<Rival> rivals;
+        for (auto rows = file_.query(sqlite_sql::find_rivals, query.path, query.cluster, query.now); rows.next();) {
+            rivals.push_back({rows.bytes("node"), rows.number("expires") - query.now});
         }
-        return file_.finish(std::move(rival));
+        return file_.finish(std::move(rivals));
+    }
+
+    Status change_cluster(std::span<const Claim> claims, int32_t cluster) override {
+        file_.begin_write();
+        for (const Claim &claim : claims) {
+            file_.run(sqlite_sql::change_cluster, claim.path, claim.partition, claim.owner, cluster);
+        }
+        return file_.finish();
     }
 
     Result<std::vector<Clear>> list_clears() override { return file_.finish(rows_.list_clears()); }

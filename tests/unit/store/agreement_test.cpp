@@ -402,11 +402,13 @@ class Sequence {
     }
 
     void rivals() {
+        must(store_.commits().change_cluster(std::span(claims_).first(random_.below(3)), 7 + below(2)));
         must(store_.queries().heartbeat({"host", now_, one_in(3) ? kHour : -1}));
-        note("rivals", must(store_.queries().has_node("host", now_)),
-             must(store_.commits().find_rival({now_, kPaths[0], 7 + below(2)})).node,
-             list(must(store_.admin().list_paths({now_, "", one_in(2)})),
-                  [](auto &each) { return words(each.path, each.host); }));
+        note(
+            "rivals", must(store_.queries().has_node("host", now_)),
+            joined(must(store_.commits().find_rivals({now_, kPaths[0], 7 + below(2)})), " ", std::mem_fn(&Rival::node)),
+            list(must(store_.admin().list_paths({now_, "", one_in(2)})),
+                 [](auto &each) { return words(each.path, each.host); }));
     }
 
     void list_all() {

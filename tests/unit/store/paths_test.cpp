@@ -65,7 +65,8 @@ TEST_P(StorePaths, RivalIsARunningNodeOfAnotherCluster) {
     claims = {{"/user/a", 0, 2, 1, "member", 7}, {"/user/a", 1, 2, 2, "plain"}};
     must(store->commits().claim(claims, 0));
     const auto rival = [&](const char *path, int32_t cluster) {
-        return store->commits().find_rival({0, path, cluster}).value();
+        const std::vector<Rival> all = must(store->commits().find_rivals({0, path, cluster}));
+        return all.empty() ? Rival() : all.front();
     };
     must(store->queries().heartbeat({"plain", 0, 2'000'000}));
     EXPECT_EQ(rival("/user/a", 9).node, "");
@@ -75,6 +76,10 @@ TEST_P(StorePaths, RivalIsARunningNodeOfAnotherCluster) {
     EXPECT_LE(rival("/user/a", 9).left, 1'000'000);
     EXPECT_EQ(rival("/user/a", 7).node, "");
     EXPECT_EQ(rival("/user/b", 9).node, "");
+    must(store->commits().change_cluster(std::vector<Claim>{{"/user/a", 0, 2, 5}}, 8));  // of an earlier owner
+    EXPECT_EQ(rival("/user/a", 7).node, "");
+    must(store->commits().change_cluster(std::span(claims).first(1), 8));
+    EXPECT_EQ(rival("/user/a", 7).node + rival("/user/a", 8).node, "member");
     must(store->queries().heartbeat({"member", 0, -1}));
     EXPECT_EQ(rival("/user/a", 9).node, "");
 }

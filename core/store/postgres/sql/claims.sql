@@ -145,12 +145,24 @@ BEGIN
         LIMIT 1);
 END $$;
 
-CREATE FUNCTION motet.rival(wanted text, own_cluster bigint) RETURNS TABLE (node text, time_left bigint)
+CREATE FUNCTION motet.rivals(wanted text, own_cluster bigint) RETURNS TABLE (node text, time_left bigint)
 LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     RETURN QUERY SELECT n.node, (extract(epoch FROM n.expires - now()) * 1000)::bigint FROM motet.nodes n
         WHERE n.expires > now() AND n.node = ANY (ARRAY(SELECT DISTINCT c.node FROM motet.claims c
             WHERE c.path = wanted AND c.owner <> 0 AND c.cluster NOT IN (0, own_cluster)))
-        ORDER BY n.expires DESC LIMIT 1;
+        ORDER BY n.expires DESC;
+END $$;
+
+CREATE PROCEDURE motet.change_cluster(held motet.held[], new_cluster bigint) LANGUAGE plpgsql AS $$
+DECLARE
+    c motet.held;
+BEGIN
+    CALL motet.begin();
+    LOCK motet.store IN ROW SHARE MODE;
+    FOREACH c IN ARRAY held LOOP
+        UPDATE motet.claims SET cluster = new_cluster WHERE (path, part, owner) = (c.path, c.part, c.owner);
+    END LOOP;
+    COMMIT;
 END $$;

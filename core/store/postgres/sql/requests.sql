@@ -23,8 +23,11 @@ CALL motet.resume(:path, :part, :owner, :known, :writer, :number, NULL, NULL);
 -- name: read(readers, writer, number, last_due, most_bytes, most_of_backlog)
 SELECT * FROM motet.read(:readers, :writer, :number, :last_due, :most_bytes, :most_of_backlog);
 
--- name: find_rival(path, cluster)
-SELECT * FROM motet.rival(:path, :cluster);
+-- name: find_rivals(path, cluster)
+SELECT * FROM motet.rivals(:path, :cluster);
+
+-- name: change_cluster(held, cluster)
+CALL motet.change_cluster(:held, :cluster);
 
 -- name: list_clears()
 SELECT path, key, name, kind, through, spared FROM motet.row_clears JOIN motet.row_tables USING (name) ORDER BY name, key;

@@ -80,9 +80,12 @@ SELECT node FROM nodes WHERE expires > :now UNION ALL SELECT node FROM task_host
 -- name: host_of(path, now)
 SELECT node FROM claims CROSS JOIN nodes USING (node) WHERE path = :path AND expires > :now LIMIT 1;
 
--- name: find_rival(path, cluster, now)
-SELECT node, expires FROM claims CROSS JOIN nodes USING (node)
-WHERE path = :path AND owner <> 0 AND cluster NOT IN (0, :cluster) AND expires > :now ORDER BY expires DESC LIMIT 1;
+-- name: find_rivals(path, cluster, now)
+SELECT DISTINCT node, expires FROM claims CROSS JOIN nodes USING (node)
+WHERE path = :path AND owner <> 0 AND cluster NOT IN (0, :cluster) AND expires > :now ORDER BY expires DESC;
+
+-- name: change_cluster(path, part, owner, cluster)
+UPDATE claims SET cluster = :cluster WHERE path = :path AND part = :part AND owner = :owner;
 
 -- name: path_after(path)
 SELECT min(path) AS path FROM (SELECT min(path) AS path FROM claims WHERE path > :path

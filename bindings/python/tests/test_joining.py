@@ -1,0 +1,152 @@
+"""A node that has begun alone gets a second one. All in simulated time."""
+
+import asyncio
+
+import pytest
+
+import motet
+from motet.testkit import TestKit
+
+QUIET = {"log.level": "off"}
+FIRST, SECOND, THIRD = (f"motet.tcp://motet@10.0.0.{number}:2551" for number in (1, 2, 3))
+SEEDED = {**QUIET, "cluster.seed-nodes": FIRST}
+KEYS = range(12)
+
+
+class Account(motet.Entity, name="accounts"):
+    balance: int = 0
+
+    async def deposit(self, amount: int) -> int:
+        self.balance += amount
+        return self.balance
+
+    async def node(self) -> str:
+        return self.context.system.address
+
+    async def pay_later(self, key: int, seconds: float) -> None:
+        self.context.remind("payment", self.pay(key), after=seconds)
+
+    async def pay(self, key: int) -> None:
+        self.context.post(self.context.system.entity(Account, key).deposit(10))
+
+
+def simulate(story, seed=1):
+    kit = TestKit(seed)
+    kit.run(story(kit))
+
+
+def host(settings=QUIET, **options):
+    system = motet.System(settings)
+    system.host(Account, **options)
+    return system
+
+
+async def deposit(system, amount=1):
+    """Returns the balances, without duplicates."""
+    return set(await asyncio.gather(*(system.entity(Account, key).deposit(amount) for key in KEYS)))
+
+
+async def nodes(system):
+    return set(await asyncio.gather(*(system.entity(Account, key).node() for key in KEYS)))
+
+
+def by_setting(first):
+    return host(SEEDED)
+
+
+def by_join(first):
+    second = motet.System(QUIET)
+    second.cluster.join(first.address)
+    second.host(Account)
+    return second
+
+
+def after_the_first_has_joined_itself(first):
+    first.cluster.join(first.address)
+    return by_join(first)
+
+
+@pytest.mark.parametrize("add", [by_setting, by_join, after_the_first_has_joined_itself])
+def test_a_second_node_gets_its_keys_while_they_are_called(add):
+    async def story(kit):
+        first = host()
+        assert await deposit(first) == {1}
+        second, total = add(first), 1
+        for _ in range(100):  # each of them is confirmed, and counts once
+            total += 1
+            assert await deposit(first) == {total}
+            await asyncio.sleep(0.05)
+        assert await nodes(second) == {FIRST, SECOND}
+        second.check_ready()
+        await first.close()
+        assert await deposit(second) == {total + 1}
+
+    simulate(story)
+
+
+def test_reminders_and_posts_of_idle_keys_move_to_a_second_node():
+    async def story(kit):
+        first = host(passivate_after=1)
+        await asyncio.gather(*(first.entity(Account, key).pay_later((key + 1) % len(KEYS), 20) for key in KEYS))
+        await asyncio.sleep(5)
+        second = host(SEEDED, passivate_after=1)
+        await asyncio.sleep(25)
+        assert (await deposit(second, 0), await nodes(second)) == ({10}, {FIRST, SECOND})
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("ends", ["first", "second"])
+def test_the_others_take_over_after_a_crash(ends):
+    async def story(kit):
+        systems = {"first": host()}
+        assert await deposit(systems["first"]) == {1}
+        systems |= {"second": host(SEEDED), "third": host(SEEDED)}
+        await asyncio.sleep(10)
+        assert (await deposit(systems["third"]), len(await nodes(systems["third"]))) == ({2}, 3)
+        kit.crash(1 if ends == "first" else 2)
+        await asyncio.sleep(30)
+        assert await deposit(systems["third"]) == {3}
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("is_host", [True, False])
+def test_a_join_changes_nothing_between_nodes_that_their_store_has_joined(is_host):
+    async def story(kit):
+        first = host()
+        assert await deposit(first) == {1}
+        second = host() if is_host else motet.System(QUIET)
+        assert await deposit(second) == {2}
+        second.cluster.join(first.address)
+        await asyncio.sleep(10)
+        assert (await deposit(second), await nodes(second)) == ({3}, {FIRST, SECOND} if is_host else {FIRST})
+
+    simulate(story)
+
+
+def test_a_node_with_a_seed_is_refused_by_several_that_their_store_has_joined():
+    async def story(kit):
+        first, second = host(), host()
+        assert await deposit(second) == {1}
+        with pytest.raises(motet.Error, match="has no seed nodes"):
+            await host(SEEDED).cluster.wait_up()
+        assert await deposit(first) == {2}
+
+    simulate(story)
+
+
+# The second node hosts nothing, so all claims in the store are from the time before it came.
+@pytest.mark.parametrize("partitions", [1, 50])
+def test_the_cluster_that_a_seed_node_has_left_is_a_rival(partitions):
+    async def story(kit):
+        first = host(partitions=partitions)
+        assert await deposit(first) == {1}
+        await motet.System(SEEDED).cluster.wait_up()
+        rival = host(partitions=partitions)
+        await asyncio.sleep(30)
+        with pytest.raises(motet.Error, match=f"another cluster runs /user/accounts .* on {FIRST}"):
+            rival.check_ready()
+        assert await deposit(first) == {2}
+
+    simulate(story)
