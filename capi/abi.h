@@ -475,6 +475,7 @@ typedef struct motet_control_reply motet_control_reply_t;
 motet_error_t *motet_control_call(const char *socket, const char *command, int64_t timeout_ms, motet_control_reply_t **out);
 motet_error_t *motet_control_call_remote(const char *address, const char *key_file, const char *node_key_file, const char *command, int64_t timeout_ms, motet_control_reply_t **out);
 motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_ms, motet_control_t **out);
+motet_error_t *motet_control_open_socket(const char *socket, int64_t timeout_ms, motet_control_t **out);
 const char *motet_control_members(motet_control_t *control);
 motet_error_t *motet_control_call_member(motet_control_t *control, const char *member, const char *command, int64_t timeout_ms, motet_control_reply_t **out);
 void motet_control_free(motet_control_t *control);

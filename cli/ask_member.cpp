@@ -1,10 +1,14 @@
-// `motet ask` with the login of the members: one of them sends the request.
+// `motet ask` with the login of the members, or with the control socket of one: a member sends the request.
+#include <sstream>
+
 #include "ask_way.h"
 
 namespace motet::cli {
 namespace {
 
-class MemberWay final : public AskWay {
+constexpr int64_t kForErrorMs = 2000;
+
+class MemberWay : public AskWay {
   public:
     MemberWay(int timeout, Owned<motet_control_t> control) : AskWay(timeout), control_(std::move(control)) {}
 
@@ -32,7 +36,6 @@ class MemberWay final : public AskWay {
     // The member gets less time than this waits, because its error tells where the request has waited.
     void send(const std::string &node, const std::string &path, const Request &request,
               const OnReply &on_reply) override {
-        constexpr int64_t kForErrorMs = 2000;
         std::string line = "ask" + command_argument("target", path) + command_argument("type", request.type) +
                            command_argument("payload", request.payload) + " timeout=" + std::to_string(left_ms()) +
                            (request.is_stream ? " stream=on" : "");
@@ -45,7 +48,7 @@ class MemberWay final : public AskWay {
         }
     }
 
-  private:
+  protected:
     std::string run(const std::string &member, const std::string &line, int64_t timeout_ms) {
         Reply reply;
         try {
@@ -63,6 +66,63 @@ class MemberWay final : public AskWay {
     const Owned<motet_control_t> control_;
 };
 
+// A socket leads only to its own node, which may host nothing. So that node asks the others.
+class SocketWay final : public MemberWay {
+  public:
+    using MemberWay::MemberWay;
+
+    // The first one is empty, and stands for the node of the socket.
+    std::vector<std::string> members() override {
+        std::vector<std::string> all = {""};
+        Reply reply;  // a node that cannot be a member refuses it
+        throw_if(call_member(control_.get(), "", "members", left_ms(), reply));
+        std::istringstream lines(reply.done ? reply.text : "");
+        for (std::string line; std::getline(lines, line);) {
+            if (line.find("\treachable\t") != std::string::npos) {
+                all.push_back(line.substr(0, line.find('\t')));
+            }
+        }
+        return all;
+    }
+
+    std::string schemas_of(const std::string &node, int64_t timeout_ms) override {
+        const std::string remote =
+            "schemas" + command_argument("node", node) + " timeout=" + std::to_string(timeout_ms);
+        return run("", node.empty() ? "json types" : remote, timeout_ms + kForErrorMs);
+    }
+
+    bool has_actor(const std::string &node, const std::string &path) override {
+        const int64_t timeout_ms = (left_ms() + 2) / 3;
+        const std::string line =
+            "find" + command_argument("path", node + path) + " timeout=" + std::to_string(timeout_ms);
+        Reply reply;
+        throw_if(call_member(control_.get(), "", line, timeout_ms + kForErrorMs, reply));
+        return reply.done;
+    }
+
+    void send(const std::string &node, const std::string &path, const Request &request,
+              const OnReply &on_reply) override {
+        MemberWay::send("", node + path, request, on_reply);
+    }
+};
+
+// Returns nullptr if the socket is only a default, and the target has the address of a node that it does not know.
+std::unique_ptr<AskWay> way_through_socket(const std::string &socket, const AskOptions &options) {
+    const std::string address = options.node.socket.empty() ? address_in(options.target) : "";
+    motet_control_t *opened = nullptr;
+    try {
+        throw_if(motet_control_open_socket(socket.c_str(), int64_t{options.timeout} * 1000, &opened));
+    } catch (Failure &failure) {
+        if (!address.empty()) {
+            return nullptr;
+        }
+        failure.code = MOTET_E_UNREACHABLE;
+        throw;
+    }
+    auto way = std::make_unique<SocketWay>(options.timeout, Owned<motet_control_t>(opened, motet_control_free));
+    return address.empty() || std::ranges::count(way->members(), address) > 0 ? std::move(way) : nullptr;
+}
+
 }  // namespace
 
 std::unique_ptr<AskWay> way_through_member(const AskOptions &options) {
@@ -71,6 +131,12 @@ std::unique_ptr<AskWay> way_through_member(const AskOptions &options) {
     }
     const Owned<motet_config_t> config = read_config(options.node);
     const auto has = [&](const char *key) { return *motet_config_get(config.get(), key) != '\0'; };
+    if (!options.node.socket.empty()) {
+        return way_through_socket(options.node.socket, options);
+    }
+    if (options.cluster.empty() && has("control.socket")) {
+        return way_through_socket(motet_config_get(config.get(), "control.socket"), options);
+    }
     throw_if(options.cluster.empty() ? nullptr
                                      : motet_config_set(config.get(), "cluster.url", options.cluster.c_str()));
     if (!has("cluster.url") && (has("cluster.seed-nodes") || has("cluster.client.initial-contacts"))) {

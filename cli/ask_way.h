@@ -1,5 +1,5 @@
-// The two ways on which `motet ask` reaches an actor. With the login of the members, one of them sends the request.
-// Without it, the command starts a client.
+// The ways on which `motet ask` reaches an actor. With the login of the members or with a control socket, a node sends
+// the request. Without these, the command starts a client.
 #pragma once
 
 #include <algorithm>

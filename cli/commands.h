@@ -57,7 +57,7 @@ struct AskOptions {
     std::vector<std::string> values;  // none; one JSON, where "-" is standard input; or several NAME=VALUE
     std::string key;                  // for idempotency
     std::string cluster;              // a URL, or addresses of members
-    NodeOptions node;                 // the settings
+    NodeOptions node;                 // the settings and the socket
     int timeout = 30;                 // seconds
     bool unchecked = false;           // the type needs no schema
 };

@@ -81,8 +81,11 @@ void add_ask(CLI::App &program, AskOptions &options) {
                "the parameters or fields, each as NAME=VALUE; or all as one JSON, which - reads from\nstandard input");
     add_option(command, "--key", "KEY", options.key,
                "an idempotency key: a durable actor runs the call once, however often you repeat it");
-    add_option(command, "--cluster", "URL", options.cluster,
-               "default: cluster.url, as in MOTET_CLUSTER__URL; or the addresses of some members");
+    CLI::Option *cluster =
+        add_option(command, "--cluster", "URL", options.cluster,
+                   "default: cluster.url, as in MOTET_CLUSTER__URL; or the addresses of some members");
+    add_option(command, "--socket", "PATH", options.node.socket, "instead, a control socket; default: control.socket")
+        ->excludes(cluster);
     add_settings(command, options.node);
     add_timeout(command, options.timeout);
     command->add_flag("--unchecked", options.unchecked, "send a type that has no schema");

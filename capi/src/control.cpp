@@ -3,6 +3,7 @@
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
 #include "core/node/manage/cluster_control.h"
+#include "core/node/manage/control_socket.h"
 #include "core/node/manage/remote_control.h"
 
 using motet::Code;
@@ -12,7 +13,8 @@ using motet::Status;
 using namespace motet::capi;
 
 struct motet_control {
-    std::unique_ptr<motet::ClusterControl> cluster;
+    std::unique_ptr<motet::ClusterControl> cluster;  // it has this or the next
+    std::unique_ptr<motet::SocketSession> socket = {};
     std::string lent = {};
 };
 
@@ -65,9 +67,19 @@ motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_
     });
 }
 
+motet_error_t *motet_control_open_socket(const char *socket, int64_t timeout_ms, motet_control_t **out) {
+    return guard({cleared(out), {"socket", socket}}, [&]() -> Status {
+        auto opened = motet::SocketSession::open(socket, std::max<motet::Nanos>(from_milliseconds(timeout_ms), 0));
+        if (opened.ok()) {
+            *out = new motet_control{nullptr, std::move(opened.value())};
+        }
+        return std::move(opened.status());
+    });
+}
+
 const char *motet_control_members(motet_control_t *control) {
     return guard_or(static_cast<const char *>(""), [&]() -> const char * {
-        if (control == nullptr) {
+        if (control == nullptr || !control->cluster) {
             return "";
         }
         control->lent.clear();
@@ -83,6 +95,10 @@ motet_error_t *motet_control_call_member(motet_control_t *control, const char *m
     return guard({cleared(out), {"control", control}, {"command", command}}, [&]() -> Status {
         constexpr motet::Nanos kLongestCall = 365 * 24 * 3600 * motet::kSecond;
         const motet::Nanos timeout = std::clamp<motet::Nanos>(from_milliseconds(timeout_ms), 0, kLongestCall);
+        if (control->socket) {
+            return member == nullptr ? hand_out_reply(control->socket->call(command, timeout), out)
+                                     : Status(Code::INVALID, "member: a socket leads only to its own node; pass NULL");
+        }
         return hand_out_reply(control->cluster->call(member == nullptr ? "" : member, command, timeout), out);
     });
 }

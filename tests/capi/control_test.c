@@ -48,6 +48,16 @@ static void a_node_answers_at_its_socket(void) {
     CHECK(strstr(text, "{\"error\":{\"code\":-1,\"name\":\"INVALID\"") != NULL);
     free(text);
     free(call(socket, "status x", MOTET_E_INVALID));
+
+    motet_control_t *control = NULL;
+    motet_control_reply_t *found = NULL;
+    CHECK_OK(motet_control_open_socket(socket, PATIENCE_MS, &control));
+    CHECK_TEXT("", motet_control_members(control));
+    CHECK_OK(motet_control_call_member(control, NULL, "find path=/user/none", PATIENCE_MS, &found));
+    CHECK_CODE(MOTET_E_NOT_FOUND, motet_control_reply_code(found));
+    motet_control_reply_free(found);
+    CHECK_ERROR(MOTET_E_INVALID, "pass NULL", motet_control_call_member(control, "a", "alive", PATIENCE_MS, &found));
+    motet_control_free(control);
     motet_control_reply_t *reply = NULL;
     const char *wrong[] = {"status",
                            "state",

@@ -3,15 +3,18 @@
 ask_test.py BUILD
 """
 
+import concurrent.futures
 import dataclasses
 import datetime
 import json
 import pathlib
+import re
 import sys
+import threading
 import unittest
 from collections.abc import AsyncIterator
 
-from nodes import Scratch
+from nodes import FAST, PATIENCE, Scratch
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 sys.motet = BUILD / "cli/motet"
@@ -212,6 +215,48 @@ class Ask(Scratch):
         self.wait_up("first", 2)
         self.assertEqual(self.reply("/user/echo", "shop.Line+utf8", '"a"', "--cluster", first.address), "a")
         self.assertIn("type Order struct", self.run_motet("types", "--generate", "go", "--socket", "s").stdout)
+
+    def start_seeded(self):
+        """Returns a host of accounts. Its seed node has the socket "seed", and knows neither actors nor types."""
+        _, seed = self.start_node("seed", **{"system.name": "shop"})
+        self.ask("seed", "join", seed)
+        system = self.start(**FAST | {"log.level": "off", "cluster.seed-nodes": seed})
+        system.host(Account, durable=False)
+        self.wait_up("seed", 2)
+        return system
+
+    def test_a_socket_reaches_all_members_of_a_cluster_of_seed_nodes(self):
+        system = self.start_seeded()
+        ada = "--socket", "seed", "accounts/ada"
+        self.assertEqual(self.reply(*ada, "deposit", "amount=5"), 5)
+        self.assertEqual(self.reply("accounts/ada", "deposit", "amount=1", MOTET_CONTROL__SOCKET="seed"), 6)
+        self.assertEqual(self.refusal(1, *ada, "deposit", "amount=-20"), "motet: NoFunds: only 6 left\n")
+        self.assertEqual(self.run_motet("ask", *ada, "count", "up_to=2").stdout, "1\n2\n")
+        long = "a" * 100_000  # longer than the other commands at a socket may be
+        for target in "/user/closed", system.address + "/user/closed":
+            self.assertEqual(self.reply(target, "shop.Line+utf8", json.dumps(long), "--socket", "seed"), long)
+        self.assertIn("no node listens there", self.refusal(3, "--socket", "none", "accounts/ada", "clear"))
+
+    def test_a_call_that_waits_holds_up_neither_the_socket_nor_the_end_of_its_node(self):
+        system = self.start(**{"cluster.enabled": "off", "control.socket": str(self.folder / "s")})
+        has_arrived = threading.Event()
+        system.spawn(lambda context, message: has_arrived.set(), "silent")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            arguments = "/user/silent", "shop.Line+utf8", '"a"', "--socket", "s", "--timeout", "3600"
+            call = pool.submit(self.run_motet, "ask", *arguments)
+            self.assertTrue(has_arrived.wait(PATIENCE))
+            self.ask("s", "alive")
+            self.doCleanups()
+            self.assertIn(call.result().returncode, (1, 4))
+
+    def test_each_command_for_a_running_node_takes_a_socket(self):
+        def commands(*parent):
+            listed = self.run_motet(*parent, "--help").stdout.partition("Commands:")[2].partition("exit codes")[0]
+            return [(*parent, name) for name in re.findall(r"^  ([a-z-]+)", listed, re.MULTILINE)]
+
+        every = commands() + commands("state")
+        without = [words for words in every if "--socket PATH" not in self.run_motet(*words, "--help").stdout]
+        self.assertEqual(without, [("state",), ("keygen",), ("wire",)])
 
     def test_a_client_reads_a_stream_and_repeats_a_key(self):
         system = self.start(**{"cluster.url": "memory"})

@@ -87,18 +87,29 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_remote(co
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_ms,
                                                                        MOTET_OWNED motet_control_t **out);
 
-/* Returns the addresses of the members, each on a line, with the oldest first. Valid until the next call with this
- * control. Since 0.1. */
+/* Connects to the control.socket of one node, for the commands of motet_control_call_member(), whose member must then
+ * be NULL. After a timeout, the connection is closed. Free the result with motet_control_free().
+ *
+ * Errors: those of motet_control_call(), and QUEUE_FULL. Since 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_open_socket(const char *socket, int64_t timeout_ms,
+                                                                              MOTET_OWNED motet_control_t **out);
+
+/* Returns the addresses of the members, each on a line, with the oldest first; nothing for a socket. Valid until the
+ * next call with this control. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_control_members(motet_control_t *control);
 
 /* Sends a command to the member with this address. NULL: to any member, and to the same one as long as it answers.
- * Otherwise like motet_control_call(), but a command can be as long as a message, and there are three more:
+ * Otherwise like motet_control_call(), but a command can be as long as a message, and there are four more:
  *
  *   ask target=PATH type=TYPE timeout=MS [payload=BYTES] [stream=on]
  *                     the member sends this request. Returns the type and the payload of the reply or the first item,
  *                     with a space between them, and both escaped as arguments are
  *   next              returns the next item of that stream; nothing at its end
- *   find path=PATH    is refused with NOT_FOUND unless the member has an actor there
+ *   find path=PATH [timeout=MS]
+ *                     is refused with NOT_FOUND unless an actor is there. A path on another node needs the timeout
+ *   schemas node=ADDRESS timeout=MS
+ *                     returns what motet_system_schemas_of() returns on the member
  *
  * Errors: INVALID, NOT_FOUND (no member has got the command), TIMEOUT, OUTCOME_UNKNOWN (the connection has ended), and
  * those of motet_control_open(). Free the reply with motet_control_reply_free(). Since 0.1.

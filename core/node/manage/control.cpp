@@ -1,15 +1,34 @@
 #include "core/node/manage/control.h"
 
+#include "core/local/actor/system.h"
+#include "core/node/manage/operator_asks.h"
+
 namespace motet {
+
+// A simulated node has none, because only the thread of its simulation may wait for an ask.
+static ControlSocket::Sessions sessions_at_socket(System *system, const ControlService &service) {
+    if (system == nullptr || system->driver()) {
+        return {};
+    }
+    const auto begin = [system, service](std::function<bool()> is_wanted) -> ControlSocket::Answer {
+        return [service, asks = std::make_shared<OperatorAsks>(*system, std::move(is_wanted))](std::string_view line) {
+            std::optional<ControlReply> asked = asks->answer(line);
+            return asked ? std::move(*asked) : service.answer(line);
+        };
+    };
+    return {begin, OperatorAsks::longest_command(system->config())};
+}
 
 Status Control::open(const Config &config, Logger &log, Ptr<Cluster> cluster, const Health &health,
                      ControlService::Sources sources) {
     const std::string path = config.text("control.socket");
     const bool has_operators = !config.text("control.operators-file").empty();
+    System *const system = sources.system;
     const ControlService &service = service_.emplace(std::move(cluster), health, std::move(sources));
     if (!path.empty()) {
         Result<std::unique_ptr<ControlSocket>> socket = ControlSocket::open(
-            path, [service](std::string_view line) { return service.answer(line); }, log);
+            path, [service](std::string_view line) { return service.answer(line); }, log,
+            sessions_at_socket(system, service));
         if (!socket.ok()) {
             return std::move(socket.status());
         }

@@ -27,6 +27,7 @@ constexpr int64_t kPauseMs = 100;      // when no client can be accepted
 constexpr int kBacklog = 16;
 constexpr size_t kMaxReply = 64 * 1024 * 1024;
 constexpr size_t kMaxHead = 32;  // "CODE LENGTH\n"
+constexpr char kSessionCommand[] = "session";
 
 int64_t now_ms() {
     timespec now{};
@@ -114,8 +115,9 @@ Result<ControlReply> read_reply(const std::string &raw, const std::string &path)
 
 }  // namespace
 
-Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const std::string &path, Answer answer, Logger &log) {
-    std::unique_ptr<ControlSocket> socket(new ControlSocket(path, std::move(answer), log));
+Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const std::string &path, Answer answer, Logger &log,
+                                                           Sessions sessions) {
+    std::unique_ptr<ControlSocket> socket(new ControlSocket(path, std::move(answer), log, std::move(sessions)));
     if (Status listening = socket->listen(); !listening.ok()) {
         return listening;
     }
@@ -127,8 +129,8 @@ Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const std::string &pa
     return socket;
 }
 
-ControlSocket::ControlSocket(std::string path, Answer answer, Logger &log)
-    : path_(std::move(path)), answer_(std::move(answer)), log_(log) {}
+ControlSocket::ControlSocket(std::string path, Answer answer, Logger &log, Sessions sessions)
+    : path_(std::move(path)), answer_(std::move(answer)), log_(log), sessions_(std::move(sessions)) {}
 
 // No client can connect before listen(). The file mode is set by then.
 Status ControlSocket::listen() {
@@ -164,6 +166,9 @@ ControlSocket::~ControlSocket() {
         (void)!write(stop_, &one, sizeof one);
         thread_.join();
     }
+    for (Session &session : running_) {
+        session.thread.join();
+    }
     if (listener_ >= 0) {
         unlink(path_.c_str());
         close(listener_);
@@ -188,11 +193,11 @@ bool ControlSocket::wait_for(int descriptor, short events, int64_t deadline_ms) 
 
 void ControlSocket::serve() {
     while (wait_for(listener_, POLLIN, -1)) {
-        const Descriptor client(accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
+        Descriptor client(accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
         if (client.get() < 0) {  // for example, the process has no free descriptor: the client waits
             (void)wait_for(stop_, POLLIN, now_ms() + kPauseMs);
         } else if (is_welcome(client.get())) {
-            converse(client.get());
+            converse(std::move(client));
         }
     }
 }
@@ -210,22 +215,80 @@ bool ControlSocket::is_welcome(int client) {
     return false;
 }
 
-void ControlSocket::converse(int client) {
+void ControlSocket::converse(Descriptor client) {
     const int64_t deadline = now_ms() + kPatienceMs;
     std::string command;
     while (command.find('\n') == std::string::npos) {
-        if (command.size() >= kMaxControlCommand || !wait_for(client, POLLIN, deadline) ||
-            !receive_some(client, command)) {
+        if (command.size() >= kMaxControlCommand || !wait_for(client.get(), POLLIN, deadline) ||
+            !receive_some(client.get(), command)) {
             return;
         }
     }
-    const ControlReply reply = answer_(std::string_view(command).substr(0, command.find('\n')));
+    command.resize(command.find('\n'));
+    if (command != kSessionCommand || !sessions_.begin) {
+        send_reply(client.get(), answer_(command));
+    } else if (const Status begun = begin_session(client); !begun.ok()) {
+        send_reply(client.get(), {begun.code(), begun.message()});
+    }
+}
+
+// Takes the connection, unless it fails.
+Status ControlSocket::begin_session(Descriptor &client) {
+    constexpr size_t kMaxSocketSessions = 256;
+    for (auto each = running_.begin(); each != running_.end();) {
+        const bool has_ended = each->has_ended;
+        if (has_ended) {
+            each->thread.join();
+        }
+        each = has_ended ? running_.erase(each) : std::next(each);
+    }
+    if (running_.size() >= kMaxSocketSessions) {
+        return {Code::QUEUE_FULL,
+                "the node already serves " + std::to_string(kMaxSocketSessions) + " commands, which is the limit"};
+    }
+    Session &session = running_.emplace_back();
+    Result<std::thread> thread = start_thread("motet-operator", [this, &session, number = client.get()] {
+        const Descriptor own(number);
+        serve_session(number);
+        session.has_ended = true;
+    });
+    if (!thread.ok()) {
+        running_.pop_back();
+        return std::move(thread.status());
+    }
+    client.release();
+    session.thread = std::move(thread.value());
+    return {};
+}
+
+// An operator waits for each reply, so a command ends with the last byte that has arrived.
+void ControlSocket::serve_session(int client) {
+    const Answer answer = sessions_.begin([this, client] {
+        pollfd ends[2] = {{client, POLLRDHUP, 0}, {stop_, POLLIN, 0}};
+        return poll(ends, 2, 0) <= 0;
+    });
+    for (ControlReply reply; send_reply(client, reply);) {
+        std::string command;
+        while (!command.ends_with('\n')) {
+            command.resize(std::min(command.size(), sessions_.longest_command + 1));
+            if (!wait_for(client, POLLIN, -1) || !receive_some(client, command)) {
+                return;
+            }
+        }
+        command.pop_back();
+        reply = answer(command);
+    }
+}
+
+// Returns whether the client has taken all of it.
+bool ControlSocket::send_reply(int client, const ControlReply &reply) {
     const std::string whole =
         std::to_string(static_cast<int32_t>(reply.code)) + " " + std::to_string(reply.text.size()) + "\n" + reply.text;
     std::string_view rest = whole;
     const int64_t read_by = now_ms() + kPatienceMs;
     while (!rest.empty() && wait_for(client, POLLOUT, read_by) && send_some(client, rest)) {
     }
+    return rest.empty();
 }
 
 static Status no_answer(const std::string &path, Nanos timeout) {
@@ -233,15 +296,12 @@ static Status no_answer(const std::string &path, Nanos timeout) {
             "control socket \"" + path + "\": no answer within " + std::to_string(timeout / kMillisecond) + " ms"};
 }
 
-Result<ControlReply> control_call(const std::string &path, const std::string &command, Nanos timeout) {
+static Result<Descriptor> connect_to_socket(const std::string &path, Nanos timeout) {
     const Result<sockaddr_un> place = place_of(path);
     if (!place.ok()) {
         return Status(place.status().code(), place.status().message());
     }
-    if (Status valid = check_control_command(command); !valid.ok()) {
-        return valid;
-    }
-    const Descriptor node(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    Descriptor node(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
     const Nanos patience = std::max<Nanos>(timeout, kMillisecond);
     const timeval most = {patience / kSecond, patience % kSecond / kMicrosecond};
     setsockopt(node.get(), SOL_SOCKET, SO_SNDTIMEO, &most, sizeof most);  // also limits connect()
@@ -253,23 +313,73 @@ Result<ControlReply> control_call(const std::string &path, const std::string &co
         const Status why = failed(path, nobody ? "no node listens there" : "cannot be used", errno);
         return Status(nobody ? Code::NOT_FOUND : Code::IO, why.message());
     }
+    return node;
+}
+
+// Sends a command, and reads until its reply is complete or the connection ends.
+static Result<ControlReply> exchange_at_socket(int node, const std::string &path, const std::string &command,
+                                               Nanos timeout) {
     const int64_t deadline = now_ms() + timeout / kMillisecond;
     const std::string line = command + "\n";
     std::string_view rest = line;
     std::string raw;
-    bool open = true;
-    while (open && raw.size() <= kMaxReply + kMaxHead) {
-        pollfd waiting = {node.get(), static_cast<short>(rest.empty() ? POLLIN : POLLOUT), 0};
+    for (bool open = true;;) {
+        if (Result<ControlReply> reply = read_reply(raw, path);
+            reply.ok() || !open || raw.size() > kMaxReply + kMaxHead) {
+            return reply;
+        }
+        pollfd waiting = {node, static_cast<short>(rest.empty() ? POLLIN : POLLOUT), 0};
         const int64_t left = deadline - now_ms();
         const int ready = left <= 0 ? 0 : poll(&waiting, 1, static_cast<int>(std::min<int64_t>(left, INT32_MAX)));
         if (ready == 0) {
             return no_answer(path, timeout);
         }
         if (ready > 0) {
-            open = rest.empty() ? receive_some(node.get(), raw) : send_some(node.get(), rest);
+            open = rest.empty() ? receive_some(node, raw) : send_some(node, rest);
         }
     }
-    return read_reply(raw, path);
+}
+
+Result<ControlReply> control_call(const std::string &path, const std::string &command, Nanos timeout) {
+    if (Status valid = check_control_command(command); !valid.ok()) {
+        return valid;
+    }
+    Result<Descriptor> node = connect_to_socket(path, timeout);
+    return node.ok() ? exchange_at_socket(node.value().get(), path, command, timeout) : std::move(node.status());
+}
+
+Result<std::unique_ptr<SocketSession>> SocketSession::open(const std::string &path, Nanos timeout) {
+    Result<Descriptor> node = connect_to_socket(path, timeout);
+    Result<ControlReply> reply =
+        node.ok() ? exchange_at_socket(node.value().get(), path, kSessionCommand, timeout) : std::move(node.status());
+    if (!reply.ok()) {
+        return std::move(reply.status());
+    }
+    if (reply.value().code != Code::OK) {
+        return Status(reply.value().code, "control socket \"" + path + "\": " + reply.value().text);
+    }
+    auto session = std::make_unique<SocketSession>();
+    session->path_ = path;
+    session->node_ = std::move(node.value());
+    return session;
+}
+
+Result<ControlReply> SocketSession::call(const std::string &command, Nanos timeout) {
+    const std::string ended = "control socket \"" + path_ + "\": the connection has ended";
+    if (command.find('\n') != std::string::npos) {
+        return Status(Code::BAD_VALUE, "a command is one line");
+    }
+    if (node_.get() < 0) {
+        return Status(Code::NOT_FOUND, ended);
+    }
+    Result<ControlReply> reply = exchange_at_socket(node_.get(), path_, command, timeout);
+    if (reply.ok()) {
+        return reply;
+    }
+    node_ = Descriptor();  // a late reply would be taken for that of the next command
+    return reply.status().code() == Code::TIMEOUT
+               ? std::move(reply.status())
+               : Status(Code::OUTCOME_UNKNOWN, ended + "; the command may or may not have run");
 }
 
 }  // namespace motet

@@ -4,6 +4,7 @@
 
 #include "core/base/config/value.h"
 #include "core/base/text.h"
+#include "core/features/contract/schemas_of.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/selection.h"
 #include "core/local/actor/system.h"
@@ -26,7 +27,36 @@ static Result<std::map<std::string, std::string>> arguments_of_ask(std::string_v
     return values;
 }
 
-std::optional<Result<std::string>> OperatorAsks::answer(std::string_view line) {
+static Result<Nanos> timeout_of_ask(const std::string &milliseconds) {
+    constexpr int64_t kLongestAskMs = 24 * 3600 * 1000;
+    const int64_t timeout_ms = parse_integer(milliseconds).value_or(0);
+    if (timeout_ms <= 0 || timeout_ms > kLongestAskMs) {
+        return Status(Code::INVALID, "timeout " + excerpt(milliseconds) + ": expected milliseconds, at most a day");
+    }
+    return timeout_ms * kMillisecond;
+}
+
+OperatorAsks::OperatorAsks(System &system, std::function<bool()> is_wanted)
+    : system_(system), is_wanted_(std::move(is_wanted)), longest_command_(longest_command(system.config())) {}
+
+// A byte of a payload can take three in a command.
+size_t OperatorAsks::longest_command(const Config &config) {
+    return 3 * static_cast<size_t>(config.size("remote.max-message-size")) + kMaxControlCommand;
+}
+
+std::optional<ControlReply> OperatorAsks::answer(std::string_view line) {
+    std::optional<Result<std::string>> done =
+        line.size() > longest_command_
+            ? Status(Code::TOO_LARGE, "the command does not fit remote.max-message-size of the member")
+            : carry_out(line);
+    if (!done) {
+        return std::nullopt;
+    }
+    return done->ok() ? ControlReply{Code::OK, std::move(done->value())}
+                      : ControlService::refusal(line, done->status());
+}
+
+std::optional<Result<std::string>> OperatorAsks::carry_out(std::string_view line) {
     const std::string_view command = take_command_word(line);
     if (command == "ask") {
         return ask(line);
@@ -34,23 +64,47 @@ std::optional<Result<std::string>> OperatorAsks::answer(std::string_view line) {
     if (command == "find") {
         return find(line);
     }
+    if (command == "schemas") {
+        return schemas(line);
+    }
     return command == "next" ? std::optional(next()) : std::nullopt;
 }
 
+Result<std::string> OperatorAsks::schemas(std::string_view words) {
+    auto values = arguments_of_ask(words, "node|timeout");
+    Result<Nanos> timeout = values.ok() ? timeout_of_ask(values.value()["timeout"]) : std::move(values.status());
+    return timeout.ok() ? contract::schemas_of(system_, values.value()["node"], timeout.value())
+                        : std::move(timeout.status());
+}
+
 Result<std::string> OperatorAsks::find(std::string_view words) {
-    auto values = arguments_of_ask(words, "path");
+    auto values = arguments_of_ask(words, "path|timeout");
     Result<ActorPath> path = values.ok() ? ActorPath::parse(values.value()["path"]) : std::move(values.status());
     if (!path.ok()) {
         return std::move(path.status());
     }
-    if (Selection::lookup(system_, path.value().elements).empty()) {
-        return Status(Code::NOT_FOUND, "no actor is at the path " + excerpt(path.value().local_text()));
+    Status absent(Code::NOT_FOUND, "no actor is at the path " + excerpt(values.value()["path"]));
+    if (values.value()["path"].starts_with('/')) {
+        return Selection::lookup(system_, path.value().elements).empty() ? std::move(absent)
+                                                                         : Result<std::string>(std::string());
+    }
+    Result<Nanos> timeout = timeout_of_ask(values.value()["timeout"]);
+    Result<Ref> named = timeout.ok() ? system_.resolve(path.value()) : std::move(timeout.status());
+    Result<Ptr<Future>> asked =
+        named.ok() ? Future::ask(*named.value(), types::identify, {}, timeout.value(), {}) : std::move(named.status());
+    if (!asked.ok()) {
+        return std::move(asked.status());
+    }
+    if (Result<std::string> identity = await(asked.value()); !identity.ok()) {
+        return identity;
+    }
+    if (asked.value()->reply()->sender() == nullptr) {
+        return absent;
     }
     return std::string();
 }
 
 Result<std::string> OperatorAsks::ask(std::string_view words) {
-    constexpr int64_t kLongestAskMs = 24 * 3600 * 1000;
     constexpr int64_t kWindowOfOperator = 256;
     end_stream();
     auto arguments = arguments_of_ask(words, "target|type|payload|timeout|stream");
@@ -58,18 +112,17 @@ Result<std::string> OperatorAsks::ask(std::string_view words) {
         return std::move(arguments.status());
     }
     std::map<std::string, std::string> &values = arguments.value();
-    const int64_t timeout_ms = parse_integer(values["timeout"]).value_or(0);
-    if (timeout_ms <= 0 || timeout_ms > kLongestAskMs || values["payload"].size() > kMaxPayloadSize) {
-        return Status(Code::INVALID,
-                      "ask: expected a timeout in milliseconds of at most a day, and a payload that fits");
+    if (values["payload"].size() > kMaxPayloadSize) {
+        return Status(Code::INVALID, "ask: the payload is too large for a message");
     }
-    Result<TypeId> type = system_.types().intern(values["type"]);
+    Result<Nanos> timeout = timeout_of_ask(values["timeout"]);
+    Result<TypeId> type = timeout.ok() ? system_.types().intern(values["type"]) : std::move(timeout.status());
     Result<Ref> target = type.ok() ? system_.resolve(values["target"]) : std::move(type.status());
     if (!target.ok()) {
         return std::move(target.status());
     }
     const Bytes payload(reinterpret_cast<const uint8_t *>(values["payload"].data()), values["payload"].size());
-    AskOptions options(timeout_ms * kMillisecond);
+    AskOptions options(timeout.value());
     if (values["stream"] != "on") {
         return await(Future::ask(*target.value(), type.value(), payload, options, {}));
     }

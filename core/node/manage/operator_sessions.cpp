@@ -11,10 +11,8 @@
 
 namespace motet {
 
-// A byte of a payload can take three in a command.
 OperatorSessions::OperatorSessions(System &system, Remoting &remoting, Ptr<TableKeys> keys, ControlService service)
-    : system_(system), remoting_(remoting),
-      longest_command_(3 * static_cast<size_t>(system.config().size("remote.max-message-size")) + kMaxControlCommand),
+    : system_(system), remoting_(remoting), longest_command_(OperatorAsks::longest_command(system.config())),
       keys_(std::move(keys)), service_(std::move(service)) {}
 
 void OperatorSessions::close() {
@@ -145,13 +143,8 @@ void OperatorSessions::serve(InboundId inbound) {
     if (service) {
         OperatorAsks asks(system_, [this, inbound] { return is_wanted(inbound); });
         while (const std::optional<std::string> command = await_command(inbound)) {
-            std::optional<Result<std::string>> asked =
-                command->size() > longest_command_
-                    ? Status(Code::TOO_LARGE, "the command does not fit remote.max-message-size of the member")
-                    : asks.answer(*command);
-            const ControlReply done = !asked        ? answer(*command, *service)
-                                      : asked->ok() ? ControlReply{Code::OK, std::move(asked->value())}
-                                                    : ControlService::refusal(*command, asked->status());
+            std::optional<ControlReply> asked = asks.answer(*command);
+            const ControlReply done = asked ? std::move(*asked) : answer(*command, *service);
             lock.lock();
             sessions_.at(inbound).stage = Session::Stage::reading;
             lock.unlock();
