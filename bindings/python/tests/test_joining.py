@@ -1,6 +1,8 @@
-"""A node that has begun alone gets a second one. All in simulated time."""
+"""A node that has begun alone gets a second one, and the log explains a join. All in simulated time."""
 
 import asyncio
+import logging
+import re
 
 import pytest
 
@@ -11,6 +13,7 @@ QUIET = {"log.level": "off"}
 FIRST, SECOND, THIRD = (f"motet.tcp://motet@10.0.0.{number}:2551" for number in (1, 2, 3))
 SEEDED = {**QUIET, "cluster.seed-nodes": FIRST}
 KEYS = range(12)
+ADDRESS = r"motet\.tcp://motet@10\.0\.0\.(\d):2551"
 
 
 class Account(motet.Entity, name="accounts"):
@@ -129,7 +132,7 @@ def test_a_node_with_a_seed_is_refused_by_several_that_their_store_has_joined():
     async def story(kit):
         first, second = host(), host()
         assert await deposit(second) == {1}
-        with pytest.raises(motet.Error, match="has no seed nodes"):
+        with pytest.raises(motet.Error, match="has no seed nodes.* or none if they have none"):
             await host(SEEDED).cluster.wait_up()
         assert await deposit(first) == {2}
 
@@ -150,3 +153,71 @@ def test_the_cluster_that_a_seed_node_has_left_is_a_rival(partitions):
         assert await deposit(first) == {2}
 
     simulate(story)
+
+
+class Log(logging.Handler):
+    """The lines of the category cluster, with each address cut to its last number. A real thread writes them, so they
+    are complete only when their system is closed."""
+
+    text = ""
+
+    def emit(self, record):
+        self.text += re.sub(ADDRESS, r"\1", record.getMessage()) + "\n"
+
+    def start(self, settings):
+        logger = logging.Logger("engine")
+        logger.addHandler(self)
+        return motet.System({**QUIET, "log.category.cluster": "debug", **settings}, log=logger)
+
+    def expect(self, *texts):
+        """Checks that it has these texts, in this order."""
+        assert re.search(".*".join(map(re.escape, texts)), self.text, re.DOTALL), self.text
+
+
+def test_the_debug_log_explains_a_join_by_a_seed_node():
+    seed, joiner = Log(), Log()
+
+    async def story(kit):
+        async with seed.start({}) as first:
+            first.host(Account)
+            await first.cluster.wait_up()
+            async with joiner.start({"cluster.seed-nodes": FIRST}) as second:
+                await second.cluster.wait_up()
+
+    simulate(story)
+    seed.expect(
+        "joins the programs that use its store",
+        "is the oldest one in the table",
+        "leaves the cluster of its store, in which it is alone, to be the seed node of 2",
+        "starts a cluster, because it joins only itself",
+        "2 asks for a cluster, and this node offers its own",
+        "this node admits 2",
+    )
+    joiner.expect("asks for a cluster at 1", "1 offers the cluster", "asks 1 to admit", "1 has admitted")
+
+
+def test_the_debug_log_explains_a_join_by_a_table():
+    joiner, table = Log(), {"cluster.url": "sqlite:shop.db"}
+
+    async def story(kit):
+        await motet.System(QUIET | table).cluster.wait_up()
+        async with joiner.start(table) as second:
+            await second.cluster.wait_up()
+
+    simulate(story)
+    joiner.expect("adds its row to the table", "asks 1 to admit it, which is older", "1 has admitted")
+
+
+def test_the_debug_log_says_once_a_minute_why_a_node_waits():
+    log = Log()
+
+    async def story(kit):
+        async with log.start({"cluster.seed-nodes": f"{FIRST},{SECOND},{THIRD},motet.tcp://motet@10.0.0.4:2551"}):
+            motet.System(QUIET)
+            await asyncio.sleep(170)
+
+    simulate(story)
+    log.expect("2 has no cluster")
+    for text in "asks for a cluster at 2, 3, 4", "because 3 of the 4 seed nodes must", "cannot reach 3: ":
+        assert log.text.count(text) == 3, log.text
+    assert log.text.count("\n") < 25

@@ -75,7 +75,7 @@ class Cluster::Daemon final : public Behavior {
             return Code::UNHANDLED;
         }
         cluster_->feed([&](Membership &, Now now) MOTET_REQUIRES(cluster_->mutex_) {
-            if (cluster_->default_.yields_to(*cluster_->machine_, envelope.payload())) {
+            if (cluster_->default_.yields_to(*cluster_->machine_, *from, envelope.payload())) {
                 cluster_->take_effects(now);
                 (void)cluster_->machine_->join(now, {cluster_->instance_.address});
             }
@@ -175,6 +175,9 @@ template <typename Input> void Cluster::feed(Input input) {
 }
 
 void Cluster::take_effects(Now now) {
+    if (std::string reason = default_.take_reason(); !reason.empty()) {
+        work_.emplace_back(Effect(WriteLog{LogLevel::debug, std::move(reason)}));
+    }
     for (Effect &effect : machine_->take_effects()) {
         readiness_.on_effect(effect);
         changed_.notify_all();

@@ -12,6 +12,7 @@ static bool stays_alone(const Membership &machine) {
 void DefaultCluster::found(Membership &machine, Now now) {
     if (choice_ == Choice::none && machine.join(now, {machine.self().address}).ok()) {  // it fails with a table
         choice_ = Choice::own;
+        reason_ = "this node hosts entities in a cluster of its own, because its settings name none";
     }
     is_host_ = is_host_ || choice_ == Choice::own || choice_ == Choice::store;
 }
@@ -23,6 +24,7 @@ bool DefaultCluster::may_join_store(const Membership &machine) const {
 void DefaultCluster::join_store(Membership &machine) {
     if (may_join_store(machine)) {
         choice_ = Choice::store;
+        reason_ = "this node joins the programs that use its store, because its settings name no cluster";
         machine.succession().change_settings(*of_store_);
     }
 }
@@ -45,12 +47,13 @@ std::optional<Status> DefaultCluster::before_join(Membership &machine, const std
         return Status();
     }
     if (choice_ == Choice::store && check_seeds(seeds, self).ok()) {
+        reason_ = "this node leaves the cluster of its store, because it was told to join seed nodes";
         machine.succession().change_settings(own_);
     }
     return std::nullopt;
 }
 
-bool DefaultCluster::yields_to(Membership &machine, Bytes bytes) {
+bool DefaultCluster::yields_to(Membership &machine, const Address &from, Bytes bytes) {
     if (choice_ != Choice::store || !is_host_ || !stays_alone(machine)) {
         return false;
     }
@@ -59,6 +62,7 @@ bool DefaultCluster::yields_to(Membership &machine, Bytes bytes) {
     if (!hello || hello->system != machine.self().address.system) {
         return false;
     }
+    reason_ = "this node leaves the cluster of its store, in which it is alone, to be the seed node of " + from.text();
     machine.succession().change_settings(own_);
     on_joined();
     return true;

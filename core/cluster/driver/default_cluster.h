@@ -4,6 +4,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/byte_buffer.h"
@@ -29,7 +31,10 @@ class DefaultCluster {
 
     // Returns true if another node uses this one as its seed node, and so wants that kind of cluster. The machine then
     // has a successor, which must join itself.
-    bool yields_to(Membership &machine, Bytes packet);
+    bool yields_to(Membership &machine, const Address &from, Bytes packet);
+
+    // Returns once why the kind of cluster has changed, for the log; otherwise an empty text.
+    std::string take_reason() { return std::exchange(reason_, {}); }
 
   private:
     enum class Choice : uint8_t { none, program, own, store };
@@ -38,6 +43,7 @@ class DefaultCluster {
     const std::optional<ClusterSettings> of_store_;
     Choice choice_ = Choice::none;
     bool is_host_ = false;  // of entities, in a cluster that the program has not asked for
+    std::string reason_;
 };
 
 }  // namespace motet

@@ -71,6 +71,7 @@ void Admission::on_vetted(Now now, const VetJoiner &request, const Status &decis
 }
 
 void Admission::admit(Now now, const Packet &packet, const Address &from, const Member &joiner) {
+    node_.explain(now, "this node admits " + from.text());
     add(now, joiner);
     node_.send(from, packet.from,
                compose_welcome(node_.state(), node_.cluster(), packet.from, takeover_.may_still_act(now)));

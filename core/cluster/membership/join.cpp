@@ -28,6 +28,7 @@ void JoinProcess::start(const Address &self, const std::vector<Address> &seeds, 
     without_cluster_.clear();
     asked_by_.clear();
     refused_by_.clear();
+    forgiven_.clear();
     lacks_reason_ = false;
     may_found_ = !seeds.empty() && seeds.front() == self;
     discovers_ = false;
@@ -42,6 +43,7 @@ void JoinProcess::start_discovery(Now now) {
     without_cluster_.clear();
     asked_by_.clear();
     refused_by_.clear();
+    forgiven_.clear();
     lacks_reason_ = false;
     may_found_ = false;
     discovers_ = true;
@@ -94,7 +96,7 @@ JoinProcess::Effects JoinProcess::advance(Now now) {
         next_attempt_ = now.mono;
     }
     if (!refused_by_.empty() && now.mono >= forgives_at_) {
-        refused_by_.clear();
+        forgiven_ = std::exchange(refused_by_, {});
         found_from_ = now.mono;
     }
     std::erase_if(without_cluster_, [&](const auto &entry) {  // it may have ended, or found a cluster
@@ -146,6 +148,7 @@ std::string JoinProcess::situation() const {
                  : refused_by_.count(contact) != 0      ? " has refused it"
                  : failure != failures_.end()           ? " cannot be reached (" + failure->second.reason + ")"
                  : without_cluster_.count(contact) != 0 ? " has no cluster"
+                 : forgiven_.contains(contact)          ? " has refused it before"
                                                         : " does not answer");
     }
     if (phase_ == Phase::looking && may_found_ && refused_by_.empty() && without_cluster() < needed()) {
@@ -153,6 +156,28 @@ std::string JoinProcess::situation() const {
                 (discovers_ ? " discovered nodes run" : " seed nodes run");
     }
     return text.empty() ? "no node is left to ask" : text;
+}
+
+std::string JoinProcess::reason_to_wait(Now now) const {
+    const std::string nodes = discovers_ ? " discovered nodes" : " seed nodes";
+    if (!may_found_) {
+        return discovers_ ? "the discovery must find it among at least " + std::to_string(settings_.required_contacts) +
+                                " nodes (cluster.discovery.required-contacts)"
+                          : "only the first seed node does that";
+    }
+    if (!is_founder()) {
+        return "a node with a lower address does that";
+    }
+    if (!refused_by_.empty()) {
+        return "a node that may have one has refused it";
+    }
+    if (without_cluster() < needed()) {
+        return std::to_string(needed()) + " of the " + std::to_string(seeds_.size()) + nodes +
+               " must first answer that they have none";
+    }
+    return now.mono - found_from_ < settings_.listening
+               ? "a running cluster may still contact it"
+               : "the silent" + nodes + " still have time to answer (cluster.seed-contact-timeout)";
 }
 
 bool JoinProcess::reaches_none() const {

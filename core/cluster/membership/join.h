@@ -54,6 +54,8 @@ class JoinProcess {
 
     // Returns which nodes have not replied, and the replies of the others.
     std::string situation() const;
+    // Returns why this node does not found a cluster while it looks for one.
+    std::string reason_to_wait(Now now) const;
     // Returns whether the last attempt to connect has failed for all nodes that are asked.
     bool reaches_none() const;
 
@@ -96,6 +98,7 @@ class JoinProcess {
     std::map<Address, Nanos> without_cluster_;  // and when each has last said so
     std::set<Address> asked_by_;                // as long as this node may found the cluster
     std::set<Address> refused_by_;
+    std::set<Address> forgiven_;           // those that have refused, and are asked again
     std::map<Address, Failure> failures_;  // of connections
     bool lacks_reason_ = false;            // the last complaint knew no failure
     bool may_found_ = false;

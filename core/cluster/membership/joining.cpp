@@ -1,6 +1,7 @@
 #include "core/cluster/membership/joining.h"
 
 #include "core/base/assertion.h"
+#include "core/base/text.h"
 #include "core/cluster/membership/gossip.h"
 
 namespace motet {
@@ -30,6 +31,7 @@ Status Joining::join(Now now, const std::vector<Address> &seeds) {
     seeds_.set(seeds);
     if (seeds == std::vector{self}) {  // a request to found a cluster
         process_.cancel();
+        node_.explain(now, "this node starts a cluster, because it joins only itself");
         found_cluster(now);
     } else {
         process_.start(self, seeds, now);
@@ -40,6 +42,10 @@ Status Joining::join(Now now, const std::vector<Address> &seeds) {
 void Joining::on_discovered(Now now, std::vector<Address> addresses) {
     if (seeds_.lack_majority()) {  // a lookup that finds fewer nodes must not make a minority enough
         return;
+    }
+    if (process_.active()) {
+        const std::string found = joined(addresses, ", ", [](const Address &address) { return address.text(); });
+        node_.explain(now, "the discovery has found " + (found.empty() ? "no node" : found));
     }
     seeds_.set(std::move(addresses));
     process_.discovered(node_.self().address, seeds_.addresses(), now);
@@ -56,12 +62,19 @@ void Joining::run(Now now) {
         node_.want(LookUp{});
     }
     if (effects.found) {
+        node_.explain(now, "this node starts a cluster, because it is the first seed node, and most of them have none");
         found_cluster(now);
     }
     for (const Address &seed : effects.hello) {
         node_.send(seed, 0, seeds_.hello(now));
     }
+    if (!effects.found && !effects.hello.empty()) {
+        const std::string asked = joined(effects.hello, ", ", [](const Address &seed) { return seed.text(); });
+        node_.explain(now, "this node asks for a cluster at " + asked);
+        node_.explain(now, "this node does not start a cluster itself, because " + process_.reason_to_wait(now));
+    }
     if (effects.join) {
+        node_.explain(now, "this node asks " + effects.join->text() + " to admit it");
         node_.send(*effects.join, 0, request());
     }
     if (effects.given_up) {
@@ -94,6 +107,7 @@ void Joining::on_hello(Now now, const Packet &packet, const Address &from, const
     const Member *own = node_.own();
     if (!hello.cluster.zero() && !own && process_.active()) {
         if (process_.asks(from) || seeds_.are_shared_with(from, hello.seeds)) {
+            node_.explain(now, from.text() + " invites this node to the cluster " + hello.cluster.text());
             process_.invited(from, hello.cut_off, now);  // a cluster has found this node first
             run(now);
         }
@@ -109,6 +123,12 @@ void Joining::on_hello(Now now, const Packet &packet, const Address &from, const
         }
         process_.asked(from);
         const bool can_admit = own && seeds_.is_sought_by(from, hello.seeds);
+        if (hello.cluster.zero()) {
+            node_.explain(now, from.text() + " asks for a cluster, and this node " +
+                                   (can_admit ? "offers its own"
+                                    : own     ? "does not offer its own, because the two have no seed node in common"
+                                              : "has none"));
+        }
         node_.send(from, packet.from, Offer{can_admit, node_.cluster(), {}, takeover_.is_cut_off(now)});
     }
 }
@@ -116,6 +136,12 @@ void Joining::on_hello(Now now, const Packet &packet, const Address &from, const
 void Joining::on_offer(Now now, const Address &from, const Offer &offer) {
     if (!offer.note.empty() && process_.asks(from)) {
         admission_.warn(now, "the configuration of this node differs from that of " + from.text() + ": " + offer.note);
+    }
+    if (process_.asks(from)) {
+        node_.explain(now, from.text() + (offer.member ? " offers the cluster " + offer.cluster.text() +
+                                                             (offer.cut_off ? ", but is cut off from its quorum" : "")
+                                          : offer.cluster.zero() ? " has no cluster"
+                                                                 : " has a cluster with other seed nodes"));
     }
     if (offer.member) {
         process_.offered(from, offer.cut_off, now);
@@ -138,6 +164,7 @@ bool Joining::check_welcome(Now now, const Packet &packet, const Address &from, 
     }
     process_.cancel();
     node_.set_cluster(gossip.cluster);
+    node_.explain(now, from.text() + " has admitted this node");
     return true;
 }
 

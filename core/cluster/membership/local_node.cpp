@@ -53,6 +53,14 @@ void LocalNode::report_refusal(const Address &address, Code code, const std::str
     want(EmitEvent{std::move(event)});
 }
 
+void LocalNode::explain(Now now, std::string text) {
+    constexpr size_t kMostInMinute = 50;
+    std::erase_if(explained_, [now](const auto &line) { return now.mono - line.second >= 60 * kSecond; });
+    if (explained_.size() < kMostInMinute && explained_.try_emplace(text, now.mono).second) {
+        log(LogLevel::debug, std::move(text));
+    }
+}
+
 void LocalNode::ignore(Now now, IgnoredPackets::Reason reason, const Address &from, const std::string &what) {
     // Late packets come from and to nodes that have just ended.
     const bool usual = reason == IgnoredPackets::Reason::not_for_us || reason == IgnoredPackets::Reason::not_a_member;

@@ -2,6 +2,7 @@
 // effects that the driver has to carry out.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -81,6 +82,10 @@ class LocalNode {
     void report_refusal(const Address &address, Code code, const std::string &text);
     std::vector<Effect> take_effects() { return std::exchange(effects_, {}); }
 
+    // Logs a step of a join, of this node or another, at the level debug. Attempts repeat twice a second, so an equal
+    // line comes only once a minute. Other nodes can cause these lines, so their number in a minute is limited too.
+    void explain(Now now, std::string text);
+
     // Counts a packet that has no effect, and logs the reason.
     void ignore(Now now, IgnoredPackets::Reason reason, const Address &from, const std::string &what);
     const IgnoredPackets &ignored() const { return ignored_; }
@@ -98,6 +103,7 @@ class LocalNode {
     bool ended_ = false;
     std::vector<Effect> effects_;
     IgnoredPackets ignored_;
+    std::map<std::string, Nanos> explained_;  // the lines of the last minute, with their times
 };
 
 }  // namespace motet

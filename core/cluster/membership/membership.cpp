@@ -252,6 +252,9 @@ void Membership::settle(Now now) {
 
 void Membership::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
     if (code == Code::UNREACHABLE) {
+        if (!node_.own() && !ended()) {
+            node_.explain(now, "this node cannot reach " + by.text() + ": " + reason);
+        }
         suspicions_.on_link_lost(now, by);
         joining_.on_link_lost(now, by, reason);
         return;

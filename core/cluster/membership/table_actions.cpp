@@ -269,11 +269,21 @@ void TableActions::join(Now now) {
         node_.set_cluster(cluster_of_table(table, node_.self().address.system));
         node_.state().apply(own_entry_.newcomer(), now.mono);
         node_.log(LogLevel::info, "this node is the oldest one in the table of members");
-    } else if (own && now.mono >= next_attempt_ && !find_missing_elder()) {
+    } else if (!own) {
+        node_.explain(now,
+                      "this node adds its row to the table of members, in the database of cluster.url or its store");
+    } else if (const MemberRow *missing = find_missing_elder()) {
+        node_.explain(now, "this node was removed before, and waits until " + missing->address +
+                               " answers it or has no row in the table of members");
+    } else if (now.mono >= next_attempt_) {
         next_attempt_ = now.mono + settings.retry_interval;
         const auto older = static_cast<uint64_t>(own - table.rows.data());
-        send(table.rows[attempts_++ % 2 == 0 ? 0 : node_.random().below(older)],
-             Join{kClusterProtocol, own_entry_.newcomer(), node_.settings().requirements});
+        const MemberRow &asked = table.rows[attempts_++ % 2 == 0 ? 0 : node_.random().below(older)];
+        node_.explain(now,
+                      asked.address == own->address
+                          ? "this node waits until the row of an earlier process at its address has expired"
+                          : "this node asks " + asked.address + " to admit it, which is older in the table of members");
+        send(asked, Join{kClusterProtocol, own_entry_.newcomer(), node_.settings().requirements});
     }
 }
 
@@ -337,9 +347,12 @@ void TableActions::send(const MemberRow &to, const Body &body) {
 bool TableActions::intercepts(Now now, const Packet &packet, const Address &from) {
     if (packet.to != node_.self().uid) {
         if (std::holds_alternative<Hello>(packet.body)) {
-            node_.send(
-                from, packet.from,
-                Refusal{Code::INCOMPATIBLE, "this cluster has no seed nodes; set cluster.url as its members do"});
+            node_.explain(now, "this node refuses " + from.text() +
+                                   ", which takes it for a seed node, because its cluster has a table of members");
+            node_.send(from, packet.from,
+                       Refusal{Code::INCOMPATIBLE,
+                               "this cluster has no seed nodes, because its members meet in a database; "
+                               "use the same cluster.url as they do, or none if they have none"});
         }
         return true;
     }
@@ -388,6 +401,9 @@ bool TableActions::check_gossip(Now now, const Packet &packet, const Address &fr
         const std::optional<Member> own = member_in(gossip, node_.self().uid);
         const bool is_welcome = gossip.welcome && own && !own->gone() && has_row(packet.from, from);
         node_.set_cluster(is_welcome ? gossip.cluster : Id128());
+        if (is_welcome) {
+            node_.explain(now, from.text() + " has admitted this node");
+        }
         return is_welcome;
     }
     const Member *sender = state.known(packet.from);

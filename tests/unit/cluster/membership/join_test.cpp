@@ -193,6 +193,7 @@ TEST(JoinProcess, ARefusingNodeIsAskedAgainAfterAPause) {
     EXPECT_FALSE(meanwhile.found);  // there is a cluster, although it has refused this node
     EXPECT_EQ(join.advance(at(11)).hello, (std::vector<Address>{kOne, kTwo}));
     EXPECT_FALSE(join.refused_by_all());
+    EXPECT_TRUE(join.situation().starts_with(kOne.text() + " has refused it before, ")) << join.situation();
     join.refused(kOne, at(29));
     join.refused(kTwo, at(29));
     EXPECT_TRUE(join.advance(at(30)).given_up);

@@ -421,7 +421,7 @@ TEST(Membership, JoiningOnAMachineWithALongUptimeIsNotAPause) {
     Membership &two = wire.add(2, seeded({1}));
     wire.run(5 * kSecond);
     EXPECT_EQ(status_at(two, 2), MemberStatus::up);
-    EXPECT_EQ(wire.count<WriteLog>(two), 0u);
+    EXPECT_EQ(wire.count_complaints(two), 0u);
 }
 
 TEST(Membership, WaitingForAClusterIsNotAPause) {
@@ -431,7 +431,7 @@ TEST(Membership, WaitingForAClusterIsNotAPause) {
     wire.add(1, seeded({1}));
     wire.run(5 * kSecond);
     EXPECT_EQ(status_at(two, 2), MemberStatus::up);
-    EXPECT_EQ(wire.count<WriteLog>(two), 0u);
+    EXPECT_EQ(wire.count_complaints(two), 0u);
 }
 
 }  // namespace membership_test

@@ -74,6 +74,18 @@ class Wire {
         }
     }
 
+    // Counts the lines of the log above the level debug.
+    size_t count_complaints(const Membership &machine) {
+        size_t count = 0;
+        for (const Node &node : nodes_) {
+            for (const Effect &effect : node.effects) {
+                const auto *line = std::get_if<WriteLog>(&effect);
+                count += node.machine.get() == &machine && line && line->level > LogLevel::debug ? 1 : 0;
+            }
+        }
+        return count;
+    }
+
     template <typename Wanted> size_t count(const Membership &machine) {
         size_t count = 0;
         for (const Node &node : nodes_) {
