@@ -290,6 +290,38 @@ def test_followers_continue_when_the_host_crashes():
     kit.run(story())
 
 
+# Only real nodes have keys, by which a member knows a client. One host has all keys, so the other one forwards.
+def test_the_follows_of_a_client_count_toward_its_limit_of_streams(tmp_path):
+    settings = {"log.level": "off", "cluster.url": f"sqlite:{tmp_path}/chat.db", "remote.clients.max-streams": 3}
+
+    async def begin(client, key):
+        """Returns the stream after its first row, or the code of its error."""
+        rows = motet.follow(client.entity(Chat, key).lines)
+        try:
+            await anext(rows)
+        except motet.Error as error:
+            return error.code
+        return rows
+
+    async def story():
+        async with motet.System(settings) as first, motet.System(settings) as second:
+            for system in first, second:
+                system.host(motet.durable(Chat, followed=["lines"]), partitions=1, open_to_clients=["follow.lines"])
+                await system.cluster.wait_up()
+            await asyncio.gather(*(second.entity(Chat, key).say("a") for key in range(20)))
+            async with motet.System({**settings, "cluster.client.enabled": True}) as client:
+                streams = [await begin(client, key) for key in range(20)]
+                assert streams[3:] == [Code.QUEUE_FULL] * 17
+                for key, rows in enumerate(streams[:3]):
+                    await first.entity(Chat, key).say("b")
+                    assert (await anext(rows)).value.text == "b"
+                await streams[0].aclose()
+                while await begin(client, 3) is Code.QUEUE_FULL:
+                    await asyncio.sleep(0.05)
+
+    asyncio.run(asyncio.wait_for(story(), 120))
+
+
 def test_following_fails_at_a_gap_and_without_the_consent_of_the_host():
     async def trim(chat):
         chat.lines.trim(2)

@@ -294,7 +294,7 @@ Name read_name(ByteReader &reader, bool literal, bool is_ask = false) {
 }
 
 size_t terms_size(const CallTerms &call) {
-    return sizeof(uint64_t) * (call.time_left == 0 ? 0 : call.items == 0 ? 1 : call.client == 0 ? 3 : 4);
+    return sizeof(uint64_t) * (call.time_left == 0 ? 0 : call.client != 0 ? 4 : call.items == 0 ? 1 : 3);
 }
 
 Problem read_terms(Bytes content, CallTerms &call) {

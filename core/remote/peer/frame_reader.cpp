@@ -8,6 +8,7 @@
 #include "core/local/actor/path.h"
 #include "core/local/actor/selection.h"
 #include "core/local/message/decode.h"
+#include "core/local/message/follow.h"
 #include "core/local/message/post.h"
 #include "core/remote/lane/shared_payload.h"
 #include "core/remote/peer/hold_requests.h"
@@ -271,7 +272,15 @@ void FrameReader::set_hops(Envelope &envelope, std::string_view hops) const {
 
 // Returns whether a limit for clients can apply to a message. Most messages need no further look.
 static bool is_limited(const Envelope &envelope) {
-    return envelope.type() == types::post || is_stream(envelope.sender());
+    return envelope.type() == types::post || envelope.type() == types::follow || is_stream(envelope.sender());
+}
+
+static RemoteCalls::Page page_asked_by(const Envelope &envelope) {
+    if (envelope.type() != types::follow) {
+        return RemoteCalls::Page::none;
+    }
+    const std::optional<FollowFields> cursor = decode<FollowFields>(envelope.payload());
+    return cursor && cursor->continues ? RemoteCalls::Page::further : RemoteCalls::Page::first;
 }
 
 // Delivers a message if the peer may send it. path: of the target. lane: has its baggage; none for a large message.
@@ -349,7 +358,7 @@ Status FrameReader::charge_client(const Envelope &envelope) {
         !open.ok()) {
         return open;
     }
-    Status admitted = call ? node_.calls.admit(*call) : Status();
+    Status admitted = call ? node_.calls.admit(*call, page_asked_by(envelope)) : Status();
     if (!admitted.ok() || rights_ != Rights::client || envelope.type() != types::post) {
         return admitted;
     }

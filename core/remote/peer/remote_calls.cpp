@@ -25,7 +25,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
           Call(*this, caller.system->clock(), now,
                now + static_cast<Nanos>(std::min<uint64_t>(terms.time_left, kMaxDelay)), {terms.items, terms.bytes},
                nullptr),
-          calls_(calls), client_(terms.items > 0 ? terms.client : 0) {
+          calls_(calls), client_(terms.client) {
         const std::lock_guard lock(calls.mutex_);
         entry_ = calls.calls_.emplace(Key{key_of_peer(caller), ask, ++calls.arrivals_}, this).first;
     }
@@ -35,22 +35,17 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
             return;
         }
         const std::lock_guard lock(calls_.mutex_);
-        calls_.calls_.erase(entry_);
-        if (const auto open = calls_.streams_.find(client_); open != calls_.streams_.end()) {
-            open->second.erase(this);
-            if (open->second.empty()) {
-                calls_.streams_.erase(open);
-            }
-        }
+        unlist();
     }
 
-    // Returns nullptr unless the call is the stream of a client.
+    // Returns nullptr unless the call is from a client, and is a stream or asks for a page of a follow.
     static RemoteCall *of_client(Call &call) {
-        auto *remote = call.is_stream() ? dynamic_cast<RemoteCall *>(&call) : nullptr;
-        return remote && remote->client_ != 0 ? remote : nullptr;
+        auto *remote = dynamic_cast<RemoteCall *>(&call);
+        return remote && remote->client_ != 0 && (call.is_stream() || remote->is_for_page_.load()) ? remote : nullptr;
     }
 
     ClientId client() const { return client_; }
+    void note_page() { is_for_page_.store(true); }
     void note_watched() { is_watched_.store(true); }
     bool is_watched() const { return is_watched_.load(); }
     void note_passed_on() { is_passed_on_.store(true); }
@@ -118,10 +113,27 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     }
 
   private:
+    // Returns whether it has counted against the limit of its client.
+    bool unlist() MOTET_REQUIRES(calls_.mutex_) {
+        calls_.calls_.erase(entry_);
+        const auto open = calls_.streams_.find(client_);
+        if (open == calls_.streams_.end()) {
+            return false;
+        }
+        const bool has_counted = open->second.erase(this) > 0;
+        if (open->second.empty()) {
+            calls_.streams_.erase(open);
+        }
+        return has_counted;
+    }
+
     // A garbage collector can keep hundreds of thousands of senders, which would make the table slow.
     Due end_by(TypeId type, Bytes reply) {
+        constexpr Nanos kBetweenPages = 2 * kSecond;
         if (const std::lock_guard lock(calls_.mutex_); !is_stream() && std::exchange(is_listed_, false)) {
-            calls_.calls_.erase(entry_);
+            if (unlist() && type == types::follow_page) {
+                calls_.between_pages_[client_].push_back(peer().system->clock().mono() + kBetweenPages);
+            }
         }
         if (type == types::failure) {
             note_error(decode_failure(reply).code());
@@ -161,6 +173,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     std::atomic<int> unsent_ends_{0};
     std::atomic<bool> is_watched_{false};  // its caller was asked to report its end
     std::atomic<bool> is_passed_on_{false};
+    std::atomic<bool> is_for_page_{false};
     std::atomic<bool> in_pieces_{false};
     std::atomic<bool> is_counted_{false};
 };
@@ -229,7 +242,10 @@ void RemoteCalls::cancel(const std::function<bool(const Call &)> &chosen) {
 // A program can keep the sender of a stream long after its end, for example until a garbage collection, so the count
 // cannot rely on destructors. A stream whose deadline has passed is ended here: only its reader would do that
 // otherwise, and a hostile one could leave the producer waiting while it opens the next.
-Status RemoteCalls::admit(Call &call) {
+Status RemoteCalls::admit(Call &call, Page page) {
+    if (auto *remote = page == Page::none ? nullptr : dynamic_cast<RemoteCall *>(&call)) {
+        remote->note_page();
+    }
     RemoteCall *const fresh = RemoteCall::of_client(call);
     if (!fresh) {
         return {};
@@ -239,7 +255,16 @@ Status RemoteCalls::admit(Call &call) {
     {
         const std::lock_guard lock(mutex_);
         std::set<RemoteCall *> &open = streams_[fresh->client()];
-        if (open.size() >= max_streams_) {
+        std::deque<Nanos> &kept = between_pages_[fresh->client()];
+        kept.erase(kept.begin(), std::ranges::upper_bound(kept, fresh->start()));
+        if (page == Page::further && !kept.empty()) {
+            kept.pop_front();
+        }
+        const size_t limit = max_streams_ - std::min(kept.size(), max_streams_);
+        if (kept.empty()) {
+            between_pages_.erase(fresh->client());
+        }
+        if (open.size() >= limit) {
             for (auto each = open.begin(); each != open.end();) {
                 RemoteCall &stream = **each;
                 const Code status = stream.status();
@@ -249,7 +274,7 @@ Status RemoteCalls::admit(Call &call) {
                 each = stream.is_open_here(status) ? std::next(each) : open.erase(each);
             }
         }
-        has_room = open.size() < max_streams_;
+        has_room = open.size() < limit;
         if (has_room) {
             open.insert(fresh);
         }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <array>
+#include <deque>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -50,9 +51,12 @@ class RemoteCalls {
     // Returns the sender of an ask that has arrived. caller: the node of the ask. from: the node that has sent it.
     Ref open(Peer &caller, const Peer &from, uint64_t ask, const wire::CallTerms &terms) MOTET_OUTWARD;
 
-    // Counts a stream of a client as open, unless that client has too many. Other calls always pass. Errors:
-    // QUEUE_FULL.
-    Status admit(Call &call) MOTET_OUTWARD;
+    // A follow is a stream only on the node of its reader. Other nodes see one ask for each page.
+    enum class Page { none, first, further };
+
+    // Counts a stream or a follow of a client as open, unless that client has too many. Other calls always pass.
+    // Errors: QUEUE_FULL.
+    Status admit(Call &call, Page page) MOTET_OUTWARD;
 
     void on_update(Peer &peer, const wire::CallUpdate &update) MOTET_OUTWARD;
 
@@ -89,6 +93,9 @@ class RemoteCalls {
 
     // The admitted streams of each client. A stream can stay here after its end, until admit() needs its place.
     std::map<ClientId, std::set<RemoteCall *>> streams_ MOTET_GUARDED_BY(mutex_);
+
+    // Until when the followers that have just got a page keep their places, so that new ones cannot displace them.
+    std::map<ClientId, std::deque<Nanos>> between_pages_ MOTET_GUARDED_BY(mutex_);
 
     // Cancels that may have overtaken their asks. Clients have their own set, so that they cannot crowd out members.
     std::array<RecentSet<std::pair<uintptr_t, uint64_t>>, 2> early_;
