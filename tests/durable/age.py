@@ -82,8 +82,8 @@ class Store:
 
     async def grow_old(self):
         await self.sql(
-            "INSERT INTO motet.receipts SELECT '/user/counters', '', int8send(number), extract(epoch FROM now()) * 1000 + 2000 "
-            f"+ number / 1000 FROM generate_series(1, {IDS}) number"
+            "INSERT INTO motet.receipts SELECT '/user/counters', '', int8send(number), "
+            f"extract(epoch FROM now()) * 1000 + 2000 + number / 1000 FROM generate_series(1, {IDS}) number"
         )
         await self.sql(
             "DO $$ DECLARE own motet.members; e text; s bool; f bigint; v bigint; r motet.member_row[]; BEGIN "
