@@ -255,6 +255,28 @@ TEST(Durable, RivalIsNotHiddenByAMemberWithClaimsOfItsFormerCluster) {
     notes.simulation.crash(2);
 }
 
+TEST(Durable, SeedNodeThatRefusesItsFirstPeerReturnsToTheClusterOfItsStore) {
+    Notes notes(1, 0);
+    const auto start = [&notes](uint8_t number, const std::map<std::string, std::string> &settings) {
+        Config config;
+        ASSERT_TRUE(config.set("system.name", "Sim").ok() && config.set("log.level", "off").ok());
+        for (const auto &[name, value] : settings) {
+            ASSERT_TRUE(config.set(name, value).ok());
+        }
+        notes.nodes[number] = notes.simulation.start(number, config).value();
+        spawn(notes.system(number), "notes", notes.properties, std::bind_front(&Notes::receive, &notes));
+    };
+    start(1, {});
+    EXPECT_EQ(notes.add("a", "1"), "1");
+    start(2, {{"cluster.seed-nodes", notes.system().address().text()}, {"cluster.compatibility.value.x", "1"}});
+    notes.run_for(5 * kSecond);
+    notes.simulation.crash(2);
+    start(3, {});
+    notes.run_for(5 * kSecond);
+    EXPECT_EQ(Notes::reply(notes.ask({"a", "2"}, nullptr, 3)), "12");
+    EXPECT_EQ(notes.add("a", "3"), "123");
+}
+
 TEST(Durable, CloseStoresTheWaitingMessages) {
     Notes notes(1, 1);
     const Receive receive = std::bind_front(&Notes::receive, &notes);

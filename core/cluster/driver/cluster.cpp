@@ -180,6 +180,7 @@ void Cluster::take_effects(Now now) {
     }
     for (Effect &effect : machine_->take_effects()) {
         readiness_.on_effect(effect);
+        default_.on_effect(effect);
         changed_.notify_all();
         if (const auto *emitted = std::get_if<EmitEvent>(&effect)) {
             if (std::optional<WriteLog> line = event_log_.line_for(emitted->event, machine_->state(), now.mono)) {
@@ -198,6 +199,8 @@ void Cluster::take_effects(Now now) {
         readiness_.begin_again();
         peers_.begin_again();
         machine_->start(now);
+        take_effects(now);
+    } else if (default_.returns_to_store(*machine_)) {
         take_effects(now);
     }
 }

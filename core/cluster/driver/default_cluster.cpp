@@ -64,7 +64,27 @@ bool DefaultCluster::yields_to(Membership &machine, const Address &from, Bytes b
     }
     reason_ = "this node leaves the cluster of its store, in which it is alone, to be the seed node of " + from.text();
     machine.succession().change_settings(own_);
-    on_joined();
+    choice_ = Choice::seed;
+    return true;
+}
+
+void DefaultCluster::on_effect(const Effect &effect) {
+    if (const auto *sent = choice_ == Choice::seed ? std::get_if<SendPacket>(&effect) : nullptr) {
+        const Result<Packet> packet = decode(sent->bytes);
+        has_refused_ = has_refused_ || (packet.ok() && std::holds_alternative<Refusal>(packet.value().body));
+    }
+}
+
+bool DefaultCluster::returns_to_store(Membership &machine) {
+    if (choice_ == Choice::seed && !stays_alone(machine)) {
+        on_joined();
+    }
+    if (!std::exchange(has_refused_, false) || choice_ != Choice::seed) {
+        return false;
+    }
+    choice_ = Choice::store;
+    reason_ = "this node returns to the cluster of its store, because it has refused the node that asked";
+    machine.succession().change_settings(*of_store_);
     return true;
 }
 

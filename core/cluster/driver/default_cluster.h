@@ -33,16 +33,22 @@ class DefaultCluster {
     // has a successor, which must join itself.
     bool yields_to(Membership &machine, const Address &from, Bytes packet);
 
+    // Returns true if the machine has refused that node, according to its effects. It then has a successor in the
+    // cluster of its store, where the other programs look for it.
+    void on_effect(const Effect &effect);
+    bool returns_to_store(Membership &machine);
+
     // Returns once why the kind of cluster has changed, for the log; otherwise an empty text.
     std::string take_reason() { return std::exchange(reason_, {}); }
 
   private:
-    enum class Choice : uint8_t { none, program, own, store };
+    enum class Choice : uint8_t { none, program, own, store, seed };  // seed: until it has admitted a node
 
     const ClusterSettings own_;
     const std::optional<ClusterSettings> of_store_;
     Choice choice_ = Choice::none;
     bool is_host_ = false;  // of entities, in a cluster that the program has not asked for
+    bool has_refused_ = false;
     std::string reason_;
 };
 
