@@ -201,6 +201,23 @@ TEST_F(RowsTest, DroppedTableFailsOnlyTheStepsThatUseIt) {
     EXPECT_EQ(run("say a; save ok"), "ok");
 }
 
+// The steps of other classes wait behind each of these requests.
+TEST_F(RowsTest, TableThatIsRefusedIsCheckedOnceForAllPartitions) {
+    run("");
+    notes.store().run_sql("CREATE TABLE rows_bad_lines (x int)");
+    spawn(notes.system(), "bad",
+          {{"entities", "on"}, {"entities.partitions", "256"}, {"durable", "on"}, {"durable.row-lists", "lines"}},
+          std::bind_front(&Notes::receive, &notes));
+    notes.run_for(2 * kSecond);
+    const int64_t before = notes.store().requests();
+    notes.run_for(5 * kSecond);
+    EXPECT_LT(notes.store().requests() - before, 256);
+    notes.store().run_sql("DROP TABLE rows_bad_lines");
+    const Ref entity = EntityRef::make(notes.system(), "bad", "a").value();
+    const ByteVector note = Note{"a", "save ok"}.bytes();
+    EXPECT_EQ(Notes::reply(Future::ask(*entity, note_type(), note, 5 * kSecond, {}).value()), "ok");
+}
+
 TEST_F(RowsTest, TableOfStatesCatchesUpWithHostsThatDidNotPublish) {
     run("save old");
     run("save old", "gone");

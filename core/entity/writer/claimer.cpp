@@ -8,6 +8,11 @@ constexpr Nanos kClaimAgain = 250 * kMillisecond;
 
 static int32_t cluster_in_claim(const Layout &layout) { return layout.is_plain() ? 0 : layout.cluster(); }
 
+static void postpone(PartitionWriter &hosted, Nanos now) {
+    hosted.claim_at = now + kClaimAgain;
+    hosted.release_unloaded();
+}
+
 // A claim makes the reminders for the start of its partition due, which takes long if there are many. So one request
 // has only as many claims as the store makes in a moment, and the partitions for which an actor waits come first.
 Status Claimer::claim(Round &round) {
@@ -41,7 +46,7 @@ Status Claimer::choose(Round &round) {
         }
         if (may_claim.value() && is_first) {
             return upkeep_.create_tables(round.jobs, layout, [this, &round](bool exist) {
-                decide(exist, round.now);
+                exist ? decide(true, round.now) : postpone_path(round);
                 return choose(round);
             });
         }
@@ -60,8 +65,19 @@ void Claimer::decide(bool may_claim, Nanos now) {
         const int64_t owner = static_cast<int64_t>(system_.secret_number() | 1);
         chosen_.push_back({path, number, layout.count, owner, fence_.node(), cluster_in_claim(layout)});
     } else {
-        hosted.claim_at = now + kClaimAgain;
-        hosted.release_unloaded();
+        postpone(hosted, now);
+    }
+}
+
+// Postpones all partitions of the first one's path. Each would otherwise ask the store for the same tables, and the
+// steps of other paths would wait behind these requests.
+void Claimer::postpone_path(Round &round) {
+    const std::string path = undecided_.front()->partition->id.first;
+    std::erase_if(undecided_, [&](const PartitionWriter *hosted) { return hosted->partition->id.first == path; });
+    for (auto &[id, hosted] : round.hosted) {
+        if (id.first == path && !hosted.claim) {
+            postpone(hosted, round.now);
+        }
     }
 }
 

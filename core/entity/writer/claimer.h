@@ -18,6 +18,7 @@ class Claimer {
   private:
     Status choose(Round &round);
     void decide(bool may_claim, Nanos now);
+    void postpone_path(Round &round);
     Status send(Round &round);
 
     System &system_;

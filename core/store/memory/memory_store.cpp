@@ -71,6 +71,11 @@ int64_t MemoryDatabase::run_sql(const std::string &statement) {
     return file_->finish().ok() ? value : -1;
 }
 
+int64_t MemoryDatabase::requests() {
+    const std::lock_guard lock(mutex_);
+    return requests_;
+}
+
 void MemoryDatabase::revoke(const std::string &path, int32_t partition) {
     const std::lock_guard lock(mutex_);
     const Claim claim{path, partition};
@@ -192,6 +197,7 @@ class MemoryLink {
             is_open_ = false;
             return status;
         }
+        ++database_->requests_;
         for (MemoryDatabase::LateWrite &late : database_->late_) {
             if (--late.waits < 0) {
                 late.apply(*database_);

@@ -48,6 +48,9 @@ class MemoryDatabase {
     // Runs a statement as a user of the database would, and returns its first value.
     int64_t run_sql(const std::string &statement);
 
+    // Returns how many requests have reached it.
+    int64_t requests();
+
     // Sets the owner of a claim to 0.
     void revoke(const std::string &path, int32_t partition);
 
@@ -80,6 +83,7 @@ class MemoryDatabase {
     int64_t largest_load_ = INT64_MAX;
     bool is_open_ = false;
     std::vector<LateWrite> late_;
+    int64_t requests_ = 0;
     double faults_ = 0;
     bool is_away_ = false;
     bool checks_claims_ = true;
