@@ -113,7 +113,7 @@ CREATE PROCEDURE motet.put(its_path text, its_key bytea, its_hash bigint, row_ke
     new_version bigint, new_data bytea, new_json bytea, republishes bool,
     OUT type bytea, OUT version int, OUT data bytea) LANGUAGE plpgsql AS $$
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     LOCK motet.store IN EXCLUSIVE MODE;
     SELECT s.type, s.version, s.data INTO type, version, data FROM motet.states s
         WHERE (path, key) = (its_path, motet.short(its_key));
@@ -190,7 +190,7 @@ DECLARE
     replies record;
     clear motet.row_write := ('clear', NULL, NULL, its_path, row_key, 9223372036854775807, '{}', NULL, NULL, NULL, NULL);
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     IF anonymous IS NOT NULL THEN
         sent := motet.all_sent(its_path, its_key);
     END IF;
@@ -238,7 +238,7 @@ CREATE PROCEDURE motet.finish_edit(its_path text, its_hash bigint, row_key bytea
 DECLARE
     its_part int;
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     IF cardinality(motet.clears_of(its_path, row_key)) > 0 THEN
         LOCK motet.store IN EXCLUSIVE MODE;
         PERFORM motet.write_rows(motet.clears_of(its_path, row_key), '{}');
@@ -287,7 +287,7 @@ DECLARE
     places tid[];
     serials bigint[];
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     places := motet.lock_and_select(true, its_id, its_nonce, its_path, its_key);
     UPDATE motet.messages SET resumes = NULL, attempts = 0, error = NULL,
             due = coalesce(resumes, CASE WHEN name IS NULL THEN motet.due_of_post() ELSE motet.overdue() END)
@@ -309,7 +309,7 @@ DECLARE
     serials bigint[];
     p record;
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     places := motet.lock_and_select(only_parked, its_id, its_nonce, its_path, its_key);
     FOR p IN SELECT DISTINCT path, part FROM motet.messages WHERE ctid = ANY (places) AND due <> motet.parked() LOOP
         UPDATE motet.claims SET owner = 0 WHERE (path, part) = (p.path, p.part) AND owner <> 0;
@@ -328,7 +328,7 @@ CREATE PROCEDURE motet.fork(new_id text, reason bytea, OUT host text, OUT paused
 DECLARE
     paused_tasks bigint;
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     LOCK motet.store IN EXCLUSIVE MODE;
     host := (SELECT node FROM motet.nodes WHERE expires > now() LIMIT 1);
     IF host IS NULL THEN
@@ -395,7 +395,7 @@ DECLARE
     parts int;
     has_moved_rows bool;
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     LOCK motet.store IN EXCLUSIVE MODE;
     host := motet.host_of(source);
     IF host IS NULL THEN

@@ -32,7 +32,7 @@ LANGUAGE plpgsql AS $$
 DECLARE
     c motet.new_claim;
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     IF EXISTS (SELECT FROM unnest(wanted) w WHERE motet.count_of(w.path) IS DISTINCT FROM w.count) THEN
         LOCK motet.store IN EXCLUSIVE MODE;
     END IF;
@@ -73,7 +73,7 @@ DECLARE
     w record;
     c motet.found_claim;
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     LOCK motet.store IN ROW SHARE MODE;
     FOR w IN SELECT * FROM unnest(wanted) WITH ORDINALITY ORDER BY path COLLATE "C", part LOOP
         SELECT count, owner, is_suspended, cluster, node INTO c FROM motet.claims
@@ -102,7 +102,7 @@ END $$;
 CREATE PROCEDURE motet.resume(its_path text, its_part bigint, its_owner bigint, known bigint, its_writer bigint,
     its_number bigint, OUT is_lost bool, OUT edited motet.edited_key[]) LANGUAGE plpgsql AS $$
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     LOCK motet.store IN ROW SHARE MODE;
     PERFORM FROM motet.claims WHERE (path, part, owner) = (its_path, its_part, its_owner) AND is_suspended
         FOR NO KEY UPDATE;
@@ -126,7 +126,7 @@ END $$;
 
 CREATE PROCEDURE motet.heartbeat(its_node text, lasts bigint) LANGUAGE plpgsql AS $$
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     SET LOCAL synchronous_commit = off;
     DELETE FROM motet.nodes WHERE node = its_node AND expires > now();
     IF NOT FOUND THEN
@@ -159,7 +159,7 @@ CREATE PROCEDURE motet.change_cluster(held motet.held[], new_cluster bigint) LAN
 DECLARE
     c motet.held;
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     LOCK motet.store IN ROW SHARE MODE;
     FOREACH c IN ARRAY held LOOP
         UPDATE motet.claims SET cluster = new_cluster WHERE (path, part, owner) = (c.path, c.part, c.owner);

@@ -1,7 +1,15 @@
 -- The one procedure that stores the steps of actors. It takes a store::Batch, and writes all of it or nothing.
 --
 -- A part that the batch lacks is NULL, which costs the server less than an empty array. The functions that write the
--- parts are in states.sql, rows.sql, tasks.sql and messages.sql.
+-- parts are in states.sql, rows.sql, tasks.sql and messages.sql. A new parameter also goes into `commit` of requests.sql
+-- and into its call in postgres_commits.cpp, at the same place.
+--
+-- held                    the claims of the actors' partitions
+-- its_writer, its_number  the writer and its last commit, which tell a repeated or outdated batch; 0 without a writer
+-- marks                   the partitions whose published states are complete, or no longer
+-- freed                   the receipts to remove, whose keys may then be used again
+-- paths                   the paths of the posts, each once
+-- era, last_id, xid       see motet.horizon()
 
 CREATE TYPE motet.save AS (path text, key bytea, type bytea, version int, data bytea);
 
@@ -20,7 +28,7 @@ DECLARE
     a motet.actor;
     g motet.part;
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     IF (reminders IS NOT NULL OR posts IS NOT NULL) AND motet.has_moved() THEN
         PERFORM motet.catch_up();
     END IF;

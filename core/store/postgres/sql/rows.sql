@@ -144,7 +144,7 @@ CREATE PROCEDURE motet.create_tables(wanted motet.row_table[]) LANGUAGE plpgsql 
 DECLARE
     t motet.row_table;
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     LOCK motet.store IN ROW SHARE MODE;
     FOREACH t IN ARRAY wanted LOOP
         PERFORM motet.create_table(t);

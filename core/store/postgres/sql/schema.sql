@@ -223,7 +223,9 @@ END $$;
 -- Each write then locks the table motet.store: EXCLUSIVE if it changes a count or comes from an operator, and otherwise
 -- ROW SHARE. So a post is either visible to the claim that moves the messages of its path, or sees the new count. A dump
 -- conflicts with neither mode. A lock that needs no table would not do, because every login could take it.
-CREATE PROCEDURE motet.begin() LANGUAGE plpgsql AS $$
+--
+-- No routine may be named `begin`: psql would wait for its END, and so restore nothing of a dump.
+CREATE PROCEDURE motet.enter() LANGUAGE plpgsql AS $$
 DECLARE
     ignored text;
 BEGIN

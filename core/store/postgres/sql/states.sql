@@ -29,7 +29,7 @@ END $$;
 
 CREATE PROCEDURE motet.upload(numbers bigint[], all_data bytea[], lasts bigint) LANGUAGE plpgsql AS $$
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     SET LOCAL synchronous_commit = local;
     PERFORM motet.forget_uploads();
     INSERT INTO motet.states (path, key, data, upload_expires)

@@ -109,7 +109,7 @@ DECLARE
     whole text[] := lost || CASE WHEN leaves OR suspects = 'all' THEN ARRAY[its_node] END;
     takes_suspect bool := suspects <> 'none';
 BEGIN
-    CALL motet.begin();
+    CALL motet.enter();
     IF cardinality(ends) > 0 AND motet.has_moved() THEN
         PERFORM motet.catch_up();
     END IF;
