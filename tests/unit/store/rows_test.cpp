@@ -481,10 +481,12 @@ TEST_P(RowsInPostgres, ErrorOfATableKeepsItsDetail) {
     EXPECT_EQ(rejection({.rows = {publish("a", "x")}}), "INVALID rows_accounts: feature_not_supported: why");
 }
 
-TEST_P(RowsInPostgres, DeadlockIsAnOrdinaryError) {
+TEST_P(RowsInPostgres, DeadlockDelaysOnlyItsTable) {
     sql("CREATE FUNCTION stop() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE deadlock_detected; END$$;"
         "CREATE TRIGGER stop BEFORE INSERT ON rows_accounts EXECUTE FUNCTION stop()");
-    EXPECT_EQ(store->commits().commit({.rows = {.rows = {publish("a", "x")}}}).status().code(), Code::IO);
+    const Status status = std::move(store->commits().commit({.rows = {.rows = {publish("a", "x")}}}).status());
+    EXPECT_EQ(status.code(), Code::NOT_BEGUN);
+    EXPECT_TRUE(status.message().starts_with("rows_accounts: ")) << status.message();
 }
 
 TEST_P(RowsInPostgres, ExistingTablesAreNotLocked) {

@@ -34,10 +34,10 @@ CREATE FUNCTION motet.table_name(path text) RETURNS text LANGUAGE sql IMMUTABLE 
     SELECT 'rows_' || lower(regexp_replace(regexp_replace(path COLLATE "C", '^/(user/)?', ''),
         '[^A-Za-z0-9]|(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z](?:[a-rt-z]|s[a-z]))', '_', 'g')) $$;
 
--- Returns the SQLSTATE for an error of a public table. It is MT004 for a lock, NULL if trying again can help,
--- MT003 if the table is to blame, and otherwise MT002, since a trigger can raise any code.
+-- Returns the SQLSTATE for an error of a public table. It is MT004 for a lock or a conflict with another transaction,
+-- NULL if the server has a fault, MT003 if the table is to blame, and otherwise MT002, since a trigger can raise any code.
 CREATE FUNCTION motet.blame(code text) RETURNS text LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN code = '55P03' THEN 'MT004' WHEN code ~ '^(08|25|40|53|57|58|72|XX)' THEN NULL
+    SELECT CASE WHEN code ~ '^(40|55P03)' THEN 'MT004' WHEN code ~ '^(08|25|53|57|58|72|XX)' THEN NULL
         WHEN code ~ '^(0A|3F|42|55)' THEN 'MT003' ELSE 'MT002' END $$;
 
 CREATE FUNCTION motet.forget_table(its_name text) RETURNS void LANGUAGE sql AS $$
