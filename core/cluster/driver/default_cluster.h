@@ -33,9 +33,11 @@ class DefaultCluster {
     // has a successor, which must join itself.
     bool yields_to(Membership &machine, const Address &from, Bytes packet);
 
-    // Returns true if the machine has refused that node, according to its effects. It then has a successor in the
-    // cluster of its store, where the other programs look for it.
+    // Must see each effect of the machine, to notice a refusal.
     void on_effect(const Effect &effect);
+
+    // Returns true if this node has become a seed node, and has refused a node before it has admitted any. The machine
+    // then has a successor in the cluster of its store, where the other programs look for it.
     bool returns_to_store(Membership &machine);
 
     // Returns once why the kind of cluster has changed, for the log; otherwise an empty text.
