@@ -52,7 +52,7 @@ std::vector<TablePlan> private_plans() {
          "key:h count:n name:b type:b trace:b terms:b data:b",
          postgres_sql::copy_tasks, "state <> 'canceled'"},
         {"row_tables", "name:t path:t collection:t kind:t", postgres_sql::copy_row_tables},
-        {"row_counters", "name:t key:t last:n trimmed:n saved:n", postgres_sql::copy_row_counters},
+        {"row_counters", "name:t key:t last:n trimmed:n incarnation:n saved:n", postgres_sql::copy_row_counters},
         {"row_clears", "name:t key:t through:n spared:t", postgres_sql::copy_row_clears},
         {"row_marks", "path:t part:n form:b", postgres_sql::copy_row_marks},
     };

@@ -73,6 +73,9 @@ struct Clear {
 struct Counter {
     int64_t last = 0;     // 0: there is none
     int64_t trimmed = 0;  // the rows up to this number were cleared
+    // A random number from the first append. An erasure deletes the counter, so a later list of the key has another
+    // one.
+    int64_t incarnation = 0;
 
     bool operator==(const Counter &) const = default;
 };

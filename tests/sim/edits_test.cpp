@@ -46,6 +46,15 @@ class Operator {
     Notes &notes_;
 };
 
+static std::string take_for_a_while(Notes &notes, Follow &follow) {
+    std::string items;
+    for (int i = 0; i < 20; ++i) {
+        notes.run_for(100 * kMillisecond);
+        items += follow.take();
+    }
+    return items;
+}
+
 class EditsTest : public testing::Test {
   protected:
     static std::optional<Code> run(Turn &turn) {
@@ -153,6 +162,47 @@ TEST_F(EditsTest, ErasureTellsEachSenderAndKeepsTheIds) {
     EXPECT_EQ(notes.request({"a", "1"}, "handled") + notes.request({"a", "2"}, "waits"), "FAILEDFAILED");
     EXPECT_EQ(notes.get("a"), "");
     EXPECT_EQ(count("messages") + count("backlogs") + count("edits"), 0);
+}
+
+TEST_F(EditsTest, SlowFollowerIsToldThatItsListWasErased) {
+    notes.add("a", "fill");
+    Follow slow(notes.system(), "a", {"lines"});
+    notes.run_for(kSecond);
+    admin.erase("a");
+    admin.finish("a");
+    EXPECT_EQ(count("row_counters"), 0);
+    notes.add("a", "fill");
+    Follow later(notes.system(), "a", {"lines", 3999});
+    const std::string seen = take_for_a_while(notes, slow);
+    EXPECT_TRUE(seen.ends_with(" 1000=x NOT_FOUND ")) << std::ranges::count(seen, '=');
+    EXPECT_EQ(later.take(), "4000=x ");
+}
+
+// The last host of the list has never seen the follower, or the erasure.
+TEST(Follow, ErasureIsNoticedAfterAllHostsHaveRestarted) {
+    const auto fill = [](Turn &turn) -> std::optional<Code> {
+        for (int i = 0; turn.text == "fill" && i < 1500; ++i) {
+            append_line(turn, "x");
+        }
+        return std::nullopt;
+    };
+    Notes notes(
+        1, 2, fill,
+        {{"durable.row-lists", "lines"}, {"durable.followed", "lines"}, {"entities.open-to-clients", "follow.lines"}});
+    notes.start_client(9);
+    notes.add("erased", "fill");
+    notes.add("kept", "fill");
+    Follow erased(notes.client(), "erased", {"lines"}), kept(notes.client(), "kept", {"lines"});
+    notes.run_for(5 * kSecond);
+    Operator(notes).erase("erased");
+    Operator(notes).finish("erased");
+    notes.add("erased", "fill");
+    for (const uint8_t node : {1, 2}) {
+        notes.restart(node);
+        notes.run_for(60 * kSecond);
+    }
+    EXPECT_TRUE(take_for_a_while(notes, erased).ends_with(" 1000=x NOT_FOUND "));
+    EXPECT_TRUE(take_for_a_while(notes, kept).ends_with(" 1500=x "));
 }
 
 TEST_F(EditsTest, CallThatRanDuringAnErasureIsNotRepeated) {

@@ -34,12 +34,20 @@ int64_t ListFeed::resolve(const FollowFields &cursor) const {
     return cursor.after == 0 && !cursor.continues ? counter_->trimmed : cursor.after;
 }
 
+// A list that has never had a row has no incarnation yet, so its followers accept whichever comes.
+uint64_t ListFeed::mark() const { return counter_->last == 0 ? 0 : static_cast<uint64_t>(counter_->incarnation) | 1; }
+
 News ListFeed::news(const FollowFields &cursor) const {
     if (!counter_) {
         return {News::Kind::needs_store};
     }
-    const auto [last, trimmed] = *counter_;
-    News news{.after = resolve(cursor), .type = type_};
+    if (is_of_erased_list(cursor)) {
+        return {.kind = News::Kind::gap,
+                .type = "they were erased after the follower had got the row " + std::to_string(cursor.after) +
+                        ", and their numbers begin at 1 again; begin again at 0"};
+    }
+    const int64_t last = counter_->last, trimmed = counter_->trimmed;
+    News news{.after = resolve(cursor), .mark = mark(), .type = type_};
     if (news.after > last) {
         return {.kind = News::Kind::gap,
                 .type = "the last row has the number " + std::to_string(last) + ", but the follower has had " +
@@ -62,7 +70,7 @@ News ListFeed::news(const FollowFields &cursor) const {
 }
 
 store::RowRange ListFeed::range(const FollowFields &cursor) const {
-    if (!counter_) {
+    if (!counter_ || is_of_erased_list(cursor)) {
         return {};
     }
     return {{}, {}, std::min(resolve(cursor), counter_->last) + 1, counter_->last, false, kMaxPageItems, kMaxPageBytes};
@@ -73,7 +81,7 @@ News ListFeed::take(const store::RowRange &range, const store::FoundRows &found)
     if (range.most == 0) {
         return {};
     }
-    News news{.kind = News::Kind::page, .after = std::get<int64_t>(*range.last), .type = type_};
+    News news{.kind = News::Kind::page, .after = std::get<int64_t>(*range.last), .mark = mark(), .type = type_};
     int64_t bytes = 0;
     for (const auto &[id, data] : found.rows) {
         news.items.push_back(make_item(id, data));

@@ -41,7 +41,10 @@ class ListFeed {
     int64_t shrink(int64_t most);
 
   private:
+    // These three require the counter.
     int64_t resolve(const FollowFields &cursor) const;
+    uint64_t mark() const;
+    bool is_of_erased_list(const FollowFields &cursor) const { return cursor.mark != 0 && cursor.mark != mark(); }
 
     const std::string type_;
     std::optional<store::Counter> counter_;

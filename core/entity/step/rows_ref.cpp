@@ -121,7 +121,9 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
     const store::Counter now = counter(open);
     if (!id) {
         place.value() = now.last + 1;
-        rows.value()->counters[index_] = {now.last + 1, now.trimmed};
+        const int64_t incarnation =
+            now.last > 0 ? now.incarnation : static_cast<int64_t>(step_.system().secret_number() >> 1);
+        rows.value()->counters[index_] = {now.last + 1, now.trimmed, incarnation};
     } else if (const int64_t *number = std::get_if<int64_t>(&place.value());
                number && (*number <= now.trimmed || *number > now.last)) {
         return invalid("the row " + std::to_string(*number) +
@@ -172,7 +174,7 @@ Status RowsRef::clear(int64_t through) const {
         own.has_long_clear || own.cleared.contains(index_) || through - now.trimmed >= store::Clear::kMaxCleared;
     own.clear(index_, through);
     if (is_list()) {
-        own.counters[index_] = {now.last, through};
+        own.counters[index_] = {now.last, through, now.incarnation};
     }
     return {};
 }

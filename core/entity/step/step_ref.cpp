@@ -123,9 +123,9 @@ void StepRef::delete_rows(const OpenStep::Access &open) const {
         rows.clear(table, INT64_MAX);
         rows.has_long_clear = layout.has_collections();
         if (table < layout.settings.row_lists.size()) {
-            const int64_t last =
-                layout.can_be_followed(layout.tables[table]->collection) ? open.counter(table).last : 0;
-            rows.counters[table] = {last, last};
+            const store::Counter kept =
+                layout.can_be_followed(layout.tables[table]->collection) ? open.counter(table) : store::Counter();
+            rows.counters[table] = {kept.last, kept.last, kept.incarnation};
         }
     }
 }

@@ -33,7 +33,7 @@ struct FollowPage {
     std::string_view type;  // of the items
     std::vector<Bytes> items = {};
     int64_t after = 0;
-    uint64_t mark = 0;  // stands for a state, or for one run of a task
+    uint64_t mark = 0;  // stands for a state, one incarnation of a list, or one run of a task
 
     static constexpr std::string_view names[] = {"type", "items", "after", "mark"};
     auto fields(auto use) { return use(type, items, after, mark); }

@@ -147,7 +147,7 @@ struct PgBatch {
             }
         }
         for (const auto &[table, key, counter] : changes.counters) {
-            counters.add_row(PgText{table->name}, sql_key(key), counter.last, counter.trimmed);
+            counters.add_row(PgText{table->name}, sql_key(key), counter.last, counter.trimmed, counter.incarnation);
         }
         for (const auto &[path, partition, form] : changes.published) {
             marks.add_row(PgText{path}, partition, unless_empty(form));

@@ -81,7 +81,7 @@ class PostgresQueries final : public StoreQueries {
         const auto on_row = [&](const PgRow &row) {
             const std::string_view what = row.view("what");
             if (what == "counter") {
-                all.push_back({.counter = {row.number("last"), row.number("trimmed")}});
+                all.push_back({.counter = {row.number("last"), row.number("trimmed"), row.number("incarnation")}});
             } else if (all.empty() || all.size() > scan.ranges.size()) {
                 return;
             } else if (what == "row") {

@@ -204,7 +204,8 @@ Status SqliteRows::write(const RowChanges &changes, Millis now) {
         if (counter.last == 0) {
             file_.run(sqlite_sql::delete_counter, table->name, sql_key(key));
         } else {
-            file_.run(sqlite_sql::save_counter, table->name, sql_key(key), counter.last, counter.trimmed, now);
+            file_.run(sqlite_sql::save_counter, table->name, sql_key(key), counter.last, counter.trimmed,
+                      counter.incarnation, now);
         }
     }
     for (const auto &[path, partition, form] : changes.published) {
@@ -223,7 +224,8 @@ FoundRows SqliteRows::read(const RowRange &range, int64_t &bytes) {
     const std::string key = sql_key(range.key);
     if (table.kind == Table::Kind::list) {
         auto row = file_.query(sqlite_sql::find_counter, table.name, key);
-        found.counter = row.next() ? Counter{row.number("last"), row.number("trimmed")} : Counter();
+        found.counter =
+            row.next() ? Counter{row.number("last"), row.number("trimmed"), row.number("incarnation")} : Counter();
     }
     if (range.most <= 0 || !file_.is_ok()) {
         return found;

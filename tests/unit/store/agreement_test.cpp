@@ -217,7 +217,7 @@ class Sequence {
         const auto row = [&] { return std::make_shared<const Row>(Row{fresh(), fresh()}); };
         const TableRef lines = table(actor.path, Table::Kind::list), tags = table(actor.path, Table::Kind::map);
         Counter counter = must(store_.queries().scan({.ranges = {{lines, actor.key}}})).at(0).counter;
-        note("counter", counter.last, counter.trimmed);
+        note("counter", counter.last, counter.trimmed, counter.incarnation);
         if (one_in(10)) {
             changes.clears.push_back({actor.path, actor.key, ""});
             counter = {};
@@ -225,6 +225,9 @@ class Sequence {
             changes.clears.push_back({actor.path, actor.key, lines->name, ++counter.trimmed});
         } else if (one_in(8)) {
             changes.clears.push_back({actor.path, actor.key, tags->name, INT64_MAX, {{tags->name, "B"}}});
+        }
+        if (counter.last == 0) {
+            counter.incarnation = INT64_MAX - std::ssize(changes.rows);
         }
         changes.rows.push_back({lines, actor.key, ++counter.last, row()});
         changes.rows.push_back({tags, actor.key, pick({"a", "B", "é", ""}), one_in(3) ? nullptr : row()});
@@ -326,7 +329,7 @@ class Sequence {
                         1 + below(20),
                         last_};
         for (const FoundRows &found : must(queries.scan(scan))) {
-            note("scan", found.counter.last, found.counter.trimmed, found.error,
+            note("scan", found.counter.last, found.counter.trimmed, found.counter.incarnation, found.error,
                  list(found.rows, [](auto &each) { return words(sql_id(each.id), each.data); }));
         }
         note("keys", joined(must(queries.list_keys(actor, 3))),

@@ -111,7 +111,7 @@ TEST_P(StoreRows, RangesHaveTheOrderOfTheirIdsAndKeepTheirLimits) {
     write({.rows = {put(lines, "a", 10, "z"), put(lines, "a", 9, "y"), put(lines, "a", 2, "x"), put(lines, "b", 3, "o"),
                     put(members, "a", "é", "4"), put(members, "a", "a", "3"), put(members, "a", "9", "2"),
                     put(members, "a", "010", "1")},
-           .counters = {{lines, "a", {10, 1}}}});
+           .counters = {{lines, "a", {10, 1, INT64_MAX}}}});
     EXPECT_EQ(all(lines, "a"), "2x 9y 10z");
     EXPECT_EQ(all(members, "a"), "0101 92 a3 é4");
     EXPECT_EQ(found({lines, "a", 9, {}, false, 9, 99}), "9y 10z");
@@ -122,7 +122,7 @@ TEST_P(StoreRows, RangesHaveTheOrderOfTheirIdsAndKeepTheirLimits) {
     EXPECT_EQ(find({lines, "a", 9, 9, false, 1}).rows.at(0).id, RowId(9));
     EXPECT_EQ(find({members, "a", "9", "9", false, 1}).rows.at(0).id, RowId("9"));
     EXPECT_EQ(found({lines, "a"}), "");
-    EXPECT_EQ(counter("a"), (Counter{10, 1}));
+    EXPECT_EQ(counter("a"), (Counter{10, 1, INT64_MAX}));
 
     const RowRange one{lines, "a", {}, {}, false, 1};
     EXPECT_EQ(must(store->queries().scan({claims, {one, {lines, "b"}, one, one}, 2, last})).size(), 3u);

@@ -36,8 +36,8 @@ FROM copied;
 INSERT INTO motet.row_tables (name, path, collection, kind) SELECT name, path, collection, kind FROM copied;
 
 -- name: copy_row_counters()
-INSERT INTO motet.row_counters (name, key, last, trimmed, saved)
-SELECT name, key, last, trimmed, to_timestamp(saved / 1000.0) FROM copied;
+INSERT INTO motet.row_counters (name, key, last, trimmed, incarnation, saved)
+SELECT name, key, last, trimmed, incarnation, to_timestamp(saved / 1000.0) FROM copied;
 
 -- name: copy_row_clears()
 INSERT INTO motet.row_clears (name, key, through, spared)

@@ -11,7 +11,7 @@ CREATE TYPE motet.row_table AS (name text, path text, collection text, kind text
 -- A clear has a path, a key, `through` and `spared`, and no name if it concerns all tables. The other actions have arrays.
 CREATE TYPE motet.row_write AS (action text, name text, kind text, path text, key bytea, through bigint, spared bytea,
     keys bytea[], ids bytea[], jsons bytea[], all_data bytea[]);
-CREATE TYPE motet.row_counter AS (name text, key bytea, last bigint, trimmed bigint);
+CREATE TYPE motet.row_counter AS (name text, key bytea, last bigint, trimmed bigint, incarnation bigint);
 CREATE TYPE motet.row_mark AS (path text, part int, form bytea);
 CREATE TYPE motet.row_range AS (name text, kind text, key bytea, first bytea, last bytea, is_reversed bool, most int,
     most_bytes bigint);
@@ -269,9 +269,10 @@ BEGIN
         IF c.last = 0 THEN
             DELETE FROM motet.row_counters WHERE (name, key) = (c.name, motet.text_of(c.key));
         ELSE
-            INSERT INTO motet.row_counters (name, key, last, trimmed)
-                VALUES (c.name, motet.text_of(c.key), c.last, c.trimmed)
-                ON CONFLICT (name, key) DO UPDATE SET last = excluded.last, trimmed = excluded.trimmed, saved = excluded.saved;
+            INSERT INTO motet.row_counters (name, key, last, trimmed, incarnation)
+                VALUES (c.name, motet.text_of(c.key), c.last, c.trimmed, c.incarnation)
+                ON CONFLICT (name, key) DO UPDATE SET last = excluded.last, trimmed = excluded.trimmed,
+                    incarnation = excluded.incarnation, saved = excluded.saved;
         END IF;
     END LOOP;
     its_name := NULL;
@@ -304,7 +305,7 @@ END $$;
 
 -- For each of the first ranges, it returns a 'counter', then each 'row', and perhaps 'locked' or an 'error'.
 CREATE FUNCTION motet.scan(held motet.held[], its_writer bigint, its_number bigint, ranges motet.row_range[],
-    bytes bigint) RETURNS TABLE (what text, last bigint, trimmed bigint, id text, data bytea, error text)
+    bytes bigint) RETURNS TABLE (what text, last bigint, trimmed bigint, incarnation bigint, id text, data bytea, error text)
 LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan
 SET enable_sort = off SET lock_timeout = '50ms' AS $$
@@ -317,7 +318,7 @@ BEGIN
     FOREACH r IN ARRAY ranges LOOP
         what := 'counter';
         data := NULL;
-        SELECT c.last, c.trimmed INTO last, trimmed FROM motet.row_counters c
+        SELECT c.last, c.trimmed, c.incarnation INTO last, trimmed, incarnation FROM motet.row_counters c
             WHERE r.kind = 'list' AND (name, key) = (r.name, motet.text_of(r.key));
         RETURN NEXT;
         CONTINUE WHEN r.most <= 0;

@@ -178,6 +178,7 @@ CREATE TABLE motet.row_counters (
     key text COLLATE "C",
     last bigint NOT NULL,
     trimmed bigint NOT NULL,
+    incarnation bigint NOT NULL DEFAULT 0,
     saved timestamptz DEFAULT now(),
     PRIMARY KEY (name, key)
 ) WITH (fillfactor = 50);

@@ -50,11 +50,11 @@ INSERT INTO row_tables (name, path, collection, kind) VALUES (:name, :path, :col
 DELETE FROM row_tables WHERE name = :name;
 
 -- name: find_counter(name, key)
-SELECT last, trimmed, saved FROM row_counters WHERE name = :name AND key = :key;
+SELECT last, trimmed, incarnation, saved FROM row_counters WHERE name = :name AND key = :key;
 
--- name: save_counter(name, key, last, trimmed, now)
-INSERT INTO row_counters (name, key, last, trimmed, saved) VALUES (:name, :key, :last, :trimmed, :now)
-ON CONFLICT DO UPDATE SET last = :last, trimmed = :trimmed, saved = :now;
+-- name: save_counter(name, key, last, trimmed, incarnation, now)
+INSERT INTO row_counters (name, key, last, trimmed, incarnation, saved) VALUES (:name, :key, :last, :trimmed, :incarnation, :now)
+ON CONFLICT DO UPDATE SET last = :last, trimmed = :trimmed, incarnation = :incarnation, saved = :now;
 
 -- name: delete_counter(name, key)
 DELETE FROM row_counters WHERE name = :name AND key = :key;

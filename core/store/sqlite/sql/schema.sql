@@ -138,7 +138,7 @@ CREATE TABLE row_tables (
     kind TEXT NOT NULL CHECK (kind IN ('state', 'list', 'map')),
     UNIQUE (path, collection)
 ) WITHOUT ROWID;
-CREATE TABLE row_counters (name TEXT, key TEXT, last INTEGER, trimmed INTEGER, saved INTEGER, PRIMARY KEY (name, key))
-    WITHOUT ROWID;
+CREATE TABLE row_counters (name TEXT, key TEXT, last INTEGER, trimmed INTEGER, incarnation INTEGER DEFAULT 0, saved INTEGER,
+    PRIMARY KEY (name, key)) WITHOUT ROWID;
 CREATE TABLE row_clears (name TEXT, key TEXT, through INTEGER, spared TEXT, PRIMARY KEY (name, key));
 CREATE TABLE row_marks (path TEXT, part INTEGER, form BLOB, PRIMARY KEY (path, part)) WITHOUT ROWID;

@@ -78,6 +78,17 @@ TEST(ListFeed, ReportsAGapForACursorOutsideOfItsRows) {
     EXPECT_EQ(feed.news(cursor_after(10)).kind, News::Kind::gap);
 }
 
+TEST(ListFeed, ReportsAGapForACursorFromAnErasedList) {
+    ListFeed erased = list_with({9, 0, 100});
+    const News page = erased.take(erased.range(cursor_after(0)), {});
+    const FollowFields cursor = cursor_after(page.after, page.mark);
+    EXPECT_EQ(list_with({20, 0, 100}).news(cursor).kind, News::Kind::needs_store);
+    for (const store::Counter later : {store::Counter(), {9, 0, 200}, {20, 0, 200}, {20, 0, 0}}) {
+        EXPECT_EQ(list_with(later).news(cursor).kind, News::Kind::gap) << later.last;
+        EXPECT_EQ(list_with(later).range(cursor).most, 0) << later.last;
+    }
+}
+
 TEST(ListFeed, ShrinksByDroppingItsOldestRows) {
     ListFeed feed = list_with({});
     feed.confirmed(rows_appended(1, 3), 0);
