@@ -188,9 +188,8 @@ class Incidents:
                 with self.assertRaises(motet.ConstraintViolation):
                     await shop(key).say("hello")
 
-        for text in "hello", "a", "b":
-            await shop("ada").say(text)
-            await say_in_vain(4)
+        await shop("ada").say("hello")
+        await say_in_vain(4)
         await self.session(f"DROP TABLE {self.schema}rows_shops_notes")
         with contextlib.suppress(motet.Error):
             await shop("bob").note()
@@ -199,9 +198,13 @@ class Incidents:
         await system.close()
 
         system, shop = await self.shops()
-        await say_in_vain(5)
-        await self.find("failures", "rejected all of the last 5 steps that write to rows_shops_lines", "/user/shops")
-        await shop("ada").say("c")
+        for text in "a", "b":
+            await say_in_vain(3)
+            await shop("ada").say(text)
+        text = await self.find("failures", "rows_shops_lines has refused 6 of its last 8 steps", "/user/shops")
+        self.assertRegex(text, "(?i)unique constraint")
+        for number in range(20):
+            await shop("ada").say(str(number))
         await self.gone()
 
     async def test_a_constraint_stops_the_filling_of_a_table(self):

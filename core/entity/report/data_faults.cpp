@@ -51,10 +51,15 @@ void DataFaults::recheck(const store::ActorId &actor, const store::State *state)
 void DataFaults::note_rejected(const store::Table &table, const std::string &key, const Status &why, Nanos now) {
     const std::lock_guard lock(mutex_);
     Rejections &known = tables_[table.name];
-    known.first = known.count++ == 0 ? now : known.first;
+    if (known.periods.empty()) {
+        known.periods.push_back({now});
+        known.first = now;
+    }
     known.last = now;
-    if (known.keys.size() < kKeysOfRejections) {
-        known.keys.insert(key);
+    Period &period = known.periods.back();
+    ++period.rejected;
+    if (period.keys.size() < kKeysOfRejections) {
+        period.keys.insert(key);
     }
     known.is_broken = why.code() != Code::REFUSAL;
     known.actor = {table.path, key};
@@ -64,14 +69,34 @@ void DataFaults::note_rejected(const store::Table &table, const std::string &key
 
 void DataFaults::note_written(const store::Table &table) {
     const std::lock_guard lock(mutex_);
-    tables_.erase(table.name);
-    has_rejections_ = !tables_.empty();
+    if (const auto known = tables_.find(table.name); known != tables_.end()) {
+        ++known->second.periods.back().written;
+        known->second.is_broken = false;
+    }
 }
 
 constexpr Nanos kStateIsShown = 24 * 3600 * kSecond;
 constexpr Nanos kTableIsShown = 60 * kSecond;
 
-// A constraint is there to reject some steps, and a customer may well try the same address a few times.
+DataFaults::Period DataFaults::Rejections::advance(Nanos now) {
+    constexpr Nanos kPeriod = 5 * kSecond;
+    if (now - periods.back().begin >= kPeriod) {
+        periods.push_back({now});
+    }
+    while (now - periods.front().begin >= kTableIsShown) {
+        periods.pop_front();
+    }
+    Period sum;
+    for (const Period &period : periods) {
+        sum.rejected += period.rejected;
+        sum.written += period.written;
+        sum.keys.insert(period.keys.begin(), period.keys.end());
+    }
+    return sum;
+}
+
+// A constraint is there to reject some steps, and a customer may well try the same address a few times. So a table is
+// a problem only if it rejects a third of its steps. The others can well succeed, as when one partition is missing.
 void DataFaults::add_problems(Nanos now, std::vector<Problem> &problems) {
     constexpr int64_t kOfSeveralKeys = 5, kOfOneKey = 20;
     const std::lock_guard lock(mutex_);
@@ -82,15 +107,18 @@ void DataFaults::add_problems(Nanos now, std::vector<Problem> &problems) {
         problems.push_back({ProblemKind::mismatch, known.why + "; change the program, or use `motet put`",
                             id_in_console(actor), now - known.first, known.type});
     }
-    for (const auto &[name, known] : tables_) {
+    for (auto &[name, known] : tables_) {
+        const Period minute = known.advance(now);
+        const int64_t steps = minute.rejected + minute.written;
+        const int64_t fewest = minute.keys.size() >= kKeysOfRejections ? kOfSeveralKeys : kOfOneKey;
         const std::string last = ", last for " + name_in_text(known.actor) + ": " + known.why;
         if (known.is_broken) {
             problems.push_back({ProblemKind::failures, "the table " + name + " cannot be used" + last,
                                 id_in_console(known.actor), now - known.first});
-        } else if (known.count >= (known.keys.size() == kKeysOfRejections ? kOfSeveralKeys : kOfOneKey)) {
+        } else if (minute.rejected >= fewest && 3 * minute.rejected >= steps) {
             problems.push_back({ProblemKind::failures,
-                                "a constraint has rejected all of the last " + std::to_string(known.count) +
-                                    " steps that write to " + name + last,
+                                "the table " + name + " has refused " + std::to_string(minute.rejected) +
+                                    " of its last " + std::to_string(steps) + " steps" + last,
                                 id_in_console(known.actor), now - known.first});
         }
     }

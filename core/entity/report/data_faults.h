@@ -4,6 +4,7 @@
 #pragma once
 
 #include <atomic>
+#include <deque>
 #include <map>
 #include <mutex>
 #include <set>
@@ -30,6 +31,7 @@ class DataFaults {
     // why: REFUSAL if a constraint has rejected a step. With any other code, the table cannot be used at all.
     void note_rejected(const store::Table &table, const std::string &key, const Status &why, Nanos now);
     bool has_rejections() const { return has_rejections_.load(std::memory_order_relaxed); }
+    // Call it for each stored step, but only while has_rejections(), so that a healthy node takes no lock.
     void note_written(const store::Table &table);
 
     // Adds the problems that last until now, and forgets the faults that have not happened for long.
@@ -43,15 +45,24 @@ class DataFaults {
         Nanos first = 0;
         Nanos last = 0;
     };
-    // Those of one table since its last write.
+    // The steps of one table in a few seconds.
+    struct Period {
+        Nanos begin = 0;
+        int64_t rejected = 0;
+        int64_t written = 0;
+        std::set<std::string> keys = {};  // of the first few that were rejected
+    };
+    // Of a table that has rejected a step in the last minute.
     struct Rejections {
-        int64_t count = 0;
-        std::set<std::string> keys;  // the first few
-        bool is_broken = false;
-        store::ActorId actor;  // this and the next: of the last one
+        std::deque<Period> periods;  // of that minute, but none before the first rejection; never empty
+        bool is_broken = false;      // until its next write
+        store::ActorId actor;        // this and the next: of the last one
         std::string why;
         Nanos first = 0;
         Nanos last = 0;
+
+        // Begins a new period if that is due, forgets the old ones, and returns the sum of the others.
+        Period advance(Nanos now);
     };
 
     mutable std::mutex mutex_;
