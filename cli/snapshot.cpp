@@ -166,7 +166,9 @@ Table problems_of(const Item &snapshot) {
     for (const Item &problem : snapshot.list("problems")) {
         const std::vector<std::string> nodes = nodes_with(problem);
         const std::string more = nodes.size() > 1 ? " +" + std::to_string(nodes.size() - 1) : "";
-        table.add({}, {problem.text("kind"), host(nodes[0]) + more, problem.text("text")}, tone_of(problem));
+        const size_t effects = problem.list("effects").size();
+        const std::string folded = effects > 0 ? " (and " + counted(effects, "effect") + ")" : "";
+        table.add({}, {problem.text("kind"), host(nodes[0]) + more, problem.text("text") + folded}, tone_of(problem));
     }
     return table;
 }
@@ -218,15 +220,15 @@ Table nodes_of(const Item &snapshot) {
 }
 
 Table stores_of(const std::vector<Item> &nodes) {
-    Table table(
-        {"STORE", "NODE", "STATUS", ">STEPS", ">MEAN COMMIT", ">WAIT", ">LAG", ">PARKED", ">BACKLOG", "OLDEST"});
+    Table table({"STORE", "NODE", "STATUS", ">STEPS", ">MEAN COMMIT", ">WAIT", ">LAG", ">PARKED", ">FOLLOWERS",
+                 ">BACKLOG", "OLDEST"});
     for (const Item &node : nodes) {
         for (const Item &store : node.list("stores")) {
             table.add(
                 {store.number("wait"), 0, 0},
                 {store.text("name"), host(node.text("address")), store.text("status"), whole(store.number("steps")),
                  duration(store.number("commit_time")), duration(store.number("wait")), duration(store.number("lag")),
-                 whole(store.number("parked")), whole(store.number("waiting")),
+                 whole(store.number("parked")), whole(store.number("followers")), whole(store.number("waiting")),
                  store.number("oldest_age") > 0 ? duration(store.number("oldest_age")) + " " + store.text("oldest")
                                                 : ""},
                 store.raw("status") == "failing" ? Tone::danger : Tone::plain);
@@ -311,6 +313,16 @@ Table events_of(const Item &snapshot) {
     return table;
 }
 
+void add_effects(const std::vector<Item> &effects, std::vector<Line> &lines) {
+    constexpr size_t kMaxEffects = 5;
+    for (size_t i = 0; i < std::min(effects.size(), kMaxEffects); ++i) {
+        lines.push_back({"  effect " + effects[i].text("kind") + ": " + effects[i].text("text")});
+    }
+    if (effects.size() > kMaxEffects) {
+        lines.push_back({"         and " + std::to_string(effects.size() - kMaxEffects) + " more, which --json lists"});
+    }
+}
+
 // ---- The view of one key
 
 // Returns a time of RFC 3339 with at most milliseconds. Other texts, such as "parked", stay as they are.
@@ -350,6 +362,9 @@ void add_live_facts(const Item &view, std::vector<Line> &lines) {
     }
     if (view.number("mailbox") > 0) {
         lines.push_back({"mailbox    " + counted(static_cast<size_t>(view.number("mailbox")), "message")});
+    }
+    if (view.number("followers") > 0) {
+        lines.push_back({"followers  " + whole(view.number("followers"))});
     }
     for (const Item &node : view.list("unanswered")) {
         lines.push_back({"no answer  " + node.text(), Tone::warning});
@@ -503,6 +518,7 @@ std::vector<Line> problem_lines(const json &value) {
             std::replace(frame.begin(), frame.end(), '\t', ' ');
             lines.push_back({"    " + harmless(frame)});
         }
+        add_effects(problem.list("effects"), lines);
     }
     return lines.empty() ? std::vector<Line>{{"no problems", Tone::good}} : lines;
 }

@@ -6,12 +6,14 @@ up.
 It leaves the pictures of docs/console.md in BUILD_FOLDER.
 """
 
+import contextlib
 import json
 import os
 import pathlib
 import re
 import shutil
 import signal
+import sqlite3
 import subprocess
 import sys
 import time
@@ -206,6 +208,17 @@ class Page(Browser):
         self.browser.back()
         self.see("#nodes", "Java")
 
+    def test_the_key_of_a_problem_is_a_link_however_its_text_names_it(self):
+        self.open()
+        about = {"kind": "post", "group": "/user/faxes", "key": "a b", "entity": "faxes/a%20b"}
+        texts = "for faxes/a b, and accounts/c1.", "faxes/a%20b2 and faxes/a%20b: 1/2", "1 task waits"
+        self.show({**SNAPSHOT, "problems": [{**about, "text": text} for text in texts]})
+        self.see("#problems", r"1 task waits \(faxes/a b\)")
+        self.assertEqual(
+            self.value("[...document.querySelectorAll('#problems a.key')].map(each => each.hash)"),
+            ["#/faxes/a%20b", "#/accounts/c1", "#/faxes/a%20b2", "#/faxes/a%20b", "#/faxes/a%20b"],
+        )
+
     def test_the_keyboard_reaches_all(self):
         self.open()
         self.show(SNAPSHOT)
@@ -295,6 +308,24 @@ class Shop(Browser):
         self.see("#history li", "(?i)^asks .* now .*TIMEOUT")
         self.click("#problems a.key")
         self.see("#one-key", "^orders/7 busy .*orders.hang")
+
+    def test_the_backlogs_behind_a_blocked_store_are_folded_under_it(self):
+        shop = self.open(False)
+        for key in range(3):
+            self.order(shop, "ask", f"orders/{key}", "add", "teapot", 1, 1)
+            self.order(shop, "follow", "orders/1", "items")
+        self.see("#store tbody tr", " open .* 3 0 –$")
+        with contextlib.closing(sqlite3.connect(self.folder / "shop.db", PATIENCE, isolation_level=None)) as database:
+            database.execute("BEGIN IMMEDIATE")
+            for number in range(1500):
+                self.order(shop, "send", f"orders/{number % 3}", "add", "teapot", 1, 1)
+            self.see("#problems > ul > .problem", "(?i)^store .* 3 effects: backlog")
+            self.assertNotRegex(" ".join(self.texts("#problems > ul > .problem > .badge")), "(?i)backlog")
+            self.click(".effects summary")
+            self.see(".effects .problem", r"orders/1 .* messages wait")
+            self.click(".effects a[href='#/orders/1']")
+            self.see(".troubles .problem", "(?i)^store .* 1 effect: backlog")
+            self.see(".facts", "Followers 3")
 
 
 class Cluster(Browser):

@@ -95,6 +95,17 @@ class MadeUp(Scratch):
         self.assertEqual(self.run_command("stuck"), (0, "no problems\n"))
         self.assertEqual(self.ask("node", "stuck"), {"problems": []})
 
+    def test_effects_are_listed_under_their_cause(self):
+        effects = [{"kind": "backlog", "text": f"chats/{number} waits"} for number in range(7)]
+        cause = {"kind": "store", "text": "it fails", "node": "one", "effects": effects}
+        self.snapshot = {**SNAPSHOT, "problems": [cause]}
+        listed = "".join(f"  effect backlog: chats/{number} waits\n" for number in range(5))
+        self.assertEqual(
+            self.run_command("stuck"),
+            (1, f"store: it fails\n  node   one\n{listed}         and 2 more, which --json lists\n"),
+        )
+        self.assertRegex(self.run_command("top")[1], r"1 problem .*\n\n.*\nstore +one +it fails \(and 7 effects\)\n")
+
     def test_another_answer_does_not_count_as_healthy(self):
         for self.snapshot in [], {}, {"problems": None}:
             self.assertEqual(self.run_command("stuck"), (1, ""))

@@ -9,6 +9,7 @@ entity, a method and its arguments:
   send    does not wait for the method
   flood   asks again and again, each time with a timeout of 200 ms, until a calm
   calm    ends all floods
+  follow  follows the list that is named in place of a method
 """
 
 import asyncio
@@ -113,11 +114,16 @@ async def flood(system, make_call):
         await asyncio.gather(asyncio.sleep(0.05), *(ask(system, make_call(), 0.2) for _ in range(4)))
 
 
+async def follow(rows):
+    async for _ in motet.follow(rows):
+        pass
+
+
 async def main():
     async with motet.System(motet.settings_of(sys.argv[1:]), environment=True) as system:
         if "--cluster.client.enabled=on" not in sys.argv:
             await system.cluster.wait_up()
-            system.host(Order, open_to_clients=["add", "hang"])
+            system.host(motet.durable(Order, followed=["items"]), open_to_clients=["add", "hang"])
             system.host(Invoice)
             system.host(Cart, durable=False, open_to_clients=["add"])
             system.serve(Mailer, limit=1)
@@ -127,8 +133,10 @@ async def main():
             verb, entity, method, *arguments = json.loads(line)
             name, _, key = entity.partition("/")
             target = system.entity({"orders": Order, "carts": Cart}[name], urllib.parse.unquote(key))
-            make_call = functools.partial(getattr(target, method), *arguments)
-            if verb == "send":
+            make_call = None if verb == "follow" else functools.partial(getattr(target, method), *arguments)
+            if verb == "follow":
+                sent.append(asyncio.create_task(follow(getattr(target, method))))
+            elif verb == "send":
                 sent.append(asyncio.create_task(ask(system, make_call(), 3600)))
             elif verb == "flood":
                 floods.append(asyncio.create_task(flood(system, make_call)))

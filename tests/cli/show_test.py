@@ -114,6 +114,19 @@ class Key(Shops):
             self.assertNotRegex(self.run_motet("show", entity, "--socket", "bare").stdout, "\x1b|\u202e")
         self.assertEqual(self.show("orders/%FF%00")["key_hex"], "ff00")
 
+    def test_followers_are_counted_for_their_key_and_their_node(self):
+        for entity in "orders/1", "orders/1", "orders/2":
+            self.order(self.shop, "follow", entity, "items")
+        self.show("orders/1", lambda view: view.get("followers") == 2)
+        self.assertIn("\nfollowers  2\n", self.run_motet("show", "orders/1", "--socket", "bare").stdout)
+        self.assertEqual(self.show("orders/3")["followers"], 0)
+
+        def counts(snapshot):
+            return [store["followers"] for node in snapshot["nodes"] for store in node.get("stores", [])]
+
+        self.wait_for("bare", lambda snapshot: counts(snapshot) == [3], "top")
+        self.assertIn("\nmotet_store_followers 3\n", self.run_motet("metrics", "--socket", "shop").stdout)
+
     def test_an_entity_without_a_store_shows_its_calls(self):
         self.order(self.shop, "ask", "carts/ada", "add", "teapot")
         self.order(self.shop, "send", "carts/ada", "think", 0.3)

@@ -309,6 +309,27 @@ TEST_F(RowsTest, SlowFollowerMissesNothingAndDelaysNoOther) {
     EXPECT_TRUE(all.ends_with(" 9000=x 9001=end "));
 }
 
+TEST_F(RowsTest, FollowersAreCountedWhileTheirListIsBusyAndUntilTheyLeave) {
+    const durable::FollowerCounts &counts = durable::Durables::of(notes.system()).queue().followers();
+    Follow other(notes.system(), "b", {"lines"});
+    {
+        Follow first(notes.system(), "a", {"lines"}), second(notes.system(), "a", {"lines"});
+        Follow state(notes.system(), "a", {"state"});
+        notes.run_for(3 * kSecond);
+        for (int i = 0; i < 30; ++i) {
+            run("say x");
+            EXPECT_EQ(counts.of({"/user/notes", "a"}), 3);
+            (void)(later(first) + second.take());
+        }
+        EXPECT_EQ(counts.total(), 4);
+    }
+    notes.run_for(25 * kSecond);
+    EXPECT_EQ(counts.of({"/user/notes", "a"}), 0);
+    notes.store().revoke("/user/notes", store::partition_of_key("b", 5));
+    notes.run_for(30 * kSecond);
+    EXPECT_EQ(counts.total(), 1);
+}
+
 TEST(Follow, ClientFollowsWhatIsOpenAndHoldsUpNoClose) {
     Notes notes(1, 2, run_row_commands, kWithRows);
     notes.start_client(9);

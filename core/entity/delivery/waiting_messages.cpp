@@ -10,7 +10,7 @@ namespace motet::durable {
 std::string describe_waiting(int64_t count, const ActorId &oldest, Nanos age, const char *about_path) {
     return std::to_string(count) + (count == 1 ? " stored message waits for " : " stored messages wait for ") +
            printable(oldest.group) + about_path + "; the oldest" +
-           (oldest.key.empty() ? "" : ", with the key " + printable(oldest.key) + ",") + " has waited for " +
+           (oldest.key.empty() ? "" : ", for " + oldest.path + ",") + " has waited for " +
            std::to_string(age / kSecond) + " s";
 }
 

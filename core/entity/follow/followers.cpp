@@ -49,6 +49,7 @@ void refuse(const Question &question, Code code, const std::string &why) {
 Followers::~Followers() {
     for (auto &[name, entry] : entries_) {
         account(entry, 0);
+        count(name, entry, 0);
         load_.waiters -= std::ssize(entry.waiters);
     }
     load_.feeds -= std::ssize(entries_);
@@ -59,6 +60,12 @@ void Followers::account(Entry &entry, int64_t bytes) {
     (std::holds_alternative<ProgressFeed>(entry.feed) ? load_.progress : load_.cached) +=
         bytes - std::exchange(entry.bytes, bytes);
     MOTET_ASSERT(load_.cached >= 0 && load_.progress >= 0);
+}
+
+void Followers::count(const Name &name, Entry &entry, int64_t followers) {
+    if (followers != entry.followers) {
+        load_.counts.add({layout_.path, name.first}, followers - std::exchange(entry.followers, followers));
+    }
 }
 
 // REQUIRES: it can be followed.
@@ -84,7 +91,10 @@ Followers::Entry &Followers::entry_of(const Name &name, Nanos now) {
 }
 
 void Followers::add_waiter(const Name &name, Waiter waiter, Nanos now) {
-    entry_of(name, now).waiters.push_back(std::move(waiter));
+    Entry &entry = entry_of(name, now);
+    if (!entry.waiters.emplace_back(std::move(waiter)).question->read) {
+        entry.most_waiters = std::max(entry.most_waiters, std::ssize(entry.waiters));
+    }
     ++load_.waiters;
 }
 
@@ -181,12 +191,15 @@ void Followers::fail_all(const std::string &why, const std::string *key) {
             continue;
         }
         account(entry, 0);
+        count(each->first, entry, 0);
         --load_.feeds;
         changed_.erase(each->first);
         each = entries_.erase(each);
     }
 }
 
+// A follower is known here only while its ask waits, and a busy list answers all asks again and again. So the count of
+// followers is the most that have waited at once since the last tick.
 bool Followers::tick(Nanos now) {
     constexpr Nanos kIdle = 5 * kSecond;
     for (auto each = entries_.begin(); each != entries_.end();) {
@@ -196,8 +209,10 @@ bool Followers::tick(Nanos now) {
         load_.waiters -= static_cast<int64_t>(
             entry.waiters.remove_if([](const Waiter &waiter) { return !is_awaited(*waiter.question); }));
         MOTET_ASSERT(load_.waiters >= std::ssize(entry.waiters) && load_.feeds >= std::ssize(entries_));
+        count(each->first, entry, std::exchange(entry.most_waiters, std::ssize(entry.waiters)));
         if (entry.waiters.empty() && !has_task && now - entry.used_at >= kIdle) {
             account(entry, 0);
+            count(each->first, entry, 0);
             --load_.feeds;
             changed_.erase(each->first);
             each = entries_.erase(each);

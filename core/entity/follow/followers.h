@@ -13,6 +13,7 @@ namespace motet::durable {
 
 // Of all partitions of a node.
 struct FollowLoad {
+    FollowerCounts &counts;
     int64_t feeds = 0;
     int64_t waiters = 0;
     int64_t cached = 0;    // bytes that the store has too
@@ -70,6 +71,8 @@ class Followers {
         std::list<Waiter> waiters = {};
         Nanos used_at = 0;
         int64_t bytes = 0;
+        int64_t most_waiters = 0;  // since the last tick
+        int64_t followers = 0;     // as FollowerCounts has them
     };
 
     Entry &entry_of(const Name &name, Nanos now);
@@ -78,6 +81,7 @@ class Followers {
     void add_waiter(const Name &name, Waiter waiter, Nanos now);
     void serve(const Name &name, Entry &entry, Nanos now, std::vector<Need> &needs);
     void account(Entry &entry, int64_t bytes);
+    void count(const Name &name, Entry &entry, int64_t followers);
 
     const Layout &layout_;
     FollowLoad &load_;

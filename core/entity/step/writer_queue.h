@@ -7,6 +7,7 @@
 #include <set>
 
 #include "core/entity/report/data_faults.h"
+#include "core/entity/report/follower_counts.h"
 #include "core/entity/report/store_report.h"
 #include "core/entity/step/residents.h"
 #include "core/entity/step/step.h"
@@ -101,6 +102,7 @@ class WriterQueue {
 
     Residents &residents() { return residents_; }
     DataFaults &faults() { return faults_; }
+    FollowerCounts &followers() { return followers_; }
 
     StoreReport report() const;
     void set_report(const StoreReport &report);
@@ -113,6 +115,7 @@ class WriterQueue {
     int64_t awaited_ = 0;
     Residents residents_;
     DataFaults faults_;
+    FollowerCounts followers_;
 
     mutable std::mutex mutex_;
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;

@@ -41,7 +41,7 @@ class Partitions {
 
     WriterQueue &queue_;
     int64_t known_ids_ = 0;
-    FollowLoad follow_load_;
+    FollowLoad follow_load_{queue_.followers()};
     Hosted hosted_;
     Nanos due_ = 0;
 };

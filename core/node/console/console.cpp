@@ -152,9 +152,13 @@ console::NodeReport Console::report_own_node(const ClusterSnapshot &state) {
                                .actors = system_.monitor().report(),
                                .partitions = partition_reports(system_),
                                .events = system_.log().recent()};
-    if (const auto *durables = system_.extensions().find<durable::Durables>()) {
+    if (auto *durables = system_.extensions().find<durable::Durables>()) {
         report.store = durables->report();
         report.store_wait = report.store.wait(now.mono);
+        for (const auto &layout : durables->queue().layouts()) {
+            report.durable_paths.insert(layout->path);
+        }
+        report.followers = durables->queue().followers().total();
     }
     report.actors.problems = own_problems(state, report.actors, usage);
     report.history = history_.episodes();

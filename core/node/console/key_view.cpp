@@ -21,6 +21,7 @@ const Json &key_part_shape() {
         auto *shape = new Json(Json::parse(R"({
             "partition": 0, "has_keys": false, "is_host": false, "running": false, "durable": false, "has_store": false,
             "mailbox": 0, "hindrance": "", "handler": {"type": "", "age": 0, "trace": "", "stack": ""},
+            "followers": 0,
             "calls": [{"time": "", "kind": "", "type": "", "duration": 0, "outcome": "", "!error": "", "trace": ""}],
             "store_error": "", "last_step": "", "more": [""],
             "state": {"type": "", "version": 0, "size": 0, "!value": null, "!base64": "", "!cut": false},
@@ -107,7 +108,7 @@ Json latest_calls(std::vector<Json> calls) {
 std::string encode_key_part(const KeyReport &report, bool with_values) {
     Json part = {{"has_keys", report.has_keys},   {"is_host", report.is_host},     {"running", report.is_running},
                  {"durable", report.is_durable},  {"has_store", report.has_store}, {"mailbox", report.mailbox},
-                 {"hindrance", report.hindrance}, {"calls", Json::array()}};
+                 {"hindrance", report.hindrance}, {"calls", Json::array()},        {"followers", report.followers}};
     if (report.partition) {
         part["partition"] = *report.partition;
     }
@@ -183,7 +184,8 @@ Result<std::string> encode_key_view(const std::string &path, const std::string &
         if (rank_as_host(part) > host_rank) {
             host_rank = rank_as_host(part);
             view["host"] = member.address;
-            for (const char *field : {"running", "durable", "partition", "mailbox", "hindrance", "handler"}) {
+            for (const char *field :
+                 {"running", "durable", "partition", "mailbox", "hindrance", "handler", "followers"}) {
                 view[field] = part.value(field, Json());
             }
         }

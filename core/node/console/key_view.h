@@ -33,6 +33,7 @@ struct KeyReport {
     std::string hindrance = {};  // continues "the actor ..."
     std::optional<HandlerReport> handler = {};
     std::vector<Call> calls = {};
+    int64_t followers = 0;
 };
 
 // Without with_values, a part has no payloads, no ids of rows, and no errors of handlers, which often quote payloads.

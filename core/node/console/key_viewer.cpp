@@ -43,6 +43,7 @@ KeyReport report_key(System &system, const std::string &path, const std::string 
         is_store_slow = store.wait(report.now.mono) >= kSecond;
         report.has_store = !store.name.empty();
         report.is_durable = durables->queue().find_layout(path) != nullptr;
+        report.followers = durables->queue().followers().of({path, key});
     }
     bool is_singleton = false;
     for (const PartitionsReport &each : partition_reports(system)) {

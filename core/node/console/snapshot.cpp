@@ -4,8 +4,10 @@
 #include <cmath>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "core/base/hash.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
 
 namespace motet::console {
@@ -31,9 +33,9 @@ const Json &part_shape() {
         "actors": [{"actor": "", "group": "", "key": "", "entity": "", "waiting": 0, "rate": 0, "busy": 0}],
         "handlers": [{"actor": "", "group": "", "key": "", "entity": "", "type": "", "trace": "", "age": 0,
                       "waiting": 0, "waits": false}],
-        "partitions": [{"group": "", "count": 0, "here": [0]}],
+        "partitions": [{"group": "", "count": 0, "here": [0], "durable": false}],
         "stores": [{"name": "", "status": "", "steps": 0, "commit_time": 0, "wait": 0, "lag": 0, "parked": 0,
-                    "waiting": 0, "oldest_age": 0, "oldest": ""}],
+                    "waiting": 0, "oldest_age": 0, "oldest": "", "followers": 0}],
         "lost": [{"cause": "", "target": "", "type": "", "count": 0, "first_ms": 0, "last_ms": 0}],
         "events": [{"time_ms": 0, "level": "", "text": ""}]})"));  // never freed: threads can outlive main()
     return *kShape;
@@ -106,6 +108,45 @@ void merge_problem(Json problem, const std::string &node, std::vector<Json> &pro
         problems.push_back(std::move(problem));
     } else if ((*equal)["nodes"].back() != node) {
         (*equal)["nodes"].push_back(node);
+    }
+}
+
+// Returns the path of the actors that a problem is about; empty: none. A full mailbox has only the name of its actor.
+std::string group_of_problem(const Json &problem) {
+    const std::string group = problem["group"], actor = problem["actor"];
+    return !group.empty()                            ? group
+           : actor.empty() || actor.starts_with('/') ? actor
+                                                     : host_path(actor.substr(0, actor.find('/')));
+}
+
+// hosted: the paths that have partitions on a member, and whether each is durable.
+bool explains(const Json &cause, const Json &effect, const std::map<std::string, bool> &hosted) {
+    using enum ProblemKind;
+    const ProblemKind kind = kind_of_problem(cause), its_kind = kind_of_problem(effect);
+    if (its_kind != partition && its_kind != backlog && its_kind != full && its_kind != waits) {
+        return false;
+    }
+    const std::string group = group_of_problem(cause), its_group = group_of_problem(effect);
+    const auto host = hosted.find(its_group);
+    if (kind == store && group.empty()) {  // the only backlog without a group is that of late reminders
+        return its_group.empty() || (host != hosted.end() && host->second);
+    }
+    // A task that no node serves has the group of the entity that has started it, and does not hold that one up.
+    return group == its_group && (kind == store || kind == partition || (kind == unhosted && host == hosted.end()));
+}
+
+// Moves the problems about waiting work into the first cause that explains them. That needs the problems of all nodes,
+// because callers wait on other nodes than the one that knows why. REQUIRES: causes come first.
+void fold_effects(std::vector<Json> &problems, const std::map<std::string, bool> &hosted) {
+    for (Json &problem : std::exchange(problems, {})) {
+        const auto cause =
+            std::ranges::find_if(problems, [&](const Json &each) { return explains(each, problem, hosted); });
+        if (cause == problems.end()) {
+            problem["effects"] = Json::array();
+            problems.push_back(std::move(problem));
+        } else {
+            (*cause)["effects"].push_back(std::move(problem));
+        }
     }
 }
 
@@ -257,7 +298,10 @@ std::string encode_part(const NodeReport &report, size_t largest) {
                                        {"lasts", each->lasts}});
     }
     for (const PartitionsReport &each : report.partitions) {
-        part["partitions"].push_back({{"group", each.group}, {"count", each.count}, {"here", each.here}});
+        part["partitions"].push_back({{"group", each.group},
+                                      {"count", each.count},
+                                      {"here", each.here},
+                                      {"durable", report.durable_paths.contains(each.group)}});
     }
     if (const durable::StoreReport &store = report.store; !store.name.empty()) {
         part["stores"].push_back(
@@ -272,7 +316,8 @@ std::string encode_part(const NodeReport &report, size_t largest) {
              {"parked", store.parked},
              {"waiting", store.waiting.count},
              {"oldest_age", store.waiting.age / kSecond},
-             {"oldest", store.waiting.oldest.text()}});
+             {"oldest", store.waiting.oldest.text()},
+             {"followers", report.followers}});
     }
     for (auto line = report.events.rbegin(); line != report.events.rend(); ++line) {
         part["events"].push_back({{"time_ms", line->time / kMillisecond},
@@ -294,6 +339,7 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
     std::string nodes;                                       // as text, which takes far less memory
     std::vector<Json> problems, history;
     std::map<std::string, Json> places;
+    std::map<std::string, bool> hosted;
     for (const MemberPart &member : members) {
         Json node = member.part.empty() ? Json::object() : Json::parse(member.part);
         for (Json &problem : problems_of(member, node)) {
@@ -303,6 +349,9 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
         for (Json &episode : node.value("history", std::vector<Json>())) {
             episode["lasts"] = episode["lasts"] == true && member.silence == 0 && member.is_reachable;
             merge_episode(std::move(episode), member.address, history);
+        }
+        for (const Json &each : node.value("partitions", Json::array())) {
+            hosted[each["group"]] |= each["durable"] == true;
         }
         if (!key.empty()) {
             add_places(node, member, key, places);
@@ -327,6 +376,7 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
             problem.erase("subject");
         }
     }
+    fold_effects(problems, hosted);
     std::stable_sort(history.begin(), history.end(),
                      [](const Json &a, const Json &b) { return a["first_ms"] > b["first_ms"]; });
     Json head = {{"system", system},     {"node", own_address}, {"time_ms", time_ms},

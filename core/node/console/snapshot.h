@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,6 +31,8 @@ struct NodeReport {
     durable::StoreReport store = {};
     Nanos store_wait = 0;
     std::vector<ProblemHistory::Episode> history = {};
+    std::set<std::string> durable_paths = {};
+    int64_t followers = 0;
 };
 
 // Returns the part of a node. Its lists are shortened until it has at most so many bytes, or they are empty.

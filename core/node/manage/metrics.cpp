@@ -178,7 +178,7 @@ void measure_maps(MetricList &list, System &system) {
 
 void measure_store(MetricList &list, System &system, MetricNames names) {
     using enum Metric::Unit;
-    const durable::Durables *const durables = system.extensions().find<durable::Durables>();
+    durable::Durables *const durables = system.extensions().find<durable::Durables>();
     const durable::StoreReport store = durables ? durables->report() : durable::StoreReport();
     list.counter("motet.store.steps", "Steps of durable actors that were stored.").add(store.steps);
     list.counter("motet.store.commits", "Transactions that have stored them.").add(store.commits);
@@ -204,6 +204,8 @@ void measure_store(MetricList &list, System &system, MetricNames names) {
         .add(in_seconds(store.wait(system.clock().mono())));
     list.gauge("motet.store.lag", "How late reminders were read recently, at most.", seconds)
         .add(in_seconds(store.lag));
+    list.gauge("motet.store.followers", "Followers that wait for news of the keys of this node.")
+        .add(durables ? durables->queue().followers().total() : 0);
 }
 
 void measure_node(MetricList &list, const MetricSources &sources, const std::vector<Problem> &problems) {

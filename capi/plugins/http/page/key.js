@@ -10,7 +10,7 @@ const PAYLOAD = { value: payload, base64: "", cut: false };
 const MESSAGE = { id: "", path: "", key: "", key_hex: "", type: "", due: "", stored: "", reminder: "", schedule: "", attempts: 0, error: "", ...PAYLOAD };
 const VIEW = {
   path: "", key: "", key_hex: "", values: false, host: "", partition: optional(0), running: false, durable: optional(false),
-  mailbox: 0, hindrance: "", handler: optional({ type: "", age: 0, trace: "", stack: "" }), unanswered: [""],
+  mailbox: 0, followers: 0, hindrance: "", handler: optional({ type: "", age: 0, trace: "", stack: "" }), unanswered: [""],
   calls: [{ time: "", kind: "", type: "", duration: optional(0), outcome: "", error: "", trace: "", node: "" }],
   store_error: "", last_step: "", more: [""],
   state: optional({ type: "", version: 0, size: 0, ...PAYLOAD }),
@@ -68,14 +68,17 @@ function Facts({ view, cluster, now }) {
       ${fact("Partition", view.partition)}
       ${fact("Last stored step", html`<${Time} text=${view.last_step} now=${now} />`)}
       ${fact("In its mailbox", view.running ? counted(view.mailbox, "message") : null)}
+      ${fact("Followers", view.host && view.durable ? number(view.followers) : null)}
     </dl>`;
 }
 
 // What is wrong with this key, or with the view.
 function Troubles({ view, entity, cluster }) {
   const { handler, hindrance, store_error, unanswered } = view;
-  const group = cluster?.problems.filter((problem) => problem.group === view.path) ?? [];
-  const own = group.filter((problem) => problem.entity === entity || problem.key === view.key);
+  const isOwn = (problem) => problem.group === view.path && (problem.entity === entity || problem.key === view.key);
+  const own = (cluster?.problems ?? [])
+    .map((problem) => ({ ...problem, effects: problem.effects.filter(isOwn) }))
+    .filter((problem) => isOwn(problem) || problem.effects.length > 0);
   const trouble = (kind, text, fields) => ({ kind, text, severity: "warning", nodes: [], ...fields });
   const all = [
     ...own,
@@ -86,7 +89,7 @@ function Troubles({ view, entity, cluster }) {
     unanswered.length > 0 && trouble("no answer", "These members are silent, or run an earlier release of Motet.", { nodes: unanswered }),
   ].filter(Boolean);
   const known = cluster ?? { names: new Set(), byAddress: new Map() };
-  return all.length > 0 && html`<ul class="troubles">${all.map((problem) => html`<${Problem} key=${problem.kind} problem=${problem} cluster=${known} />`)}</ul>`;
+  return all.length > 0 && html`<ul class="troubles">${all.map((problem) => html`<${Problem} key=${problem.kind + (problem.node ?? "")} problem=${problem} cluster=${known} />`)}</ul>`;
 }
 
 function State({ view: { state, durable, store_error, values } }) {

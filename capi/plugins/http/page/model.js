@@ -7,9 +7,10 @@ export const HISTORY_SECONDS = 300;
 const KEY = { group: "", key: "", entity: "" };
 const ACTOR = { ...KEY, actor: "", waiting: 0 };
 const BUCKETS = [{ time: 0, rate: 0 }];
+const PROBLEM = { node: "", nodes: [""], kind: "", severity: "", text: "", ...KEY, actor: "", age: 0, trace: "", stack: "" };
 const SNAPSHOT = {
   system: "", node: "", time_ms: 0,
-  problems: [{ node: "", nodes: [""], kind: "", severity: "", text: "", ...KEY, actor: "", age: 0, trace: "", stack: "" }],
+  problems: [{ ...PROBLEM, effects: [PROBLEM] }],
   history: [{ nodes: [""], kind: "", severity: "", text: "", ...KEY, first_ms: 0, last_ms: 0, lasts: false }],
   places: [{ group: "", key: "", partition: 0, node: "" }],
   nodes: [{
@@ -20,7 +21,7 @@ const SNAPSHOT = {
     actors: [{ ...ACTOR, rate: 0, busy: 0 }],
     handlers: [{ ...ACTOR, type: "", age: 0, waits: false }],
     partitions: [{ group: "", count: 0, here: [0] }],
-    stores: [{ name: "", status: "", steps: 0, commit_time: 0, wait: 0, lag: 0, parked: 0, waiting: 0, oldest_age: 0, oldest: "" }],
+    stores: [{ name: "", status: "", steps: 0, commit_time: 0, wait: 0, lag: 0, parked: 0, waiting: 0, oldest_age: 0, oldest: "", followers: 0 }],
     lost: [{ cause: "", target: "", type: "", count: 0, first_ms: 0, last_ms: 0 }],
     events: [{ time_ms: 0, level: "", text: "" }],
   }],
@@ -109,11 +110,13 @@ export function summarize(json, earlier) {
     node.errors = node.total_failure_rate + node.lost_rate;
   }
   const answering = nodes.filter((node) => !node.silent); // the figures of the others are old
+  // A class that no node hosts is known only from its problems.
+  const classes = [...gathered(nodes, "partitions").filter(({ count }) => count > 0), ...[...problems, ...history].filter(({ key }) => key)];
   return {
     system, self, time_ms, problems, places, nodes, answering,
     episodes: history,
     latency: asksOf(answering),
-    names: new Set(gathered(nodes, "partitions").filter(({ count }) => count > 0).map(({ group }) => group.split("/").pop())),
+    names: new Set(classes.map(({ group }) => group.split("/").pop())),
     byAddress: new Map(nodes.map((node) => [node.address, node])),
     groups: groupsOf(answering).filter((group) => group.actors + group.rate + group.failure_rate > 0).sort((a, b) => a.name.localeCompare(b.name)),
     actors: actorsOf(answering),

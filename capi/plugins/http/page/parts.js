@@ -28,16 +28,25 @@ export const ActorName = ({ actor }) =>
     ? html`<a class="key" href=${linkTo(entityOf(actor))}><code>${actor.group.split("/").pop()}/<mark>${actor.key}</mark></code></a>`
     : html`<code>${actor.actor}</code>`;
 
-// A text in which each entity is a link. names: those that have entities. about: the actor of the text, whose key is
-// written as it is, and so can have any letters.
+// Returns where a text has a name that is not a part of a longer one, or -1.
+function placeOf(name, text) {
+  let at = text.indexOf(name);
+  while (at >= 0 && (/[\w/.@-]/.test(text[at - 1] ?? "") || /^\.*[\w@%-]/.test(text.slice(at + name.length)))) at = text.indexOf(name, at + 1);
+  return at;
+}
+
+// A text in which each entity is a link. names: those that have entities. about: the actor of the text. Its key can be
+// written as it is, with any letters. If the text does not name it, its link follows.
 export function Linked({ text, names, about }) {
   const link = (entity, label) => html`<a class="key" href=${linkTo(entity)}>${label}</a>`;
   const linked = (part) =>
     part.split(/((?<![\w/.@-])[\w-]+\/[\w@%.-]*[\w@%-])/).map((word, at) => (at % 2 && names.has(word.split("/")[0]) ? link(word, word) : word));
-  const own = about?.key ? `${about.group.split("/").pop()}/${about.key}` : "";
-  const at = own ? text.indexOf(own) : -1;
-  if (at < 0 || /[\w%]/.test(text[at + own.length] ?? "")) return linked(text);
-  return [linked(text.slice(0, at)), link(entityOf(about), own), linked(text.slice(at + own.length))];
+  if (!about?.key) return linked(text);
+  const [entity, plain] = [entityOf(about), `${about.group.split("/").pop()}/${about.key}`];
+  const own = [entity, plain].find((name) => placeOf(name, text) >= 0);
+  if (!own) return [linked(text), " (", link(entity, plain), ")"];
+  const at = placeOf(own, text);
+  return [linked(text.slice(0, at)), link(entity, own), linked(text.slice(at + own.length))];
 }
 
 // A figure that is normally 0.

@@ -15,6 +15,12 @@ const Where = ({ nodes, cluster }) => html`
     ${nodes.length > MOST_NODES && html`<span title=${nodes.slice(MOST_NODES).join("\n")}>and ${nodes.length - MOST_NODES} more</span>`}
   </div>`;
 
+const Effects = ({ effects, cluster }) => html`
+  <details class="effects">
+    <summary>${counted(effects.length, "effect")}: ${[...new Set(effects.map(({ kind }) => kind))].join(", ")}</summary>
+    <ul>${effects.map((effect) => html`<${Problem} problem=${effect} cluster=${cluster} />`)}</ul>
+  </details>`;
+
 export const Problem = ({ problem, cluster }) => html`
   <li class="problem ${toneOf(problem)}">
     <span class="badge">${problem.kind}</span>
@@ -25,6 +31,7 @@ export const Problem = ({ problem, cluster }) => html`
         <summary>${problem.stack ? "Stack" : "Trace"}</summary>
         <pre>${[problem.actor, problem.trace && `trace ${problem.trace}`, problem.stack].filter(Boolean).join("\n")}</pre>
       </details>`}
+    ${problem.effects?.length > 0 && html`<${Effects} effects=${problem.effects} cluster=${cluster} />`}
   </li>`;
 
 export function Problems({ cluster }) {
@@ -115,8 +122,9 @@ export function Stores({ cluster }) {
     { title: "Mean commit", extra: true, field: "commit_time", cell: (store) => duration(store.commit_time) },
     { title: "Wait", field: "wait", cell: (store) => html`<${Unusual} value=${store.wait} format=${duration} />` },
     { title: "Lag", extra: true, field: "lag", cell: (store) => html`<${Unusual} value=${store.lag} format=${duration} />` },
+    { title: "Followers", extra: true, field: "followers" },
     { title: "Backlog", field: "waiting" },
-    { title: "Oldest", extra: true, cell: (store) => store.oldest_age > 0 && html`${duration(store.oldest_age)} <code>${store.oldest}</code>` },
+    { title: "Oldest", extra: true, cell: (store) => store.oldest_age > 0 && html`${duration(store.oldest_age)} <code><${Linked} text=${store.oldest} names=${cluster.names} /></code>` },
     { title: "Parked", field: "parked", cell: (store) => html`<${Unusual} value=${store.parked} />` },
   ];
   return cluster.stores.length > 0 && html`

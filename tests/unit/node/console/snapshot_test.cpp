@@ -70,6 +70,43 @@ TEST(ConsoleSnapshot, AFloodOfOneKindHidesNoOtherAndEqualProblemsAreOneLine) {
     EXPECT_EQ(problems[19]["kind"], "asks");
 }
 
+// The callers have a problem of each kind with each class. Returns the effects of the one problem that the host has.
+std::string folded_under(const Problem &cause) {
+    std::vector<Problem> of_callers;
+    for (const std::string name : {"carts", "chats", "orders", "unknown"}) {
+        const ActorId id{name + "/a", "/user/" + name, "a"};
+        of_callers.push_back({ProblemKind::backlog, "backlog:" + name, id});
+        of_callers.push_back({ProblemKind::full, "full:" + name, {name + "/*", {}, {}}});
+        of_callers.push_back({ProblemKind::waits, "waits:" + name, id});
+        of_callers.push_back({ProblemKind::asks, "asks:" + name, id});
+    }
+    const std::string of_host =
+        encode_part({.actors = {.problems = {cause}},
+                     .partitions = {{"/user/carts", 1}, {"/user/chats", 1}, {"/user/orders", 1}},
+                     .durable_paths = {"/user/chats", "/user/orders"}});
+    const nlohmann::json problems =
+        snapshot_of({{.address = "a", .part = part_with(of_callers)}, {.address = "b", .part = of_host}})["problems"];
+    EXPECT_EQ(problems.size() + problems[0]["effects"].size(), 1 + of_callers.size());
+    std::string effects;
+    for (const nlohmann::json &effect : problems[0]["effects"]) {
+        effects += effect["text"].get<std::string>() + " ";
+    }
+    return effects;
+}
+
+TEST(ConsoleSnapshot, AFailingStoreHasTheWaitingWorkOfAllDurableClassesAsItsEffects) {
+    EXPECT_EQ(folded_under({ProblemKind::store, "it fails"}),
+              "backlog:chats backlog:orders full:chats full:orders waits:chats waits:orders ");
+}
+
+TEST(ConsoleSnapshot, ACauseInOneClassHasOnlyTheWaitingWorkOfThatClassAsItsEffects) {
+    const ActorId chat{"chats/b", "/user/chats", "b"}, unknown{"unknown/b", "/user/unknown", "b"};
+    EXPECT_EQ(folded_under({ProblemKind::store, "a lock", chat}), "backlog:chats full:chats waits:chats ");
+    EXPECT_EQ(folded_under({ProblemKind::partition, "it runs nowhere", chat}), "backlog:chats full:chats waits:chats ");
+    EXPECT_EQ(folded_under({ProblemKind::unhosted, "no host", unknown}), "backlog:unknown full:unknown waits:unknown ");
+    EXPECT_EQ(folded_under({ProblemKind::unhosted, "no node serves its task", chat}), "");
+}
+
 TEST(ConsoleSnapshot, AKeyIsWhereItsPartitionRuns) {
     const size_t number = stable_hash("c17") % 50;
     const nlohmann::json places = snapshot_of(
