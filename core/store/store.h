@@ -41,8 +41,8 @@ struct Claim {
     bool admits(const Claim &own) const { return owner == own.owner && !is_suspended; }
 };
 
-// The last commit that a writer knows to be stored. A request that presents it counts only if the store has the same
-// number. So a repeated commit is refused, and no answer comes from a copy of the store that lacks a commit.
+// The last commit that a writer knows to be stored. A commit counts only if the store has the same number, and a query
+// only if it has at least that. So no answer comes from a copy of the store that lacks a commit.
 struct LastCommit {
     int64_t writer = 0;  // random. 0: the request does not depend on earlier commits
     int64_t number = 0;  // each commit adds 1
@@ -218,6 +218,38 @@ struct Batch {
     Millis now = 0;     // the store may forget what has expired before
     int64_t nonce = 0;  // random, and new for each request
     LastCommit last = {};
+    Nanos patience = 0;  // unless 0, the commit fails after this time without an answer, before the store's timeout
+};
+
+// For how long a commit waits for a lock on a table of rows. All other steps of the node wait meanwhile.
+constexpr Nanos kLockWait = 50 * kMillisecond;
+
+// Writes rows as a commit would, and undoes that. It shows whether users' additions to the tables let them pass.
+struct Rehearsal {
+    RowChanges rows;
+    Nanos lock_wait = 0;
+    Nanos patience = 0;  // as in Batch
+};
+
+// Asks which partitions need a read.
+struct Poll {
+    // What the last poll with the same claims has found. It spares the store a look at each partition.
+    struct Memo {
+        uint64_t mark = 0;    // changes with each new message, each claim and each change by an operator
+        int64_t horizon = 0;  // the writes behind that mark are visible when this transaction and all before have ended
+        Millis idle_until = 0;  // no message is due before, unless the mark changes
+    };
+    std::shared_ptr<const std::vector<Claim>> claims;
+    LastCommit last = {};
+    Millis now = 0;
+    Memo memo = {};
+};
+
+// A partition needs a read if it has a due message or a backlog, or has lost its claim.
+struct Polled {
+    bool concerns_all = false;        // the store cannot tell which do
+    std::vector<size_t> places = {};  // in Poll::claims, rising
+    Poll::Memo memo = {};
 };
 
 struct Load {
@@ -397,12 +429,19 @@ class StoreCommits {
     // Returns these claims as they are stored, after each commit that had locked them has ended and is durable.
     virtual Result<Checked> check(std::span<const Claim> claims, int64_t writer) = 0;
 
+    // Settles a commit that has had no answer. If the store still has the last commit, the writer gets a new name, and
+    // that commit can never pass. The result is as for check(), under either name. It can be repeated.
+    virtual Result<Checked> seal(std::span<const Claim> claims, LastCommit last, int64_t new_writer) = 0;
+
     // Returns true when the batch is durable. Returns false, and changes nothing, if an owner or the last commit
     // differs. has_repeats: unless nullptr, it is set if a post was left out because of its `once`.
     //
-    // Users can add constraints to the tables of rows. Two errors say that these have rejected the batch, so it has had
-    // no effect and the store is still open: REFUSAL if a value is to blame, and INVALID if the table is. The same goes
-    // for NOT_BEGUN, if another session has locked one of these tables.
+    // Users can add constraints and triggers to the tables of rows. Four errors say that the batch has failed there, so
+    // it has had no effect and the store is still open. Their texts begin with the name of the table, if that is known.
+    //   REFUSAL    a value is to blame
+    //   INVALID    the table is
+    //   NOT_BEGUN  neither is: another session holds a lock, or the server lacks a resource
+    //   FAILED     the error does not tell
     virtual Result<bool> commit(const Batch &batch, bool *has_repeats = nullptr) = 0;
 
     // Gives a suspended claim its owner back, if that knows all edits. This counts as a commit, which fences each
@@ -411,10 +450,6 @@ class StoreCommits {
 
     // Returns the due messages of each partition. It fills them in their order.
     virtual Result<std::vector<Due>> read(const Read &read) = 0;
-
-    // Lets a node that has nothing to do leave out its reads. Returns 0 if any message may be due, or the last commit
-    // differs. Otherwise it returns a number that changes with each claim, and with each change by an operator.
-    virtual Result<int64_t> revision_if_idle(LastCommit, Millis) { return int64_t{0}; }
 
     // Returns the rivals whose heartbeats still last, the one that lasts longest first.
     virtual Result<std::vector<Rival>> find_rivals(const RivalQuery &query) = 0;
@@ -432,14 +467,21 @@ class StoreQueries {
     virtual ~StoreQueries() = default;
 
     // Returns the states of the first actors, at least one; nullptr for an actor that has none. Returns nothing if an
-    // owner or the last commit differs. It reads these and the states in one snapshot, so the states are current.
+    // owner differs or the last commit is missing. It reads these and the states in one snapshot, so the states are
+    // current.
     virtual Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) = 0;
 
-    // Answers the first ids, at least one. Like load(), it returns nothing if an owner or the last commit differs.
+    // Answers the first ids, at least one. Like load(), it returns nothing if the snapshot is not current.
     virtual Result<std::vector<Recalled>> recall(const Recall &recall) = 0;
 
-    // Reads the first ranges, at least one. Like load(), it returns nothing if an owner or the last commit differs.
+    // Reads the first ranges, at least one. Like load(), it returns nothing if the snapshot is not current.
     virtual Result<std::vector<FoundRows>> scan(const Scan &scan) = 0;
+
+    // It is only a hint, which the next read checks.
+    virtual Result<Polled> poll(const Poll &poll) = 0;
+
+    // Errors that leave the store open: as for commit(), and FAILED if the rows have needed more than their time.
+    virtual Status rehearse(const Rehearsal &rehearsal) = 0;
 
     // Sends the data of large states ahead, under the random numbers in Save::upload. That changes no state. A commit
     // fails with an error if an upload is gone, as it is after kUploadLife or a failover.
@@ -541,6 +583,12 @@ class StoreAdmin {
     virtual Status backup(const std::string &file) = 0;
 };
 
+// Returns whether an error of a commit or a rehearsal comes from the tables of rows, and so leaves the store open.
+inline bool is_rejection(const Status &status) {
+    const Code code = status.code();
+    return code == Code::REFUSAL || code == Code::INVALID || code == Code::NOT_BEGUN || code == Code::FAILED;
+}
+
 // One connection to a store. Each call of its three parts is one request, and blocks. One thread makes all calls,
 // except interrupt(). After an error, the next call is open(). An error leaves open whether a write has happened, or
 // still will. Its text says why, and has no password.
@@ -560,9 +608,13 @@ class Store {
     virtual StoreQueries &queries() = 0;
     virtual StoreAdmin &admin() = 0;
 
-    // Returns a further connection for upload(), which is not open yet; nullptr if the store writes one thing at a
-    // time. Any thread can call it.
-    virtual std::unique_ptr<Store> connect_again() const { return nullptr; }
+    // Returns a further connection, which is not open yet. Once this one has been open, the other opens only to the
+    // same server. Any thread can call it.
+    virtual std::unique_ptr<Store> connect_again() const = 0;
+
+    // Return whether requests gain from running side by side, and whether the store takes uploads.
+    virtual bool is_parallel() const { return false; }
+    virtual bool takes_uploads() const { return false; }
 
     // Makes the running call and all later ones fail soon. Any thread can call it.
     virtual void interrupt() {}

@@ -295,8 +295,8 @@ class Postgresql(Incidents, Nodes):
         report = await self.session("BEGIN", "SELECT * FROM motet.rows_shops_lines")
         change = asyncio.ensure_future(self.session("ALTER TABLE motet.rows_shops_lines ADD more int"))
         self.repeat(lambda: motet.call(shop("ada").say("hello"), timeout=PATIENCE))
-        text = await self.find("store", "has blocked the commits")
-        self.assertRegex(text, self.name_of(report) + " has blocked.*also in the way: session")
+        text = await self.find("store", "(user motet")
+        self.assertRegex(text, self.name_of(report) + " holds a lock.*also in the way: session")
         await self.end(report)
         await change
 
@@ -304,8 +304,8 @@ class Postgresql(Incidents, Nodes):
         system, shop = await self.shops()
         index = await self.session("BEGIN", "CREATE INDEX ON motet.rows_shops_lines (value)")
         self.repeat(lambda: motet.call(shop("ada").say("hello"), timeout=PATIENCE))
-        text = await self.find("store", "has blocked the commits to the table rows_shops_lines")
-        self.assertRegex(text, "some steps wait, because " + self.name_of(index))
+        text = await self.find("store", "(user motet")
+        self.assertRegex(text, "shops/ada has waited for the table.* rows_shops_lines .*: " + self.name_of(index))
         await self.end(index)
         await self.gone("rows_shops_lines")
 

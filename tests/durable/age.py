@@ -20,7 +20,7 @@ STATEMENTS = {
     "fence": "NOT toplevel AND query ~ '^UPDATE motet.(claims SET version|commits)|^SELECT FROM motet.claims'",
     "purge": "NOT toplevel AND query ~ 'DELETE FROM motet.receipts'",
     "renewal": "toplevel AND query ~ 'member_round'",
-    "poll": "toplevel AND query ~ 'motet.read'",
+    "poll": "toplevel AND query ~ 'motet.(read|poll)'",
     "survey": "toplevel AND query ~ 'motet.survey'",
     "heartbeat": "toplevel AND query ~ 'motet.heartbeat'",
 }
@@ -64,6 +64,8 @@ class Store:
         pages = "sum(shared_blks_hit + shared_blks_read)"
         if name == "fence":
             per = f"(SELECT calls {COUNTED} toplevel AND query ~ 'CALL motet.commit')"
+        elif name == "poll":  # the larger of the two
+            pages, per = "max((shared_blks_hit + shared_blks_read) / calls)", "1"
         else:
             per = "sum(calls)"
         return float(await self.sql(f"SELECT {pages} / {per} {COUNTED} {STATEMENTS[name]}"))
@@ -78,6 +80,7 @@ class Store:
                 await self.post(1)
         pages = {name: await self.mean(name, 1) for name in ("fence", "purge")}
         await self.sql("SELECT pg_stat_statements_reset()")
+        await self.post(1)  # an idle node would not look at its partitions
         return pages | {name: await self.mean(name, 1) for name in ("survey", "renewal", "poll", "heartbeat")}
 
     async def grow_old(self):

@@ -350,6 +350,222 @@ TEST(Follow, ClientFollowsWhatIsOpenAndHoldsUpNoClose) {
     EXPECT_EQ(lines.take(), "2=b ");
 }
 
+// ---- Tables that hold up or fail steps
+
+using TableFault = store::MemoryDatabase::TableFault;
+
+class SetAsideTest : public RowsTest {
+  protected:
+    void break_lines(const std::optional<std::string> &key, TableFault fault) {
+        notes.store().set_table_fault("rows_notes_lines", key, fault);
+    }
+
+    // Asks the keys from 0 on, all within one batch.
+    std::vector<Ptr<Future>> ask_many(int count, const std::string &commands) {
+        std::vector<Ptr<Future>> calls;
+        for (int key = 0; key < count; ++key) {
+            run("", std::to_string(key));
+        }
+        for (int key = 0; key < count; ++key) {
+            calls.push_back(notes.ask({std::to_string(key), commands}));
+        }
+        return calls;
+    }
+
+    // Lets another key write to the same table, until a call has ended.
+    void talk_until(const std::function<bool()> &has_ended) {
+        for (int i = 0; i < 1000 && !has_ended(); ++i) {
+            EXPECT_EQ(run("say more", "other"), "");
+            notes.run_for(100 * kMillisecond);
+        }
+    }
+
+    std::string problems() {
+        std::vector<Problem> all;
+        notes.report().add_problems(notes.system().clock().mono(), all);
+        return joined(all, "\n", std::mem_fn(&Problem::text));
+    }
+};
+
+TEST_F(SetAsideTest, LockedRowStopsOnlyItsKeyForAsLongAsItTakes) {
+    break_lines("7", TableFault::locks);
+    const std::vector<Ptr<Future>> calls = ask_many(40, "say a");
+    const Ptr<Future> later = notes.ask({"7", "say b"}), last = notes.ask({"7", "read - - 10"});
+    notes.run_for(40 * kSecond);
+    EXPECT_EQ(std::ranges::count_if(calls, [](const auto &call) { return call->done() && call->status().ok(); }), 39);
+    EXPECT_EQ(
+        problems(),
+        "notes/7 has waited for the table rows_notes_lines for 39 s: rows_notes_lines: another session holds a lock");
+    break_lines("7", TableFault::none);
+    EXPECT_EQ(Notes::reply(last), "1=a 2=b");
+    EXPECT_TRUE(calls[7]->wait().ok() && later->wait().ok());
+    EXPECT_EQ(problems(), "");
+    EXPECT_EQ(notes.restarts, 0);
+}
+
+TEST_F(SetAsideTest, StepIsBlamedOnlyIfItsTableTakesOthers) {
+    for (const TableFault fault : {TableFault::fails, TableFault::hangs}) {
+        break_lines("3", fault);
+        const std::vector<Ptr<Future>> calls = ask_many(8, "say a");
+        const Ptr<Future> later = notes.ask({"3", "save x"});
+        talk_until([&] { return calls[3]->done(); });
+        EXPECT_EQ(Notes::reply(calls[3]), "FAILED");
+        EXPECT_EQ(Notes::reply(later), "NOT_STORED");
+        EXPECT_EQ(std::ranges::count_if(calls, [](const auto &call) { return call->wait().ok(); }), 7);
+        EXPECT_EQ(notes.add("3", "say alone"), "NOT_STORED");
+        EXPECT_EQ(run("read - - 10", "3"), "");
+    }
+}
+
+TEST_F(SetAsideTest, TableThatIsDownStopsNoOtherAndBlamesNoStep) {
+    for (const TableFault fault : {TableFault::locks, TableFault::fails, TableFault::hangs}) {
+        const uint64_t errors = notes.report().errors;
+        break_lines(std::nullopt, fault);
+        const std::vector<Ptr<Future>> calls = ask_many(30, "say a");
+        for (int i = 0; i < 20; ++i) {
+            EXPECT_EQ(run("put-user ada 1", "other"), "");
+            notes.run_for(kSecond);
+        }
+        EXPECT_TRUE(std::ranges::none_of(calls, [](const auto &call) { return call->done(); }));
+        EXPECT_NE(problems().find("and 29 more keys have waited for the table rows_notes_lines"), std::string::npos);
+        EXPECT_LE(notes.report().errors, errors + 1);  // a trigger that hangs holds up one commit
+        break_lines(std::nullopt, TableFault::none);
+        EXPECT_TRUE(std::ranges::all_of(calls, [](const auto &call) { return call->wait().ok(); }));
+    }
+    EXPECT_EQ(count("rows_notes_lines"), 90);
+}
+
+TEST_F(SetAsideTest, PostThatIsGivenBackUsesNoAttemptAndItsIdStaysUnused) {
+    run("");
+    break_lines(std::nullopt, TableFault::fails);
+    EXPECT_EQ(notes.request({"b", "say once"}, "id"), "FAILED");
+    EXPECT_EQ(notes.stored({"a", "say posted"}), Code::OK);
+    notes.run_for(300 * kSecond);
+    EXPECT_EQ(notes.rows().at(0).message.attempts, 0);
+    break_lines(std::nullopt, TableFault::none);
+    notes.run_for(5 * kSecond);
+    EXPECT_EQ(run("read - - 10"), "1=posted");
+    EXPECT_EQ(notes.request({"b", "say once"}, "id"), "");
+}
+
+TEST_F(SetAsideTest, OutageBlamesNoStep) {
+    run("say first");
+    break_lines("a", TableFault::fails);
+    const Ptr<Future> waiting = notes.ask({"a", "say second"});
+    notes.run_for(kSecond);
+    notes.store().set_away(true);
+    const Ptr<Future> other = notes.ask({"b", "say other"});
+    notes.run_for(45 * kSecond);
+    break_lines("a", TableFault::none);
+    notes.store().set_away(false);
+    EXPECT_TRUE(waiting->wait().ok() && other->wait().ok());
+    EXPECT_EQ(notes.report().lost_claims, 0u);
+}
+
+TEST_F(SetAsideTest, StepsThatWaitLeaveRoomForOtherClasses) {
+    Properties plain = kWithRows;
+    plain.erase("entities.open-to-clients");
+    plain.insert({"durable", "on"});
+    spawn(notes.system(), "plain", plain, std::bind_front(&Notes::receive, &notes));
+    break_lines(std::nullopt, TableFault::locks);
+    const std::vector<Ptr<Future>> calls = ask_many(90, "say " + std::string(300'000, 'x'));
+    notes.run_for(kSecond);
+    EXPECT_GE(notes.report().unconfirmed_bytes, durable::WriterQueue::kMaxUnconfirmed);
+    const Ptr<Future> same_class = notes.ask({"0", "save x"});
+    EXPECT_EQ(Notes::reply(notes.ask({"", "save x"}, "/user/plain")), "x");
+    break_lines(std::nullopt, TableFault::none);
+    EXPECT_EQ(Notes::reply(same_class), "x");
+}
+
+// ---- Commits that pass a load or a read
+
+TEST_F(RowsTest, LoadFromBeforeALostClaimIsDropped) {
+    run("save 1");
+    run("stop");
+    const int32_t partition = store::partition_of_key("a", 5);
+    notes.run_for(kSecond);
+    notes.store().set_slow_answers(10 * kSecond);
+    const Ptr<Future> early = notes.ask({"a", ""});
+    notes.run_for(kSecond);
+    notes.store().set_slow_answers(20 * kSecond);
+    notes.store().revoke("/user/notes", partition);
+    notes.store().run_sql("DELETE FROM states");  // as another owner could
+    EXPECT_EQ(Notes::reply(early), "");
+}
+
+TEST_F(RowsTest, FollowerLosesNothingToCommitsThatPassItsReads) {
+    run("say a; save 1");
+    notes.store().set_slow_answers(kSecond);
+    Follow lines(notes.system(), "a", {"lines"}), state(notes.system(), "a", {"state"});
+    notes.run_for(kSecond / 2);
+    run("say b; save 2");
+    EXPECT_EQ(later(lines, 5 * kSecond), "1=a 2=b ");
+    run("say c");
+    EXPECT_EQ(later(lines), "3=c ");
+    EXPECT_EQ(state.take(), "[12] ");
+    Follow late(notes.system(), "a", {"state"});
+    EXPECT_EQ(later(late, 5 * kSecond), "[12] ");
+}
+
+TEST_F(RowsTest, FollowerOfABusyListGetsItsLastRows) {
+    run("say a; say b; say c");
+    notes.store().set_slow_answers(kSecond);
+    Follow follow(notes.system(), "a", {.what = "lines", .after = -3});
+    std::string seen;
+    for (int i = 0; i < 8 && seen.empty(); ++i) {
+        run("say x; put 1 a");  // which keeps the rows out of the memory
+        seen = later(follow, kSecond / 2);
+    }
+    EXPECT_NE(seen, "");
+}
+
+// Tables lock, fail and hang beside all other faults.
+TEST(SetAside, StoresEachStepAtMostOnceAndInOrder) {
+    for (const uint64_t seed : sim_seeds(2)) {
+        SCOPED_TRACE("seed " + std::to_string(seed));
+        Notes notes(seed, 2, run_row_commands, kWithRows);
+        Random random(seed);
+        const char *const tables[] = {"rows_notes_lines", "rows_notes_users", "rows_notes"};
+        std::vector<Ptr<Future>> requests;
+        notes.add("0", "");
+        notes.store().set_faults(0.05);
+        for (int round = 0; round < 12; ++round) {
+            const char *table = tables[random.below(3)];
+            const auto key = random.below(2) ? std::optional(std::to_string(random.below(4))) : std::nullopt;
+            notes.store().set_table_fault(table, key, static_cast<TableFault>(1 + random.below(3)));
+            for (int i = 0; i < 16; ++i) {
+                const std::string id = std::to_string(requests.size());
+                const Note note{std::to_string(i % 4),
+                                "say " + id + "; save " + id + "," + (i % 3 ? "" : "; put-user a b")};
+                requests.push_back(i < 8 ? notes.ask(note, nullptr, notes.any())
+                                         : notes.begin_request(note, id, notes.any()).value());
+                notes.run_for(notes.some(2 * kMillisecond));
+            }
+            round % 4 == 3 ? notes.trouble() : notes.run_for(notes.some(6 * kSecond));
+            notes.store().set_table_fault(table, key, TableFault::none);
+        }
+        notes.store().set_faults(0);
+        notes.calm_down();
+        notes.run_for(70 * kSecond);
+        for (size_t key = 0; key < 4; ++key) {
+            const std::string state = "," + notes.add(std::to_string(key), "");
+            std::istringstream rows(notes.add(std::to_string(key), "read - - 1000"));
+            std::string from_rows = ",";
+            for (std::string row; rows >> row;) {
+                from_rows += row.substr(row.find('=') + 1) + ",";
+            }
+            EXPECT_EQ(from_rows, state);
+            for (size_t id = key; id < requests.size(); id += 4) {
+                const std::string own = "," + std::to_string(id) + ",";
+                const Code code = requests[id]->done() ? requests[id]->status().code() : Code::TIMEOUT;
+                EXPECT_EQ(state.find(own), state.rfind(own)) << id;
+                EXPECT_TRUE(code != Code::OK || state.find(own) != state.npos) << id;
+                EXPECT_TRUE((code != Code::NOT_STORED && code != Code::FAILED) || state.find(own) == state.npos) << id;
+            }
+        }
+    }
+}
+
 // Each request appends its own number twice, and every fifth one violates an index.
 TEST(Follow, SeesEachCommittedRowOnceThroughCrashesAndFaultsOfTheStore) {
     for (const uint64_t seed : sim_seeds(2)) {

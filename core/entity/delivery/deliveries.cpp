@@ -260,6 +260,9 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
     if (last_.has_more && load.bytes < kMaxBytesOfPath && !system_.guardians().closing()) {
         read_at(recent_.size() > before || !due.skipped.empty() ? 0 : coarse(now));
     }
+    if (has_unread_posts_ || !expected_.empty()) {  // only a read ends these, and the poll may see no reason for one
+        read_at((now / kSecond + 1) * kSecond);
+    }
     review(now);
 }
 

@@ -46,7 +46,7 @@ class Deliveries {
 
     // ---- Reading
 
-    // Makes it read at this time, in addition to each second.
+    // Makes it read at this time. It also reads each second while it has due messages.
     void read_at(Nanos time) { reads_.insert(time); }
     Nanos next_read() const { return reads_.empty() ? INT64_MAX : *reads_.begin(); }
 

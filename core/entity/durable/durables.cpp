@@ -70,15 +70,18 @@ class Durables::Endpoint final : public Behavior {
     Durables &durables_;
 };
 
-Durables::Durables(std::unique_ptr<store::Store> store, int64_t cache_size, Onlooker::Connect connect)
-    : queue_([this] { notify(); }, cache_size), store_(std::move(store)), connect_(std::move(connect)),
+Durables::Durables(std::unique_ptr<store::Store> store, int64_t cache_size)
+    : queue_([this] { notify(); }, cache_size), store_(std::move(store)),
       task_inbox_(std::make_shared<TaskInbox>([this] { notify(); })) {}
 
 Durables::~Durables() = default;
 
 Status Durables::start(System &system) {
     system_ = &system;
-    onlooker_ = std::make_unique<Onlooker>(system, queue_, system.driver() ? nullptr : connect_);
+    pool_ = std::make_shared<Pool>([this] { return store_->connect_again(); },
+                                   system.driver() ? &system.timers() : nullptr);
+    const bool is_in_memory = system.driver() || store_->name() == "memory";
+    onlooker_ = std::make_unique<Onlooker>(system, queue_, is_in_memory ? nullptr : pool_.get());
     system.monitor().add_source([this](std::vector<Problem> &problems) {
         onlooker_->tick(report(), problems);
         queue_.faults().add_problems(system_->clock().mono(), problems);
@@ -92,7 +95,8 @@ Status Durables::open() {
         if (state_ != State::unused) {
             return state_ == State::open ? Status() : Status(Code::CLOSED, "the system is closed");
         }
-        writer_ = std::make_unique<Writer>(*system_, queue_, jobs_, *store_);
+        jobs_.use(*pool_, system_->clock(), store_->is_parallel(), [this] { notify(); });
+        writer_ = std::make_unique<Writer>(*system_, queue_, jobs_, *pool_, *store_);
         tasks_ = std::make_unique<TaskRunner>(*system_, task_inbox_, writer_->node());
         if (!system_->driver()) {
             Result<std::thread> thread = start_thread("motet-store", [this] { work(); });
@@ -280,7 +284,7 @@ Nanos Durables::run_tasks() {
     tasks_->advance(writer_->report().task_changes);
     if (tasks_->is_due() && writer_->is_open()) {
         jobs_.add(tasks_->exchange());
-        writer_->run_jobs(true);
+        writer_->run_jobs();
     } else if (tasks_->is_due()) {
         tasks_->postpone();
     }
@@ -312,7 +316,7 @@ StoreMatch Durables::compare_store(const UniqueAddress &member, const std::strin
 void Durables::ask_witnesses() {
     const auto [to_ask, to_call] = witnesses_.take_work(system_->clock().mono());
     for (const UniqueAddress &member : to_ask) {
-        jobs_.add(store::Heartbeat{writer_->node(), wall_time(*system_), kHeartbeatLasts},
+        jobs_.add(Lane::routine, store::Heartbeat{writer_->node(), wall_time(*system_), kHeartbeatLasts},
                   &store::StoreQueries::heartbeat, [this, member](const store::Heartbeat &heartbeat, Status written) {
                       if (written.ok()) {
                           send(member.address.text(), types::durable_witness,
@@ -351,7 +355,7 @@ void Durables::on_witness(WitnessFields fields, Ref sender) {
         }
         return std::move(is_found.status());
     };
-    (void)post(make_job(Lookup{fields.node, system_->clock()}, ask, take));
+    (void)post(make_job(Lane::routine, Lookup{fields.node, system_->clock()}, ask, take));
 }
 
 Ptr<Cell> Durables::endpoint() {
@@ -411,11 +415,14 @@ void Durables::close(Nanos patience) {
                           [this]() MOTET_REQUIRES(mutex_) { return has_finished_; });
         lock.unlock();
         store_->interrupt();
+    }
+    if (pool_) {
+        pool_->close();
+    }
+    if (thread.joinable()) {
         thread.join();
     }
-    if (onlooker_) {
-        onlooker_->close();
-    }
+    jobs_.drop_answers();
     witnesses_.close();
     task_inbox_->close();
     tasks_.reset();

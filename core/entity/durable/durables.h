@@ -20,9 +20,7 @@ class Writer;
 
 class Durables final : public Extension {
   public:
-    // connect: returns a further connection to the store, for the Onlooker. It is empty for a store in memory.
-    Durables(std::unique_ptr<store::Store> store, int64_t cache_size,
-             std::function<std::unique_ptr<store::Store>()> connect = {});
+    Durables(std::unique_ptr<store::Store> store, int64_t cache_size);
     ~Durables() override;
 
     static Durables &of(System &system) { return *system.extensions().find<Durables>(); }
@@ -86,8 +84,8 @@ class Durables final : public Extension {
     Jobs jobs_;
     Witnesses witnesses_;
     std::unique_ptr<store::Store> store_;
-    const std::function<std::unique_ptr<store::Store>()> connect_;
-    std::unique_ptr<Onlooker> onlooker_;  // from start()
+    std::shared_ptr<Pool> pool_;          // from start()
+    std::unique_ptr<Onlooker> onlooker_;  // the same
     std::unique_ptr<Writer> writer_;      // from open() until close()
     const std::shared_ptr<TaskInbox> task_inbox_;
     std::unique_ptr<TaskRunner> tasks_;  // the same

@@ -91,7 +91,7 @@ void list_keys(Context &context, const std::string &path) {
     const auto listing = std::make_shared<const KeyListing>(
         KeyListing{std::move(copy), prefix, fields->limit == 0 ? kMaxKeysOfPage : static_cast<int32_t>(fields->limit)});
     Job job = make_job(
-        KeyRange{{path, std::max(prefix, unescape_name(fields->page_token))}, listing->limit + 1},
+        Lane::operators, KeyRange{{path, std::max(prefix, unescape_name(fields->page_token))}, listing->limit + 1},
         [](store::StoreQueries &store, const KeyRange &range) { return store.list_keys(range.first, range.most); },
         [listing, &durables](const KeyRange &, auto found) { return listing->answer(std::move(found), durables); });
     job.is_wanted = [listing] { return is_open_ask(*listing->request); };

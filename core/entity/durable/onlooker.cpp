@@ -1,22 +1,9 @@
 #include "core/entity/durable/onlooker.h"
 
 #include "core/base/text.h"
-#include "core/base/thread.h"
 #include "core/cluster/state/available_nodes.h"
 
 namespace motet::durable {
-
-// The first blocker is the one that waits for no other.
-static std::string describe_blockers(const std::vector<store::Holder> &blockers, const StoreReport &report, Nanos now) {
-    const store::Holder &first = blockers.front();
-    const std::string others = joined(std::span(blockers).subspan(1), " and ", std::mem_fn(&store::Holder::name));
-    const bool is_table = report.trouble(now).empty();
-    return first.name + " has blocked the commits to the " +
-           (is_table ? "table " + report.locked.name : "store " + report.name) + " for " +
-           std::to_string((is_table ? report.locked.wait(now) : report.wait(now)) / kSecond) + " s" +
-           (first.age > 0 ? ", in a transaction that is " + std::to_string(first.age / 1000) + " s old" : "") + "; " +
-           first.remedy + (others.empty() ? "" : "; also in the way: " + others);
-}
 
 bool Onlooker::is_first_member() const {
     const AvailableNodes::Nodes nodes = AvailableNodes::of(system_).all();
@@ -32,46 +19,28 @@ void Onlooker::tick(const StoreReport &of_writer, std::vector<Problem> &problems
     const bool surveys = of_writer.name.empty() && now - started_at_ >= kTimeToSpawn && is_first_member();
     std::unique_lock lock(mutex_);
     const bool is_blocked = !blockers_.empty() && now - blockers_seen_at_ < kBlockerIsShown;
-    of_writer.add_problems(now, problems, is_blocked ? describe_blockers(blockers_, of_writer, now) : "");
+    const std::string deed = "has blocked the commits to the store " + of_writer.name + " for " +
+                             std::to_string(of_writer.wait(now) / kSecond) + " s";
+    of_writer.add_problems(now, problems, is_blocked ? describe_blockers(blockers_, deed) : "");
     if (surveys) {
         surveyed_.add_problems(now, problems);
     } else {
         surveyed_ = {};
     }
     const bool is_survey_due = surveys && now >= survey_at_;
-    const Nanos wait = std::max(of_writer.wait(now), of_writer.locked.wait(now));
-    const bool is_due = is_survey_due || (wait >= kSuspiciousWait && now >= blockers_at_);
-    if (is_due && !is_closed_ && !store_ && connect_) {
-        lock.unlock();
-        begin(is_survey_due ? &Onlooker::survey : &Onlooker::find_blockers);
-    }
-}
-
-void Onlooker::begin(void (Onlooker::*look)(store::Store &)) {
-    const std::shared_ptr<store::Store> unopened = connect_();
-    const std::lock_guard held(mutex_);
-    if (is_closed_ || store_) {
+    const bool is_due = is_survey_due || (of_writer.wait(now) >= kSuspiciousWait && now >= blockers_at_);
+    if (!is_due || !pool_ || looks_.any()) {
         return;
     }
-    if (thread_.joinable()) {
-        thread_.join();  // it has nothing left to do
-    }
-    store_ = unopened;
-    Result<std::thread> thread = start_thread("motet-onlooker", [this, look, store = store_]() mutable {
+    const auto look = [this, is_survey_due, token = looks_.token()](store::Store *store) {
         try {
-            (this->*look)(*store);
+            !store ? void() : is_survey_due ? survey(*store) : find_blockers(*store);
         } catch (const std::bad_alloc &) {  // the next look may have more
         }
-        std::unique_lock lock(mutex_);
-        store_.reset();
-        lock.unlock();
-        store.reset();
-    });
-    if (thread.ok()) {
-        thread_ = std::move(thread.value());
-    } else {
-        store_.reset();
-    }
+        return true;
+    };
+    lock.unlock();
+    pool_->add({Lane::watch, look});
 }
 
 void Onlooker::find_blockers(store::Store &store) {
@@ -96,27 +65,13 @@ void Onlooker::survey(store::Store &store) {
     const bool is_own = found.ok() && found.value().system == system_.name();
     Jobs jobs;
     if (is_own) {
-        surveyor_.survey(jobs, true, report);
+        surveyor_.survey(
+            jobs, true, [](const PartitionId &) { return false; }, report);
     }
     const bool has_looked = is_own && jobs.run_all(store).ok();
     lock.lock();
     surveyed_ = has_looked ? std::move(report) : StoreReport();
     survey_at_ = system_.clock().mono() + (has_looked && !surveyor_.is_idle() ? 10 : 30) * kSecond;
-}
-
-void Onlooker::close() {
-    std::thread thread;
-    {
-        const std::lock_guard lock(mutex_);
-        is_closed_ = true;
-        thread.swap(thread_);
-        if (store_) {
-            store_->interrupt();
-        }
-    }
-    if (thread.joinable()) {
-        thread.join();
-    }
 }
 
 }  // namespace motet::durable

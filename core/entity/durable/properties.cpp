@@ -94,11 +94,7 @@ Result<Ptr<Extension>> make_durables(Config &config) {
     if (!made.ok()) {
         return std::move(made.status());
     }
-    // The program can change its working directory, so the name of a file must be the absolute one.
-    const auto connect = [url = url.starts_with("sqlite:") ? made.value()->name() : url] {
-        return std::move(store::make_store(url, 5 * kSecond).value());
-    };
-    return Ptr<Extension>(make_counted<Durables>(std::move(made.value()), cache_size, connect));
+    return Ptr<Extension>(make_counted<Durables>(std::move(made.value()), cache_size));
 }
 
 }  // namespace

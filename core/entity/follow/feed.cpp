@@ -78,7 +78,8 @@ store::RowRange ListFeed::range(const FollowFields &cursor) const {
 
 News ListFeed::take(const store::RowRange &range, const store::FoundRows &found) {
     counter_ = counter_.value_or(found.counter);
-    if (range.most == 0) {
+    if (range.most == 0 ||
+        found.counter.trimmed >= std::get<int64_t>(*range.first)) {  // the next news() names that gap
         return {};
     }
     News news{.kind = News::Kind::page, .after = std::get<int64_t>(*range.last), .mark = mark(), .type = type_};
@@ -95,7 +96,9 @@ News ListFeed::take(const store::RowRange &range, const store::FoundRows &found)
 
 // Any change but an append empties the memory, so the followers that are behind read the store.
 void ListFeed::confirmed(const StepRows &rows, size_t table) {
-    if (!counter_) {
+    if (!counter_) {  // the one that a read is about to bring can be older than that of the step
+        const auto counter = rows.counters.find(table);
+        counter_ = counter == rows.counters.end() ? counter_ : counter->second;
         return;
     }
     int64_t last = counter_->last;

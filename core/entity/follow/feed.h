@@ -31,7 +31,8 @@ class ListFeed {
 
     News news(const FollowFields &cursor) const;
 
-    // Returns the range that the store must read, and takes its result. No commit may come between these.
+    // Returns the range that the store must read, and takes its result. Commits can come between these, except one that
+    // deletes the list.
     store::RowRange range(const FollowFields &cursor) const;
     News take(const store::RowRange &range, const store::FoundRows &found);
 

@@ -162,8 +162,12 @@ void Followers::confirmed(const std::string &key, const Step &step) {
         };
         if (auto *list = std::get_if<ListFeed>(&feed); list && step.rows) {
             list->confirmed(*step.rows, each->second.table);
+            if (step.has_deleted()) {
+                each->second.need.reset();
+            }
         } else if (auto *state = std::get_if<StateFeed>(&feed); state && step.save) {
             state->set(*step.save);
+            each->second.need.reset();
         } else if (auto *progress = std::get_if<ProgressFeed>(&feed);
                    progress && (std::ranges::any_of(step.reminders, ends_task) ||
                                 (step.handled && is_of_it(*step.handled) && !step.error))) {
@@ -230,11 +234,10 @@ std::vector<Followers::Need> Followers::serve(Nanos now) {
     std::vector<Need> needs;
     for (const Name &name : std::exchange(changed_, {})) {
         Entry &entry = entries_.at(name);
-        const size_t before = needs.size();
         serve(name, entry, now, needs);
         const int64_t most = load_.cached < kMaxCachedOfNode ? kMaxPageBytes : 0;
         account(entry, std::visit([most](auto &feed) { return feed.shrink(most); }, entry.feed));
-        if (needs.size() > before) {
+        if (!entry.need.expired()) {
             changed_.insert(name);
         }
     }
@@ -264,8 +267,10 @@ void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Nee
                               : std::get<StateFeed>(entry.feed).news(cursor);
             page = encode_page(news);
         }
-        if (news.kind == News::Kind::needs_store && needs.size() == others) {  // that of the oldest waiter
-            needs.push_back({name, list ? std::optional(list->range(cursor)) : std::nullopt});
+        if (news.kind == News::Kind::needs_store && entry.need.expired()) {  // that of the oldest waiter
+            needs.push_back(
+                {name, list ? std::optional(list->range(cursor)) : std::nullopt, question, std::make_shared<char>()});
+            entry.need = needs.back().ticket;
         } else if (news.kind == News::Kind::gap) {
             refuse(*question, Code::NOT_FOUND,
                    "the " + name.second + " of " + name_in_text({layout_.path, name.first}) +
@@ -287,8 +292,24 @@ void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Nee
     }
 }
 
+// Returns nullptr if the feed has ended or changed since it has asked.
+Followers::Entry *Followers::find_needy(const Need &need) {
+    const auto found = entries_.find(need.feed);
+    if (found == entries_.end() || found->second.need.lock() != need.ticket) {
+        return nullptr;
+    }
+    found->second.need.reset();
+    return &found->second;
+}
+
+// A cursor that counts from the end has moved if rows were added meanwhile. Its follower still gets this page, or it
+// would never get one from a busy list.
 void Followers::take_rows(const Need &need, const store::FoundRows &found) {
-    Entry &entry = entries_.at(need.feed);
+    Entry *const needy = find_needy(need);
+    if (!needy) {
+        return;
+    }
+    Entry &entry = *needy;
     ListFeed &list = std::get<ListFeed>(entry.feed);
     const News news = found.error.empty() ? list.take(*need.range, found) : News();
     const ByteVector page = encode_page(news);
@@ -297,7 +318,8 @@ void Followers::take_rows(const Need &need, const store::FoundRows &found) {
             refuse(*waiter.question, Code::FAILED, found.error);
             return true;
         }
-        const bool is_its = news.kind == News::Kind::page && list.range(waiter.cursor).first == need.range->first;
+        const bool is_its = news.kind == News::Kind::page &&
+                            (waiter.question == need.question || list.range(waiter.cursor).first == need.range->first);
         if (is_its) {
             answer(*waiter.question, types::follow_page, page);
         }
@@ -306,7 +328,9 @@ void Followers::take_rows(const Need &need, const store::FoundRows &found) {
 }
 
 void Followers::take_state(const Need &need, std::shared_ptr<const store::State> state) {
-    std::get<StateFeed>(entries_.at(need.feed).feed).set(std::move(state));
+    if (Entry *entry = find_needy(need)) {
+        std::get<StateFeed>(entry->feed).set(std::move(state));
+    }
 }
 
 }  // namespace motet::durable

@@ -45,10 +45,12 @@ class Followers {
     struct Need {
         std::pair<std::string, std::string> feed;
         std::optional<store::RowRange> range;  // none: the state of the key
+        std::shared_ptr<Question> question;    // of the follower for which it asks
+        std::shared_ptr<void> ticket;          // the feed has no other need while this exists
     };
 
     // Answers what it can, and returns what it needs for the others. The result of each goes to one of the next two
-    // functions, before the next commit. A need that gets none comes again.
+    // functions, when all commits that it can have seen are confirmed. A need that is dropped comes again.
     std::vector<Need> serve(Nanos now) MOTET_OUTWARD;
     void take_rows(const Need &need, const store::FoundRows &found) MOTET_OUTWARD;
     void take_state(const Need &need, std::shared_ptr<const store::State> state);
@@ -71,8 +73,9 @@ class Followers {
         std::list<Waiter> waiters = {};
         Nanos used_at = 0;
         int64_t bytes = 0;
-        int64_t most_waiters = 0;  // since the last tick
-        int64_t followers = 0;     // as FollowerCounts has them
+        int64_t most_waiters = 0;       // since the last tick
+        int64_t followers = 0;          // as FollowerCounts has them
+        std::weak_ptr<void> need = {};  // its ticket, unless a step has made the answer useless
     };
 
     Entry &entry_of(const Name &name, Nanos now);
@@ -80,6 +83,7 @@ class Followers {
     Status add_progress(const Question &question, Nanos now);
     void add_waiter(const Name &name, Waiter waiter, Nanos now);
     void serve(const Name &name, Entry &entry, Nanos now, std::vector<Need> &needs);
+    Entry *find_needy(const Need &need);
     void account(Entry &entry, int64_t bytes);
     void count(const Name &name, Entry &entry, int64_t followers);
 

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
+#include "core/entity/report/actor_names.h"
+
 namespace motet::durable {
 
 void StoreLatency::add(Nanos time, Nanos now) {
@@ -18,8 +21,19 @@ Nanos StoreReport::wait(Nanos now) const {
     return std::max<Nanos>(now - (error.empty() ? busy_since.value_or(now) : failing_since), 0);
 }
 
-std::string StoreReport::LockedTable::describe(Nanos now) const {
-    return "another session has locked the table " + name + " for " + std::to_string(wait(now) / kSecond) + " s";
+// The first blocker is the one that waits for no other.
+std::string describe_blockers(std::span<const store::Holder> blockers, const std::string &deed) {
+    const store::Holder &first = blockers.front();
+    const std::string rest = joined(blockers.subspan(1), " and ", std::mem_fn(&store::Holder::name));
+    return first.name + " " + deed +
+           (first.age > 0 ? ", in a transaction that is " + std::to_string(first.age / 1000) + " s old" : "") + "; " +
+           first.remedy + (rest.empty() ? "" : "; also in the way: " + rest);
+}
+
+std::string StoreReport::TableWait::describe(Nanos now) const {
+    const std::string more = std::to_string(others) + (others == 1 ? " more key have" : " more keys have");
+    return name_in_text(actor) + (others == 0 ? " has" : " and " + more) + " waited for " + tables + " for " +
+           std::to_string((now - since) / kSecond) + " s: " + printable(why);
 }
 
 std::string StoreReport::trouble(Nanos now) const {
@@ -36,6 +50,7 @@ std::string StoreReport::trouble(Nanos now) const {
 
 void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems, const std::string &blocker) const {
     constexpr Nanos kSlowRound = 250 * kMillisecond;
+    constexpr Nanos kLongWait = 500 * kMillisecond;
     constexpr Nanos kIsShown = 30 * kSecond;
     constexpr Nanos kLateReminder = 60 * kSecond;
     if (const std::string text = trouble(now); !text.empty()) {
@@ -43,15 +58,21 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems, const 
                             "durable actors wait, because " + (text == rival || blocker.empty() ? text : blocker),
                             {},
                             wait(now)});
-    } else if (locked.wait(now) >= kSlowAfter) {
-        problems.push_back({ProblemKind::store,
-                            "some steps wait, because " + (blocker.empty() ? locked.describe(now) : blocker),
-                            {},
-                            locked.wait(now)});
     } else if (const Nanos time = latency.usual(); time >= kSlowRound) {
         problems.push_back({ProblemKind::slow_store, "the store " + name + " is slow: its requests take " +
                                                          std::to_string(time / kMillisecond) +
                                                          " ms, and each reply of a durable actor waits for them"});
+    }
+    for (const TableWait &each : waits) {
+        if (error.empty() && now - each.since >= kLongWait) {
+            problems.push_back({ProblemKind::store, each.describe(now), id_in_console(each.actor), now - each.since});
+        }
+    }
+    if (error.empty() && !jobs.recent(now).empty() && jobs.last - jobs.since >= kSlowAfter) {
+        problems.push_back({ProblemKind::store,
+                            "some requests to the store " + name + " keep failing: " + jobs.error,
+                            {},
+                            now - jobs.since});
     }
     if (!lost_claim.empty() && now - lost_claim_at < kIsShown) {
         problems.push_back({ProblemKind::claims, lost_claim, {}, now - lost_claim_at});

@@ -10,6 +10,7 @@
 #include "core/base/clock.h"
 #include "core/base/recent_times.h"
 #include "core/local/actor/monitor/report.h"
+#include "core/store/store.h"
 
 namespace motet::durable {
 
@@ -26,6 +27,19 @@ class StoreLatency {
     double sum_ = 0;  // this and the next: of the present second
     double sum_of_squares_ = 0;
 };
+
+// The errors of the requests that run beside the commits.
+struct FailedJobs {
+    std::string error;  // the last one
+    Nanos since = 0;
+    Nanos last = 0;
+
+    // Returns the error, or an empty text if there has been none for some seconds.
+    std::string recent(Nanos now) const { return now - last < 10 * kSecond ? error : ""; }
+};
+
+// Returns a clause about what keeps requests from going on. deed: what the first of them does, such as "holds a lock".
+std::string describe_blockers(std::span<const store::Holder> blockers, const std::string &deed);
 
 struct StoreReport {
     static constexpr Nanos kSlowAfter = 5 * kSecond;  // a wait is worth a report from then on
@@ -56,14 +70,20 @@ struct StoreReport {
         std::vector<Problem> problems = {};
     } waiting;
 
-    // A table of rows for which some steps wait.
-    struct LockedTable {
-        std::string name;  // empty: there is none
+    // Steps or reads that wait for the same tables of rows.
+    struct TableWait {
+        std::string tables;    // such as "the table rows_chats_lines"
+        store::ActorId actor;  // one of those that wait
+        int64_t others = 0;
+        std::string why;
+        bool is_lock = false;
         Nanos since = 0;
 
-        Nanos wait(Nanos now) const { return name.empty() ? 0 : now - since; }
         std::string describe(Nanos now) const;
-    } locked;
+    };
+    std::vector<TableWait> waits;
+
+    FailedJobs jobs;
 
     struct Tasks {  // in the whole store, at the last survey
         int64_t waiting = 0;

@@ -45,7 +45,7 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
     const Code code = failure.code();
     const Origin origin = Origin::of(message);
     step.ignores_reply = !step.starts_instance && code == Code::UNHANDLED && origin.kind == Origin::Kind::reply;
-    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && !step.is_excused;
+    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && (!step.is_excused || step.is_rejection);
     const bool is_unnoticed = step.is_rejection && code == Code::REFUSAL && !reports_failure(message);
     if ((code == Code::REFUSAL && !is_unnoticed) || step.frees_id) {
         const Code told = is_declined(code) ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
@@ -86,6 +86,7 @@ std::shared_ptr<Step> reject(Cell &actor, HeldStep &held, const Status &failure,
     step.number = rejected->number;
     step.starts_instance = rejected->starts_instance;
     step.is_rejection = true;
+    step.is_excused = failure.code() == Code::NOT_STORED;
     held.fail(actor, failure.code(), failure.message());
     if (rejected->handled) {
         step.handled = std::make_unique<store::Message>(*rejected->handled);
@@ -177,7 +178,7 @@ bool DurableActor::is_ready() {
             return false;
         }
     }
-    if (queue_.is_full()) {
+    if (queue_.is_full(id.path)) {
         if ((has_mail(cell_) || has_message()) && open_.output.await_empty()) {
             wake_later(cell_);
         }
@@ -480,7 +481,8 @@ std::string DurableActor::describe_wait(bool in_detail) const {
         return outer_gate_->describe_wait(in_detail);
     }
     const StoreReport report = queue_.report();
-    const bool is_held_up = queue_.is_full() || ((!posts_.is_empty() || posts_.is_expected()) && !report.error.empty());
+    const bool is_held_up =
+        queue_.is_full(id.path) || ((!posts_.is_empty() || posts_.is_expected()) && !report.error.empty());
     const std::lock_guard lock(open_.mutex);
     if (open_.phase() != Phase::loading && open_.output.is_empty() && !is_held_up) {
         return {};
@@ -489,10 +491,12 @@ std::string DurableActor::describe_wait(bool in_detail) const {
         return "waits for the database";
     }
     const Nanos now = cell_.system().clock().mono();
-    const bool is_locked_out = open_.output.is_locked_out(now) && !report.locked.name.empty();
+    const auto wait = std::ranges::find(report.waits, id.path, [](const auto &each) { return each.actor.path; });
+    const bool is_locked_out = open_.output.is_locked_out(now) && wait != report.waits.end();
     const std::string why = !report.error.empty()                  ? report.error
-                            : is_locked_out                        ? report.locked.describe(now)
+                            : is_locked_out                        ? wait->describe(now)
                             : report.tables.actor.group == id.path ? report.tables.text
+                            : open_.phase() == Phase::loading      ? report.jobs.recent(now)
                                                                    : "";
     return "waits for the store " + report.name +
            (open_.phase() == Phase::loading ? " to load its state" : " to confirm steps, which can still be stored") +

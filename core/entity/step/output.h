@@ -71,7 +71,7 @@ class Output {
     // While it is paused for a long clear, nothing leaves. The caller then calls flush().
     void set_paused(bool is_paused);
 
-    // Notes that its steps wait for a locked table. That holds until the given time, unless it is noted again.
+    // Notes that its steps wait for a table of rows. That holds until the given time, unless it is noted again.
     void set_locked_out(Nanos until) { locked_out_until_.store(until); }
     bool is_locked_out(Nanos now) const { return now < locked_out_until_.load(); }
 

@@ -83,6 +83,23 @@ std::vector<std::shared_ptr<const Layout>> WriterQueue::layouts() const {
     return all;
 }
 
+void WriterQueue::note_set_aside(const std::map<std::string, int64_t> &bytes) {
+    const std::lock_guard lock(mutex_);
+    set_aside_ = bytes;
+}
+
+bool WriterQueue::has_no_room_for(const std::string &path) const {
+    int64_t of_others = unconfirmed_.load(std::memory_order_relaxed);
+    const std::lock_guard lock(mutex_);
+    for (const auto &[own, bytes] : set_aside_) {
+        if (own == path && bytes >= kMaxUnconfirmed) {
+            return true;
+        }
+        of_others -= bytes;
+    }
+    return of_others >= kMaxUnconfirmed;
+}
+
 StoreReport WriterQueue::report() const {
     const std::lock_guard lock(mutex_);
     StoreReport report = report_;

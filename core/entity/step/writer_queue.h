@@ -43,8 +43,7 @@ struct Request {
         host,  // the cell creates the actors of the partition, when it gets a DurableStart
         open,
         step,
-        uploaded,  // a step that comes back from Uploads
-        posts,     // the actor has IncomingPosts
+        posts,  // the actor has IncomingPosts
         close,
         question,  // the cell is the actor that reads, or the parent of the partition
     };
@@ -54,11 +53,14 @@ struct Request {
     std::shared_ptr<ClaimGroup> partition = nullptr;  // for host
     int64_t upload = 0;                               // see store::Save
     std::shared_ptr<Question> question = nullptr;
+    bool is_suspect = false;  // the step was in a batch that has failed, and no rehearsal has cleared it
+    Nanos patience = 0;       // that its batch gets in addition
 };
 
 class WriterQueue {
   public:
-    // Of all actors of the node. Above it, none takes a message.
+    // Of all actors of the node. Above it, none takes a message. The steps that are set aside do not count for that,
+    // but those of each path have the same limit.
     static constexpr int64_t kMaxUnconfirmed = int64_t{64} << 20;
 
     // notify is called when the queue is no longer empty.
@@ -85,7 +87,12 @@ class WriterQueue {
     void note_prepared(const std::shared_ptr<const Layout> &layout);
 
     void add_unconfirmed(int64_t bytes) { unconfirmed_.fetch_add(bytes, std::memory_order_relaxed); }
-    bool is_full() const { return unconfirmed_.load(std::memory_order_relaxed) >= kMaxUnconfirmed; }
+    bool is_full(const std::string &path) const {
+        return unconfirmed_.load(std::memory_order_relaxed) >= kMaxUnconfirmed && has_no_room_for(path);
+    }
+
+    // Replaces the sizes of the steps that are set aside, by path.
+    void note_set_aside(const std::map<std::string, int64_t> &bytes);
 
     // Counts the bytes of all IncomingPosts, and returns their sum.
     int64_t add_incoming(int64_t bytes) { return incoming_.fetch_add(bytes, std::memory_order_relaxed) + bytes; }
@@ -108,6 +115,8 @@ class WriterQueue {
     void set_report(const StoreReport &report);
 
   private:
+    bool has_no_room_for(const std::string &path) const;
+
     const std::function<void()> notify_;
     std::atomic<int64_t> unconfirmed_{0};
     std::atomic<int64_t> incoming_{0};
@@ -123,6 +132,7 @@ class WriterQueue {
     std::set<PartitionId> woken_ MOTET_GUARDED_BY(mutex_);
     std::map<std::string, std::shared_ptr<const Layout>, std::less<>> layouts_ MOTET_GUARDED_BY(mutex_);
     std::vector<std::shared_ptr<const Layout>> unprepared_ MOTET_GUARDED_BY(mutex_);
+    std::map<std::string, int64_t> set_aside_ MOTET_GUARDED_BY(mutex_);
     StoreReport report_ MOTET_GUARDED_BY(mutex_);
 };
 

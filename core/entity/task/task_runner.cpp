@@ -39,6 +39,9 @@ void TaskRunner::leave(std::shared_ptr<void> hold) {
 }
 
 void TaskRunner::advance(uint64_t changes) {
+    if (exchanges_.any()) {
+        return;
+    }
     for (const TaskInbox::Work &work : inbox_->take()) {
         work();
     }
@@ -58,19 +61,27 @@ void TaskRunner::advance(uint64_t changes) {
 
 // A node that only starts tasks asks the store for nothing but the nodes that it must wake.
 Nanos TaskRunner::exchange_time() const {
+    if (exchanges_.any()) {
+        return INT64_MAX;
+    }
     const bool lacks_hosts = wakes_.is_wanted && hosts_.is_older(kSecond, system_.clock().mono());
     const bool has_work = poll_at_ != INT64_MAX && (has_news_ || attempts_.has_ends());
     return std::max(lacks_hosts || has_work ? 0 : poll_at_, link_.retry_at);
 }
 
+// An exchange can be about to bring the nodes that must be woken.
+bool TaskRunner::may_wake() const {
+    return wakes_.is_wanted && !(exchanges_.any() && hosts_.is_older(kSecond, system_.clock().mono()));
+}
+
 Nanos TaskRunner::next_time() {
-    const Nanos of_wakes = wakes_.is_wanted ? std::max(wakes_.not_before, link_.retry_at) : INT64_MAX;
+    const Nanos of_wakes = may_wake() ? std::max(wakes_.not_before, link_.retry_at) : INT64_MAX;
     return std::min({attempts_.feeds().advance(system_.clock().mono()), exchange_time(), of_wakes});
 }
 
 std::vector<std::string> TaskRunner::take_wakes() {
     const Nanos now = wakes_.is_wanted ? system_.clock().mono() : 0;
-    if (!wakes_.is_wanted || now < wakes_.not_before) {
+    if (!may_wake() || now < wakes_.not_before) {
         return {};
     }
     wakes_.is_wanted = false;
@@ -112,11 +123,11 @@ Job TaskRunner::exchange() {
     const Nanos now = system_.clock().mono();
     const auto take_answer = [this, now](const store::TaskExchange &request, Result<store::ExchangedTasks> result) {
         if (!result.ok()) {
+            has_news_ = true;
             note_error(result.status());
             return std::move(result.status());
         }
         link_ = {};
-        has_news_ = false;
         take(request, std::move(result.value()), now);
         if (request.leaves) {
             poll_at_ = INT64_MAX;
@@ -124,7 +135,10 @@ Job TaskRunner::exchange() {
         }
         return Status();
     };
-    return make_job(make_request(now), &store::StoreQueries::exchange_tasks, take_answer);
+    has_news_ = false;
+    Job job = make_job(Lane::routine, make_request(now), &store::StoreQueries::exchange_tasks, take_answer);
+    job.token = exchanges_.token();
+    return job;
 }
 
 // The request may have taken tasks, or deleted canceled ones, of which only a listing can tell now.

@@ -1,5 +1,5 @@
 // TaskRunner takes tasks from the store for the servers of this node, and stores their ends. One request does both, for
-// all that have gathered. It runs between the rounds of the Writer, and only its inbox is for other threads.
+// all that have gathered. It runs on the thread of the Writer, and only its inbox is for other threads.
 // docs/internals/store.md explains why each task has one outcome.
 // Knows: when to ask the store. Must never know: claims, the actors that have started the tasks.
 #pragma once
@@ -27,7 +27,8 @@ class TaskRunner {
     // The handlers have stopped, so other nodes get the tasks that are left. It keeps the hold until it has tried that.
     void leave(std::shared_ptr<void> hold);
 
-    // Does the work of the inbox. changes: how many tasks the commits of this node have ever changed.
+    // Does the work of the inbox. changes: how many tasks the commits of this node have ever changed. It does
+    // nothing while an exchange is under way, so that its answer meets the servers and tasks of its request.
     void advance(uint64_t changes);
 
     bool is_due() const { return system_.clock().mono() >= exchange_time(); }
@@ -45,6 +46,7 @@ class TaskRunner {
 
   private:
     Nanos exchange_time() const;
+    bool may_wake() const;
     store::TaskExchange make_request(Nanos now);
     void take(const store::TaskExchange &request, store::ExchangedTasks result, Nanos now);
     void note_error(const Status &error);
@@ -56,6 +58,7 @@ class TaskRunner {
     TaskAttempts attempts_;
     std::vector<std::shared_ptr<TaskServer>> servers_;
     std::set<PartitionId> posted_;
+    UnderWay exchanges_;
     bool has_news_ = false;
     Nanos poll_at_ = INT64_MAX;  // until it has had a server, and after it has left
     Nanos renew_at_ = 0;

@@ -9,14 +9,10 @@
 
 namespace motet::durable {
 
-// Returns the tables of the first steps that an error of the store is about. It begins with the name of the table,
-// unless a deferred constraint has failed.
-static std::set<const store::Table *> tables_to_blame(const std::deque<Request> &steps, size_t count,
-                                                      const Status &why) {
-    std::set<const store::Table *> tables;
-    for (size_t at = 0; at < count; ++at) {
-        tables.merge(tables_written_by(steps[at]));
-    }
+// Returns the tables of a step that an error of the store is about. It begins with the name of the table, unless a
+// deferred constraint has failed.
+static std::set<const store::Table *> tables_to_blame(const Request &step, const Status &why) {
+    const std::set<const store::Table *> tables = tables_written_by(step);
     const auto is_named = [&why](const store::Table *table) { return why.message().starts_with(table->name + ":"); };
     const auto named = std::ranges::find_if(tables, is_named);
     return named == tables.end() ? tables : std::set{*named};
@@ -24,29 +20,32 @@ static std::set<const store::Table *> tables_to_blame(const std::deque<Request> 
 
 void Committer::add(Request step) {
     awaited_steps_ -= awaited_steps_ > 0 && step.step->handled && is_unstored(*step.step->handled) ? 1 : 0;
-    steps_.push_back(std::move(step));
+    if (!aside_.take(step)) {
+        steps_.push_back(std::move(step));
+    }
 }
 
 Status Committer::commit(Nanos now) {
-    if (!open_) {
-        build_batch(now);
-    }
-    if (!open_) {
-        return {};
-    }
+    MOTET_ASSERT(!open_);
+    build_batch(now);
+    return open_ ? send(now) : Status();
+}
+
+// No batch is sent twice. A user's trigger can hang, so one with rows does not get the store's whole timeout. If the
+// server is slow by itself, the last such batch has shown that.
+Status Committer::send(Nanos now) {
     store::Batch &batch = open_->batch;
+    const bool has_rows = !batch.rows.rows.empty() || !batch.rows.clears.empty();
+    batch.patience = has_rows ? batch.patience + kPatienceWithRows + 2 * time_with_rows_ : 0;
     batch.nonce = static_cast<int64_t>(system_.secret_number());  // an earlier request may have used the same ids
+    open_->sent_at = now;
     bool has_repeats = false;
     Result<bool> stored = store_.commit(batch, &has_repeats);
-    if (const Code code = stored.status().code();
-        code == Code::REFUSAL || code == Code::INVALID || (code == Code::NOT_BEGUN && !open_->is_in_doubt)) {
-        return reject(stored.status(), now);
-    }
-    if (!stored.ok()) {
-        open_->is_in_doubt = true;
-        for (store::Save &save : batch.saves) {  // their uploads may be gone
-            save.upload = 0;
-        }
+    if (const Status &error = stored.status(); store::is_rejection(error)) {
+        return reject(error, now);
+    } else if (!error.ok()) {
+        open_->error = {error.code(), error.message()};
+        open_->new_writer = static_cast<int64_t>(system_.secret_number() | 1);
         return std::move(stored.status());
     }
     if (!stored.value()) {
@@ -61,7 +60,7 @@ Status Committer::commit_upkeep(store::Batch batch, Nanos now) {
     batch.now = wall_time(system_);
     batch.last = parts_.fence.last();
     open_ = OpenBatch{.batch = std::move(batch), .is_upkeep = true};
-    return commit(now);
+    return send(now);
 }
 
 void Committer::begin_anew(const std::string &why) {
@@ -116,14 +115,9 @@ static bool repeats_id(const store::Batch &batch, const store::Message &failed) 
 // fails must replace what they say about its key.
 void Committer::build_batch(Nanos now) {
     constexpr size_t kMaxSteps = 4096;
-    constexpr size_t kMaxBytes = size_t{4} << 20;
-    parts_.locks.advance(steps_, now);
-    std::erase_if(steps_, [](const Request &each) {
-        return DurableActor::of(each.cell.get())->is_void(each.step->load) || each.cell->stopped();
-    });
-    parts_.locks.set_aside(steps_);
+    std::erase_if(steps_, is_void);
     BatchBuilder builder(wall_time(system_));
-    std::set<const PartitionWriter *> touched = add_changes(builder.batch(), kMaxBytes, now);
+    std::set<const PartitionWriter *> touched = add_changes(builder.batch(), kMaxBytesOfBatch, now);
     if (gathers(!touched.empty(), now)) {
         return;
     }
@@ -132,7 +126,7 @@ void Committer::build_batch(Nanos now) {
     size_t bytes = 0;
     suspects_ = std::min(suspects_, steps_.size());
     const size_t most = suspects_ > 0 ? (suspects_ + 1) / 2 : std::min(steps_.size(), kMaxSteps);
-    for (; steps < most && bytes < kMaxBytes; ++steps) {
+    for (; steps < most && bytes < kMaxBytesOfBatch; ++steps) {
         const Request &next = steps_[steps];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
         MOTET_ASSERT(!next.step->handled || next.step->handled->actor == actor.id);  // invariant 3 of DurableActor
@@ -145,6 +139,7 @@ void Committer::build_batch(Nanos now) {
             touched.insert(parts_.partitions.find(*next.cell));
         }
         bytes += next.step->bytes;
+        builder.batch().patience = std::max(builder.batch().patience, next.patience);
     }
     store::Batch &batch = builder.batch();
     batch.last = parts_.fence.last();
@@ -174,61 +169,77 @@ void Committer::undo_changes(std::span<const store::Claim> claims) {
     }
 }
 
-// A constraint of the user has rejected the batch, and its error names no step. So the next batches have half of the
-// suspects each, until one step fails alone. That keeps the order of all steps, and the first of two rivals wins.
-// If a table was only locked, its steps wait instead.
+// The open batch is not stored, and never will be. Its error names no step.
+//
+// If a value or a table is wrong, the store says so at once. So the next batches have half of the suspects each, until
+// one step fails alone. That keeps the order of all steps, and the first of two rivals wins. Any other failure can be
+// slow, so the steps with rows are set aside instead. Nothing that a user has added concerns the remaining ones, but
+// their batch can have been too large.
 Status Committer::reject(const Status &why, Nanos now) {
-    if (open_->is_in_doubt) {  // an earlier attempt could still pass
-        begin_anew("the store has rejected a batch whose first attempt has had no answer");
-        return {};
-    }
     const OpenBatch rejected = *std::exchange(open_, std::nullopt);
-    const bool is_alone = rejected.steps == 1;
+    const bool is_wrong = why.code() == Code::REFUSAL || why.code() == Code::INVALID;
+    const bool was_in_doubt = !rejected.error.ok();
     undo_changes(rejected.batch.claims);
-    const std::set<const store::Table *> tables = tables_to_blame(steps_, rejected.steps, why);
     if (rejected.is_upkeep) {
-        parts_.upkeep.rejected(why, now);
-    } else if (why.code() == Code::NOT_BEGUN && !tables.empty()) {
-        for (const store::Table *table : tables) {
-            parts_.locks.note(*table, TableLocks::Use::write);
+        if (!was_in_doubt || why.code() == Code::TIMEOUT) {
+            parts_.upkeep.rejected(why, now, was_in_doubt);
         }
-    } else if (why.code() == Code::NOT_BEGUN || rejected.steps == 0 ||
-               (is_alone && steps_.front().step->is_rejection)) {
-        return {Code::IO, why.message()};  // no table of a user is to blame
-    } else if (Request &first = steps_.front(); is_alone) {
-        for (const store::Table *table : tables) {
-            queue_.faults().note_rejected(*table, DurableActor::of(first.cell.get())->id.key, why, now);
-        }
-        first.upload = 0;
-        first.step = parts_.partitions.find(*first.cell)->reject(*first.cell, why, now);
+    } else if (!is_wrong && aside_.take_failed(rejected.steps, why)) {
         suspects_ = 0;
-        if (!first.step) {  // the actor has ended meanwhile
-            steps_.pop_front();
-        }
-    } else {
+    } else if (was_in_doubt || (is_wrong && rejected.steps > 1)) {
         suspects_ = rejected.steps;
+    } else if (!is_wrong || rejected.steps == 0 || steps_.front().step->is_rejection) {
+        return {Code::IO, why.message()};  // no table of a user is to blame
+    } else {
+        Request first = std::move(steps_.front());
+        steps_.pop_front();
+        suspects_ = 0;
+        give_up(std::move(first), why);
     }
     return {};
 }
 
-// The store has refused the batch. The number of the last commit shows whether an earlier attempt is stored. If none
-// is, none will be, because a claim of the batch is lost.
+// Replaces the oldest unconfirmed step of an actor by one that has failed. So its caller learns of that only through a
+// commit, and never while the store is away.
+void Committer::give_up(Request step, const Status &why) {
+    const Nanos now = system_.clock().mono();
+    const bool is_its_value = why.code() == Code::REFUSAL || why.code() == Code::FAILED;
+    for (const store::Table *table : tables_to_blame(step, why)) {
+        queue_.faults().note_rejected(*table, DurableActor::of(step.cell.get())->id.key,
+                                      {is_its_value ? Code::REFUSAL : Code::INVALID, why.message()}, now);
+    }
+    PartitionWriter &hosted = parts_.partitions.change(*parts_.partitions.find(*step.cell));
+    if (std::shared_ptr<const Step> failed = hosted.reject(*step.cell, why, now)) {  // or the actor has ended meanwhile
+        steps_.push_front({Request::Kind::step, std::move(step.cell), std::move(failed)});
+    }
+}
+
+// If the store has refused the batch, a check finds the claim that is lost. If it has not answered, only a seal can
+// tell whether the batch is stored, because that could still be on its way.
 Status Committer::settle(Nanos now) {
+    if (!open_) {
+        return {};
+    }
     Fence &fence = parts_.fence;
     const std::vector<store::Claim> own = open_->batch.claims;
-    const bool is_in_doubt = open_->is_in_doubt;
-    Result<store::Checked> checked = store_.check(own, fence.last().writer);
+    const Status error(open_->error.code(), open_->error.message());
+    const store::LastCommit last = fence.last();
+    Result<store::Checked> checked =
+        error.ok() ? store_.check(own, last.writer) : store_.seal(own, last, open_->new_writer);
     if (!checked.ok()) {
         return std::move(checked.status());
     }
-    if (is_in_doubt && checked.value().number == fence.last().number + 1) {
+    if (!error.ok() && checked.value().number == last.number + 1) {
         confirm(true, now);  // the answer that would have told is lost
+    } else if (checked.value().number != last.number) {
+        open_.reset();
+        fence.lose_all(error.ok() ? Code::NOT_STORED : Code::OUTCOME_UNKNOWN, now);
+        return {};
+    } else if (!error.ok()) {
+        fence.rename(open_->new_writer);
+        (void)reject(error, now);
     }
     open_.reset();
-    if (checked.value().number != fence.last().number) {
-        fence.lose_all(is_in_doubt ? Code::OUTCOME_UNKNOWN : Code::NOT_STORED, now);
-        return {};
-    }
     undo_changes(own);
     return fence.meet_owners(own, checked.value().claims, now);
 }
@@ -240,6 +251,7 @@ void Committer::confirm(bool has_repeats, Nanos begin) {
     const Now now = system_.clock().now();
     parts_.fence.advance(begin);
     last_duration_ = now.mono - begin;
+    time_with_rows_ = batch.patience > 0 ? now.mono - open_->sent_at : time_with_rows_;
     ++report_.commits;
     report_.steps += open_->steps;
     report_.task_changes += batch.tasks.size();
@@ -274,6 +286,7 @@ void Committer::confirm_steps(size_t count, Now now) {
         Output &output = DurableActor::of(&cell)->output();
         MOTET_ASSERT(!DurableActor::of(&cell)->is_void(step.load));
         report_.failed_messages += step.error || step.frees_id ? 1 : 0;
+        aside_.confirmed(steps_.front(), now.mono);
         if (queue_.faults().has_rejections()) {
             for (const store::Table *table : tables_written_by(steps_.front())) {
                 queue_.faults().note_written(*table);

@@ -11,19 +11,51 @@ void DueMessages::tick(Nanos now) {
     is_poll_due_ = true;
 }
 
-// The read of each second finds reminders, posts whose wake-up was lost, and claims that are lost. It is left out if
-// the store can tell that it would find nothing, and would have found nothing the last time.
-Result<bool> DueMessages::poll(const Round &round) {
-    if (!is_poll_due_) {
-        return false;
-    }
-    Result<int64_t> revision =
-        round.hosted.empty() ? int64_t{0} : store_.revision_if_idle(round.last, wall_time(system_));
-    if (!revision.ok()) {
-        return std::move(revision.status());
+// The poll finds reminders, posts whose wake-up was lost, and claims that are lost. So the requests between the commits
+// do not grow with the partitions that have nothing to do. One that was named reads once more after the next poll.
+void DueMessages::poll(Round &round, Partitions &partitions, const std::function<void()> &on_news) {
+    if (!is_poll_due_ || polls_.any()) {
+        return;
     }
     is_poll_due_ = false;
-    return std::exchange(revision_, revision.value()) != revision.value() || revision.value() == 0;
+    uint64_t owners = 0;
+    for (const auto &[id, hosted] : round.hosted) {
+        owners += hosted.claim ? static_cast<uint64_t>(hosted.claim->owner) : 0;
+    }
+    if (std::exchange(owners_, owners) != owners || !claims_) {
+        std::vector<store::Claim> claims;
+        for (const auto &[id, hosted] : round.hosted) {
+            hosted.claim ? claims.push_back(*hosted.claim) : void();
+        }
+        claims_ = std::make_shared<const std::vector<store::Claim>>(std::move(claims));
+        memo_ = {};
+    }
+    if (claims_->empty()) {
+        return;
+    }
+    const auto take = [this, &partitions, on_news](const store::Poll &asked, Result<store::Polled> found) {
+        if (!found.ok()) {
+            return std::move(found.status());
+        }
+        const auto &[concerns_all, places, memo] = found.value();
+        memo_ = memo;
+        std::set<PartitionId> named;
+        for (const size_t place : places) {
+            named.emplace(asked.claims->at(place).path, asked.claims->at(place).partition);
+        }
+        for (auto &[id, hosted] : partitions.all()) {
+            const bool is_named = concerns_all || named.contains(id);
+            if (hosted.claim && (!std::exchange(hosted.is_quiet, !is_named) || is_named)) {
+                partitions.change(hosted).wake();
+            }
+        }
+        if (concerns_all || !named.empty()) {
+            on_news();
+        }
+        return Status();
+    };
+    round.jobs.add(Lane::routine, store::Poll{claims_, round.last, wall_time(system_), memo_},
+                   &store::StoreQueries::poll, take, polls_.token());
 }
 
 Status DueMessages::read(Round &round) {

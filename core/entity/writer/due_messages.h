@@ -5,6 +5,7 @@
 // Knows: which partitions read next. Must never know: what becomes of a message, batches.
 #pragma once
 
+#include "core/entity/writer/partitions.h"
 #include "core/entity/writer/round.h"
 
 namespace motet::durable {
@@ -17,14 +18,14 @@ class DueMessages {
     // Call it each second.
     void tick(Nanos now);
 
-    // Returns whether all partitions must read. That is so at most once after each tick.
-    Result<bool> poll(const Round &round);
+    // Adds a job that wakes the partitions which must read, once after each tick. on_news is called if there are any.
+    void poll(Round &round, Partitions &partitions, const std::function<void()> &on_news);
 
     // Returns whether the last poll has shown that no message is due.
-    bool is_quiet() const { return revision_ != 0; }
+    bool is_quiet() const { return memo_.idle_until != 0; }
 
-    // Makes the next poll lead to a read, whatever it finds.
-    void forget_poll() { revision_ = 0; }
+    // Makes the next poll look at the partitions, whatever the last one has found.
+    void forget_poll() { memo_ = {}; }
 
     // Makes one request for the partitions whose reads are due, if there are any.
     Status read(Round &round);
@@ -36,7 +37,10 @@ class DueMessages {
     store::StoreCommits &store_;
     StoreReport &report_;
     bool is_poll_due_ = false;
-    int64_t revision_ = 0;  // see StoreCommits::revision_if_idle()
+    UnderWay polls_;
+    std::shared_ptr<const std::vector<store::Claim>> claims_;  // of the last poll
+    uint64_t owners_ = 0;                                      // the sum of theirs
+    store::Poll::Memo memo_;
     Nanos lag_ends_ = 0;
 };
 

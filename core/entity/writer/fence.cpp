@@ -18,6 +18,11 @@ void Fence::advance(Nanos now) {
     last_at_ = now;
 }
 
+void Fence::rename(int64_t writer) {
+    last_.writer = writer;
+    ++repairs_;
+}
+
 // The store forgets a writer that has had no claim and no commit for a day. A request that brings a new writer can
 // still arrive after its failure, so the next one brings another.
 Status Fence::claim(std::span<const store::Claim> claims, Nanos now) {
@@ -88,6 +93,7 @@ Result<bool> Fence::resume(PartitionWriter &hosted, Nanos now) {
         const std::vector<store::EditedKey> &edits = answer.value().edits;
         if (edits.empty()) {
             advance(now);
+            ++repairs_;
             return true;
         }
         for (; request.known < std::ssize(edits); ++request.known) {

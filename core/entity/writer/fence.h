@@ -21,6 +21,12 @@ class Fence {
     // Notes that the store has the next commit.
     void advance(Nanos now);
 
+    // Notes that a seal has given the writer this name.
+    void rename(int64_t writer);
+
+    // Counts the seals, and the claims that were resumed. Either outdates the jobs that are under way.
+    const uint64_t &repairs() const { return repairs_; }
+
     // Writes these claims, which are sorted. The caller gives them to their partitions.
     Status claim(std::span<const store::Claim> claims, Nanos now);
 
@@ -49,6 +55,7 @@ class Fence {
     const std::string node_;
     store::LastCommit last_;
     Nanos last_at_ = 0;
+    uint64_t repairs_ = 0;
 };
 
 }  // namespace motet::durable

@@ -3,9 +3,13 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "core/entity/report/actor_names.h"
 #include "core/local/actor/system.h"
 
 namespace motet::durable {
+
+constexpr size_t kMaxLoadJobs = 2 * Pool::kOfCallers;
+constexpr size_t kMaxLoaded = 1024;  // in one round
 
 struct Loader::Query {
     store::Load load;
@@ -14,8 +18,7 @@ struct Loader::Query {
 
 struct Loader::Answer {
     std::vector<std::shared_ptr<const store::State>> states;  // of the first actors; none if a claim is in doubt
-    // Those of all their lists, in order. The error is apart, because it says nothing about the size of a load.
-    Result<std::vector<store::FoundRows>> counters;
+    std::vector<store::FoundRows> counters = {};              // those of all their lists, in order
 };
 
 Result<Loader::Answer> Loader::ask(store::StoreQueries &store, const Query &query) {
@@ -23,7 +26,7 @@ Result<Loader::Answer> Loader::ask(store::StoreQueries &store, const Query &quer
     if (!states.ok()) {
         return std::move(states.status());
     }
-    Answer answer{std::move(states.value()), std::vector<store::FoundRows>()};
+    Answer answer{std::move(states.value())};
     answer.states.resize(std::min(answer.states.size(), query.load.actors.size()));
     store::Scan scan{.claims = {}, .ranges = {}, .last = query.load.last};
     for (size_t at = 0; at < answer.states.size(); ++at) {
@@ -33,82 +36,130 @@ Result<Loader::Answer> Loader::ask(store::StoreQueries &store, const Query &quer
     }
     if (!scan.ranges.empty()) {
         scan.claims = query.load.claims;
-        answer.counters = store.scan(scan);
-        if (answer.counters.ok() && answer.counters.value().size() != scan.ranges.size()) {
-            answer.states.clear();
+        auto counters = store.scan(scan);
+        if (!counters.ok()) {
+            return std::move(counters.status());
         }
+        answer.counters = std::move(counters.value());
+        answer.states.resize(answer.counters.size() == scan.ranges.size() ? answer.states.size() : 0);
     }
     return answer;
 }
 
-// The store can return only the first states. So the partitions take turns in the request, and any can be the first.
+// After an error, each actor of that load is tried alone. So a state that cannot be loaded blocks no other one, and
+// neither does a load that was too large for a slow server or link.
 void Loader::load(Round &round) {
-    std::vector<PartitionWriter *> waiting;
+    std::erase_if(failed_, [&](const auto &each) { return round.now - each.second.retry_at > 600 * kSecond; });
+    const size_t room = kMaxLoadJobs - std::min(jobs_.count(), kMaxLoadJobs);
+    std::vector<Waiter> waiters = take_waiters(round, std::min(room * round.jobs.part_of(kMaxLoaded), kMaxLoaded));
+    const auto alone = std::stable_partition(waiters.begin(), waiters.end(), [this](const Waiter &each) {
+        return !failed_.contains(DurableActor::of(each.cell.get())->id);
+    });
+    const std::span<const Waiter> together(waiters.begin(), alone);
+    const size_t part = round.jobs.part_of(together.size());
+    for (size_t at = 0; at < together.size(); at += part) {
+        send(round, together.subspan(at, std::min(part, together.size() - at)), part >= together.size());
+    }
+    for (auto each = alone; each != waiters.end(); ++each) {
+        send(round, {each, 1}, false);
+    }
+}
+
+// The store can return only the first states. So the partitions take turns, and any can be the first.
+std::vector<Loader::Waiter> Loader::take_waiters(Round &round, size_t most) {
+    std::vector<std::pair<PartitionWriter *, size_t>> waiting;  // with the number of actors that it has not looked at
     for (auto &[id, hosted] : round.hosted) {
-        if (hosted.is_over()) {  // another node may have its claim by now
+        if (!hosted.unloaded.empty() && hosted.is_over()) {  // another node may have its claim by now
             hosted.unloaded.clear();
         } else if (hosted.claim && !hosted.unloaded.empty()) {
-            waiting.push_back(&hosted);
+            waiting.emplace_back(&hosted, hosted.unloaded.size());
         }
     }
-    if (waiting.empty() || round.now < limit_.next_time()) {
-        return;
+    if (!waiting.empty()) {
+        const auto first = static_cast<ptrdiff_t>(system_.secret_number() % waiting.size());
+        std::rotate(waiting.begin(), waiting.begin() + first, waiting.end());
     }
-    const auto first = static_cast<ptrdiff_t>(system_.secret_number() % waiting.size());
-    std::rotate(waiting.begin(), waiting.begin() + first, waiting.end());
-    Query query{{{}, {}, limit_.bytes(), round.last}};
-    std::vector<PartitionWriter *> owners;
-    for (size_t turn = 0; !waiting.empty(); ++turn) {
-        waiting.resize(std::min(waiting.size(), limit_.states() - owners.size()));
-        for (PartitionWriter *hosted : waiting) {
-            if (turn == 0) {
-                query.load.claims.push_back(*hosted->claim);
+    std::vector<Waiter> taken;
+    next_time_ = INT64_MAX;
+    while (!waiting.empty() && taken.size() < most) {
+        for (auto each = waiting.begin(); each != waiting.end() && taken.size() < most; ++each) {
+            std::deque<Ptr<Cell>> &unloaded = each->first->unloaded;
+            Ptr<Cell> cell = std::move(unloaded.front());
+            unloaded.pop_front();
+            --each->second;
+            DurableActor &actor = *DurableActor::of(cell.get());
+            if (const auto failure = failed_.find(actor.id);
+                failure != failed_.end() && round.now < failure->second.retry_at) {
+                next_time_ = std::min(next_time_, failure->second.retry_at);
+                unloaded.push_back(std::move(cell));
+            } else {
+                taken.push_back({std::move(cell), actor.open_step().load()});
             }
-            const Layout &layout = *hosted->partition->layout;
-            query.load.actors.push_back(DurableActor::of(hosted->unloaded[turn].get())->id);
-            query.lists.emplace_back(layout.tables.begin(),
-                                     layout.tables.begin() + std::ssize(layout.settings.row_lists));
-            owners.push_back(hosted);
         }
-        std::erase_if(waiting, [&](const PartitionWriter *hosted) { return hosted->unloaded.size() == turn + 1; });
+        std::erase_if(waiting, [](const auto &each) { return each.second == 0; });
     }
-    const Nanos begin = system_.clock().mono();
-    round.jobs.add(std::move(query), ask,
-                   [this, &round, begin, owners = std::move(owners)](const Query &asked, Result<Answer> answer) {
-                       if (!answer.ok()) {
-                           return fail(asked.load.actors[0], *owners[0], answer.status(), begin);
-                       }
-                       limit_.succeeded(begin);
-                       return take(round, asked, owners, std::move(answer.value()));
-                   });
+    has_left_some_ = !waiting.empty();
+    next_time_ = has_left_some_ && most > 0 ? 0 : next_time_;
+    return taken;
 }
 
-// The first actor moves to the end, because a state that cannot be loaded must not block the rest.
-Status Loader::fail(const store::ActorId &first, PartitionWriter &owner, const Status &why, Nanos begin) {
-    const std::string which =
-        limit_.states() > 1 ? "" : ", for the state of " + first.path + " " + printable(first.key);
-    limit_.failed(begin, system_.clock().mono());
-    std::rotate(owner.unloaded.begin(), owner.unloaded.begin() + 1, owner.unloaded.end());
-    return {why.code(), why.message() + which};
+void Loader::send(Round &round, std::span<const Waiter> waiters, bool is_the_only) {
+    Query query{{{}, {}, int64_t{is_the_only ? 4 : 1} << 20, round.last}};
+    std::set<const PartitionWriter *> owners;
+    for (const Waiter &waiter : waiters) {
+        const PartitionWriter &hosted = *partitions_.find(*waiter.cell);
+        const Layout &layout = *hosted.partition->layout;
+        if (owners.insert(&hosted).second) {
+            query.load.claims.push_back(*hosted.claim);
+        }
+        query.load.actors.push_back(DurableActor::of(waiter.cell.get())->id);
+        query.lists.emplace_back(layout.tables.begin(), layout.tables.begin() + std::ssize(layout.settings.row_lists));
+    }
+    const auto take_answer = [this, &round, repairs = round.repairs, own = std::vector(waiters.begin(), waiters.end())](
+                                 const Query &asked, Result<Answer> answer) {
+        if (answer.ok() && answer.value().states.empty()) {
+            round.doubt(asked.load.claims, repairs);
+        }
+        return take(asked, own, std::move(answer));
+    };
+    round.jobs.add(Lane::callers, std::move(query), ask, take_answer, jobs_.token());
 }
 
-// owners: the partition of each actor.
-Status Loader::take(Round &round, const Query &query, std::span<PartitionWriter *const> owners, Answer answer) {
-    if (answer.states.empty()) {
-        round.doubted = query.load.claims;
-    }
-    for (size_t at = 0, next_counter = 0; answer.counters.ok() && at < answer.states.size(); ++at) {
+Status Loader::take(const Query &query, std::span<const Waiter> waiters, Result<Answer> answer) {
+    const Nanos now = system_.clock().mono();
+    const size_t loaded = answer.ok() ? answer.value().states.size() : 0;
+    for (size_t at = 0, next_counter = 0; at < waiters.size(); next_counter += query.lists[at++].size()) {
+        const auto &[cell, load] = waiters[at];
+        DurableActor &actor = *DurableActor::of(cell.get());
+        PartitionWriter *hosted = partitions_.find(*cell);
+        if (!hosted || actor.is_void(load)) {  // it has left, or asks anew
+            continue;
+        }
+        if (!answer.ok()) {
+            Failure &failure = failed_[actor.id];
+            failure = {now + (failure.was_alone ? kSecond : 0), waiters.size() == 1};
+        }
+        if (at >= loaded) {
+            partitions_.change(*hosted).unloaded.push_back(cell);
+            continue;
+        }
+        failed_.erase(actor.id);
         const size_t lists = query.lists[at].size();
         auto counters = lists > 0 ? std::make_unique<store::Counter[]>(lists) : nullptr;
         for (size_t list = 0; list < lists; ++list) {
-            counters[list] = answer.counters.value()[next_counter++].counter;
+            counters[list] = answer.value().counters[next_counter + list].counter;
         }
-        if (const Ptr<Cell> &cell = owners[at]->unloaded.front(); !upkeep_.delays_load(cell)) {
-            DurableActor::of(cell.get())->loaded(std::move(answer.states[at]), std::move(counters));
+        if (!upkeep_.delays_load(cell)) {
+            actor.loaded(std::move(answer.value().states[at]), std::move(counters));
         }
-        owners[at]->unloaded.pop_front();
     }
-    return std::move(answer.counters.status());
+    if (has_left_some_ || loaded < waiters.size()) {
+        next_time_ = 0;
+        partitions_.change_all();
+    }
+    const Status &error = answer.status();
+    const std::string which = waiters.size() > 1 ? "" : ", for the state of " + name_in_text(query.load.actors[0]);
+    return error.ok() ? Status() : Status(error.code(), error.message() + which);
 }
 
 }  // namespace motet::durable

@@ -73,6 +73,7 @@ void PartitionWriter::claimed(System &system, store::Claim stored) {
     MOTET_ASSERT(!claim && !deliveries);
     deliveries.emplace(system, *partition, actors_, parent, wall_time(system), std::exchange(unrecorded_, {}));
     claim = std::move(stored);
+    is_quiet = false;
     followers.claimed(system.clock().mono());
     may_have_mark = !partition->layout->settings.publishes_state;
 }
@@ -82,6 +83,7 @@ void PartitionWriter::lose(Code code, const std::string &why, bool ends) {
         unrecorded_ = deliveries->unrecord_starts();
     }
     claim.reset();
+    is_quiet = false;
     deliveries.reset();
     ids_.clear();
     unloaded.clear();
@@ -135,10 +137,13 @@ void PartitionWriter::fail_asks(const std::string &why) {
 // A value that a constraint rejects is a refusal, since a repetition would meet the same constraint.
 std::shared_ptr<const Step> PartitionWriter::reject(Cell &cell, const Status &why, Nanos now) {
     DurableActor &actor = *DurableActor::of(&cell);
-    const Status failure =
-        why.code() == Code::REFUSAL
-            ? Status(Code::REFUSAL, "ConstraintViolation: " + why.message())
-            : Status(Code::FAILED, "a table of " + actor.id.path + " rejects all rows: " + why.message());
+    const Code code = why.code();
+    const Status failure(code == Code::INVALID ? Code::FAILED : code,
+                         (code == Code::REFUSAL   ? "ConstraintViolation: "
+                          : code == Code::INVALID ? "a table of " + actor.id.path + " rejects all rows: "
+                          : code == Code::FAILED  ? "the database rejects this step, although it takes others: "
+                                                  : "the database has not taken this step: ") +
+                             why.message());
     const std::string later = "the store has rejected an earlier step, on which this one has built";
     std::shared_ptr<const Step> step = actor.lose(Code::NOT_STORED, later, failure);
     if (const store::Receipt *unstored = deliveries->find_unstored(actor.id.key);

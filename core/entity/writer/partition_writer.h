@@ -23,6 +23,7 @@ class PartitionWriter {
     AwaitedReplies replies;
     Followers followers;
     bool may_have_mark = false;      // that its states are published, although this node does not publish them
+    bool is_quiet = false;           // the last poll has found no reason to read
     Nanos claim_at = 0;              // the earliest time for the next one
     Ptr<Cell> parent;                // see Request::Kind::host
     std::deque<Ptr<Cell>> unloaded;  // actors that wait for their states
@@ -49,6 +50,7 @@ class PartitionWriter {
     void fail_asks(const std::string &why);
 
     // Fails the oldest unconfirmed step of an actor, and drops its later ones. Returns the step that replaces it.
+    // why: an error of StoreCommits::commit(), or of SetAside::OnGivenUp.
     std::shared_ptr<const Step> reject(Cell &actor, const Status &why, Nanos now);
 
     // Stops the actors that must move to another node, but would first wait for their states.

@@ -11,23 +11,29 @@ namespace motet::durable {
 
 constexpr store::Millis kFreshHeartbeat = 2500;
 
-// A member of a cluster sends one in each round of its writer, which comes at least once a second.
+// A member of a cluster sends one in each round of its writer, which comes at least once a second. The first one
+// precedes the claims. Now and then another one uses the connection of the commits, so that no firewall forgets it.
 void PathWatch::heartbeat(Jobs &jobs, const std::string &node) {
     const Nanos interval = is_in_cluster_ ? kSecond / 2 : 4 * kSecond;
     const Nanos now = system_.clock().mono();
-    if (now < heartbeat_at_) {
+    if (now < heartbeat_at_ || heartbeats_.any()) {
         return;
     }
-    jobs.add(store::Heartbeat{node, wall_time(system_), kHeartbeatLasts}, &store::StoreQueries::heartbeat,
-             [this, now, interval](const store::Heartbeat &, Status written) {
-                 heartbeat_at_ = written.ok() ? now + interval : now;
-                 return written;
-             });
+    const bool is_in_turn = now >= in_turn_at_;
+    in_turn_at_ = is_in_turn ? now + 30 * kSecond : in_turn_at_;
+    jobs.add(
+        is_in_turn ? Lane::in_turn : Lane::routine, store::Heartbeat{node, wall_time(system_), kHeartbeatLasts},
+        &store::StoreQueries::heartbeat,
+        [this, now, interval](const store::Heartbeat &, Status written) {
+            heartbeat_at_ = written.ok() ? now + interval : now;
+            return written;
+        },
+        heartbeats_.token());
 }
 
 void PathWatch::withdraw(Jobs &jobs, const std::string &node) {
     if (is_in_cluster_) {
-        jobs.add(store::Heartbeat{node, wall_time(system_), kHeartbeatLasts - kFreshHeartbeat},
+        jobs.add(Lane::in_turn, store::Heartbeat{node, wall_time(system_), kHeartbeatLasts - kFreshHeartbeat},
                  &store::StoreQueries::heartbeat, [](const store::Heartbeat &, Status written) { return written; });
     }
 }

@@ -55,6 +55,8 @@ class PathWatch {
     store::StoreCommits &store_;
     const std::string store_name_;
     Nanos heartbeat_at_ = 0;
+    Nanos in_turn_at_ = 0;
+    UnderWay heartbeats_;
     Nanos follow_at_ = 0;
     bool is_in_cluster_ = false;
     std::map<std::string, Refusal> refusals_;  // by path

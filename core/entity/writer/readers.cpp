@@ -23,6 +23,10 @@ const contract::Schema *row_schema_of(const Question &question) {
                : nullptr;
 }
 
+bool is_lost(const Request &read) {
+    return read.cell->stopped() || DurableActor::of(read.cell.get())->is_void(read.question->read->load);
+}
+
 // Replaces the stored rows by those of the step itself, and sends the page.
 void answer_read(const Question &question, const store::FoundRows &found) {
     const RowRead &read = *question.read;
@@ -60,19 +64,29 @@ void answer_read(const Question &question, const store::FoundRows &found) {
 }  // namespace
 
 struct Readers::Work {
-    using OfFollowers = std::vector<std::pair<PartitionWriter *, Followers::Need>>;
+    using OfFollowers = std::vector<std::pair<PartitionId, Followers::Need>>;
 
-    std::set<const PartitionWriter *> partitions;
-    std::vector<std::list<Request>::iterator> reads;
+    std::list<Request> reads;
     OfFollowers lists;
     OfFollowers states;
 
-    std::vector<store::Claim> claims() const {
-        std::vector<store::Claim> all;
-        for (const PartitionWriter *hosted : partitions) {
-            all.push_back(*hosted->claim);
+    std::vector<store::Claim> claims(const Hosted &all) const {
+        std::set<const PartitionWriter *> met;
+        std::vector<store::Claim> found;
+        const auto add = [&](const PartitionId &id) {
+            if (const PartitionWriter &hosted = all.at(id); met.insert(&hosted).second) {
+                found.push_back(*hosted.claim);
+            }
+        };
+        for (const Request &read : reads) {
+            add(DurableActor::of(read.cell.get())->partition->id);
         }
-        return all;
+        for (const OfFollowers *needs : {&lists, &states}) {
+            for (const auto &[id, need] : *needs) {
+                add(id);
+            }
+        }
+        return found;
     }
 };
 
@@ -106,29 +120,67 @@ void Readers::tick(PartitionWriter &hosted, Nanos now) {
     }
 }
 
+bool Readers::is_locked(const store::Table &table, Nanos now) const {
+    const auto found = locked_.find(table.name);
+    return found != locked_.end() && now < found->second.until;
+}
+
+Nanos Readers::next_time() const {
+    Nanos next = has_more_ ? 0 : INT64_MAX;
+    for (const auto &[name, locked] : locked_) {
+        next = locked.until > served_at_ ? std::min(next, locked.until) : next;
+    }
+    return next;
+}
+
+void Readers::add_waits(std::vector<StoreReport::TableWait> &waits) const {
+    for (const auto &[name, locked] : locked_) {
+        const std::string tables = "the table " + name;
+        if (std::ranges::count(waits, tables, &StoreReport::TableWait::tables) == 0) {
+            waits.push_back({tables, locked.actor, 0, "another session holds a lock", true, locked.since});
+        }
+    }
+}
+
+// Steps go before followers, which only catch up.
 void Readers::serve(Round &round) {
     has_more_ = false;
+    served_at_ = round.now;
+    std::erase_if(locked_, [&](const auto &each) { return round.now >= each.second.until + kSecond; });
     if (reads_.empty() && followed_.empty()) {
         return;
     }
-    const auto work = std::make_shared<Work>();
-    add_reads(round, *work);
-    add_followers(round, *work);
-    scan(round, work);
-    load_states(round, work);
+    const size_t most = jobs_.count() < Pool::kOfCallers ? kMaxRanges : 0;
+    Work all;
+    add_reads(round, all, most);
+    add_followers(round, all, most);
+    for (const size_t part = round.jobs.part_of(all.reads.size() + all.lists.size());
+         !all.reads.empty() || !all.lists.empty();) {
+        const auto work = std::make_shared<Work>();
+        while (work->reads.size() < part && !all.reads.empty()) {
+            work->reads.splice(work->reads.end(), all.reads, all.reads.begin());
+        }
+        for (; work->reads.size() + work->lists.size() < part && !all.lists.empty(); all.lists.pop_back()) {
+            work->lists.push_back(std::move(all.lists.back()));
+        }
+        scan(round, work);
+    }
+    if (!all.states.empty()) {
+        load_states(round, std::make_shared<Work>(std::move(all)));
+    }
 }
 
 // A read waits until the earlier steps of its actor are stored, so only its own step is missing in the store.
-void Readers::add_reads(Round &round, Work &work) {
+void Readers::add_reads(Round &round, Work &work, size_t most) {
     for (auto each = reads_.begin(); each != reads_.end();) {
         DurableActor &actor = *DurableActor::of(each->cell.get());
         const RowRead &read = *each->question->read;
         const auto found = round.hosted.find(actor.partition->id);
         const auto matters = [&](const auto &step) { return step->rows || !read.task.empty(); };
-        if (found == round.hosted.end() || !found->second.claim || each->cell->stopped() || actor.is_void(read.load)) {
+        if (found == round.hosted.end() || !found->second.claim || is_lost(*each)) {
             refuse(*each->question, Code::NOT_STORED, name_in_text(actor.id) + " has lost the step that reads");
         } else if (std::ranges::any_of(actor.output().unconfirmed(), matters) ||
-                   (read.range.most > 0 && locks_.is_locked(*read.range.table, TableLocks::Use::read))) {
+                   (read.range.most > 0 && is_locked(*read.range.table, round.now))) {
             ++each;
             continue;
         } else if (!read.task.empty()) {
@@ -137,28 +189,25 @@ void Readers::add_reads(Round &round, Work &work) {
             found->second.followers.take(each->question, round.now);
         } else if (read.range.most == 0) {
             answer_read(*each->question, {});
+        } else if (work.reads.size() == most) {
+            has_more_ = most > 0;
+            return;
         } else {
-            has_more_ = work.reads.size() == kMaxRanges;
-            if (has_more_) {
-                return;
-            }
-            work.partitions.insert(&found->second);
-            work.reads.push_back(each++);
+            work.reads.splice(work.reads.end(), reads_, each++);
             continue;
         }
         each = reads_.erase(each);
     }
 }
 
-void Readers::add_followers(Round &round, Work &work) {
+void Readers::add_followers(Round &round, Work &work, size_t most) {
     for (auto each = followed_.begin(); each != followed_.end();) {
         const auto found = round.hosted.find(*each);
         PartitionWriter *hosted = found == round.hosted.end() ? nullptr : &found->second;
         if (hosted && hosted->claim) {
             for (Followers::Need &need : hosted->followers.serve(round.now)) {
-                if (!need.range || !locks_.is_locked(*need.range->table, TableLocks::Use::read)) {
-                    (need.range ? work.lists : work.states).emplace_back(hosted, std::move(need));
-                    has_more_ = true;
+                if (!need.range || !is_locked(*need.range->table, round.now)) {
+                    (need.range ? work.lists : work.states).emplace_back(*each, std::move(need));
                 }
             }
         }
@@ -170,75 +219,81 @@ void Readers::add_followers(Round &round, Work &work) {
             std::rotate(needs->begin(), needs->begin() + static_cast<ptrdiff_t>(Random::mix(++turn_) % needs->size()),
                         needs->end());
         }
-        needs->resize(std::min(needs->size(), kMaxRanges));
-        for (const auto &[hosted, need] : *needs) {
-            work.partitions.insert(hosted);
-        }
+        needs->resize(std::min(needs->size(), most));
     }
 }
 
-// The next commit waits for this request, so it is small. Steps go before followers, which only catch up.
-void Readers::scan(Round &round, const std::shared_ptr<const Work> &work) {
-    store::Scan request{work->claims(), {}, int64_t{1} << 20, round.last};
-    for (const auto &read : work->reads) {
-        request.ranges.push_back(read->question->read->range);
+void Readers::scan(Round &round, const std::shared_ptr<Work> &work) {
+    store::Scan request{work->claims(round.hosted), {}, int64_t{1} << 20, round.last};
+    for (const Request &read : work->reads) {
+        request.ranges.push_back(read.question->read->range);
     }
-    for (const auto &[hosted, need] : work->lists) {
+    for (const auto &[id, need] : work->lists) {
         request.ranges.push_back(*need.range);
     }
-    if (request.ranges.empty()) {
-        return;
-    }
-    round.jobs.add(std::move(request), &store::StoreQueries::scan,
-                   [this, &round, work](const store::Scan &asked, auto found) {
-                       if (found.ok()) {
-                           take_rows(round, *work, asked, found.value());
-                       }
-                       return std::move(found.status());
-                   });
+    const auto take = [this, &round, work, repairs = round.repairs](const store::Scan &asked, auto found) {
+        if (found.ok() && found.value().empty()) {
+            round.doubt(asked.claims, repairs);
+        } else if (found.ok()) {
+            take_rows(round, *work, asked, found.value());
+        }
+        has_more_ = has_more_ || !work->reads.empty() || !work->lists.empty();
+        reads_.splice(reads_.begin(), work->reads);
+        return std::move(found.status());
+    };
+    round.jobs.add(Lane::callers, std::move(request), &store::StoreQueries::scan, take, jobs_.token());
 }
 
-void Readers::take_rows(Round &round, const Work &work, const store::Scan &request, std::span<store::FoundRows> found) {
+// It leaves the reads that have no answer yet. A step that was lost meanwhile must not get rows that others have
+// changed.
+void Readers::take_rows(Round &round, Work &work, const store::Scan &request, std::span<store::FoundRows> found) {
+    const size_t reads = work.reads.size();
+    auto next_read = work.reads.begin();
     for (size_t at = 0; at < std::min(found.size(), request.ranges.size()); ++at) {
+        const store::RowRange &range = request.ranges[at];
         if (found[at].is_locked) {
-            locks_.note(*request.ranges[at].table, TableLocks::Use::read);
-            continue;
+            Locked &locked = locked_.try_emplace(range.table->name, Locked{{}, round.now}).first->second;
+            locked.actor = {range.table->path, range.key};
+            locked.until = round.now + std::clamp((round.now - locked.since) / 4, 50 * kMillisecond, kSecond);
+            return;
+        }
+        if (range.most > 0) {
+            locked_.erase(range.table->name);
         }
         if (const std::string &error = found[at].error; !error.empty()) {
-            faults_.note_rejected(*request.ranges[at].table, request.ranges[at].key, {Code::INVALID, error}, round.now);
+            faults_.note_rejected(*range.table, range.key, {Code::INVALID, error}, round.now);
         }
-        if (at < work.reads.size()) {
-            answer_read(*work.reads[at]->question, found[at]);
-            reads_.erase(work.reads[at]);
-        } else {
-            const auto &[hosted, need] = work.lists[at - work.reads.size()];
-            hosted->followers.take_rows(need, found[at]);
+        if (at >= reads) {
+            const auto &[id, need] = work.lists[at - reads];
+            if (const auto hosted = round.hosted.find(id); hosted != round.hosted.end()) {
+                hosted->second.followers.take_rows(need, found[at]);
+            }
+        } else if (const auto read = next_read++; !is_lost(*read)) {
+            answer_read(*read->question, found[at]);
+            work.reads.erase(read);
         }
-    }
-    has_more_ = has_more_ || found.size() < request.ranges.size();
-    if (found.empty()) {
-        round.doubted = request.claims;
     }
 }
 
-void Readers::load_states(Round &round, const std::shared_ptr<const Work> &work) {
-    if (work->states.empty()) {
-        return;
+void Readers::load_states(Round &round, const std::shared_ptr<Work> &work) {
+    store::Load request{work->claims(round.hosted), {}, int64_t{1} << 20, round.last};
+    for (const auto &[id, need] : work->states) {
+        request.actors.push_back({id.first, need.feed.first});
     }
-    store::Load request{work->claims(), {}, int64_t{1} << 20, round.last};
-    for (const auto &[hosted, need] : work->states) {
-        request.actors.push_back({hosted->partition->id.first, need.feed.first});
-    }
-    round.jobs.add(
-        std::move(request), &store::StoreQueries::load, [&round, work](const store::Load &asked, auto states) {
-            for (size_t at = 0; states.ok() && at < std::min(states.value().size(), work->states.size()); ++at) {
-                work->states[at].first->followers.take_state(work->states[at].second, std::move(states.value()[at]));
+    const auto take = [this, &round, work, repairs = round.repairs](const store::Load &asked, auto states) {
+        for (size_t at = 0; states.ok() && at < std::min(states.value().size(), work->states.size()); ++at) {
+            const auto &[id, need] = work->states[at];
+            if (const auto hosted = round.hosted.find(id); hosted != round.hosted.end()) {
+                hosted->second.followers.take_state(need, std::move(states.value()[at]));
             }
-            if (states.ok() && states.value().empty()) {
-                round.doubted = asked.claims;
-            }
-            return std::move(states.status());
-        });
+        }
+        if (states.ok() && states.value().empty()) {
+            round.doubt(asked.claims, repairs);
+        }
+        has_more_ = true;
+        return std::move(states.status());
+    };
+    round.jobs.add(Lane::callers, std::move(request), &store::StoreQueries::load, take, jobs_.token());
 }
 
 }  // namespace motet::durable

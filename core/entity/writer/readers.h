@@ -4,13 +4,12 @@
 #pragma once
 
 #include "core/entity/writer/round.h"
-#include "core/entity/writer/table_locks.h"
 
 namespace motet::durable {
 
 class Readers {
   public:
-    Readers(DataFaults &faults, TableLocks &locks) : faults_(faults), locks_(locks) {}
+    explicit Readers(DataFaults &faults) : faults_(faults) {}
 
     void take(Request &request, Hosted &hosted, Nanos now);
     void confirmed(PartitionWriter &hosted, const std::string &key, const Step &step);
@@ -19,20 +18,32 @@ class Readers {
     // Answers what needs no request, and adds jobs for the rest.
     void serve(Round &round);
 
-    // Returns whether serve() has left something that it could do at once.
-    bool has_more() const { return has_more_; }
+    // Returns when serve() can do what it has left, unless an answer comes before.
+    Nanos next_time() const;
+
+    void add_waits(std::vector<StoreReport::TableWait> &waits) const;
 
   private:
     struct Work;
 
-    void add_reads(Round &round, Work &work);
-    void add_followers(Round &round, Work &work);
-    void scan(Round &round, const std::shared_ptr<const Work> &work);
-    void take_rows(Round &round, const Work &work, const store::Scan &request, std::span<store::FoundRows> found);
-    static void load_states(Round &round, const std::shared_ptr<const Work> &work);
+    // A table that another session has locked. Each attempt takes a connection for a moment, so its reads pause.
+    struct Locked {
+        store::ActorId actor;
+        Nanos since = 0;
+        Nanos until = 0;
+    };
+
+    bool is_locked(const store::Table &table, Nanos now) const;
+    void add_reads(Round &round, Work &work, size_t most);
+    void add_followers(Round &round, Work &work, size_t most);
+    void scan(Round &round, const std::shared_ptr<Work> &work);
+    void take_rows(Round &round, Work &work, const store::Scan &request, std::span<store::FoundRows> found);
+    void load_states(Round &round, const std::shared_ptr<Work> &work);
 
     DataFaults &faults_;
-    TableLocks &locks_;
+    UnderWay jobs_;
+    std::map<std::string, Locked> locked_;  // by name
+    Nanos served_at_ = 0;
     std::list<Request> reads_;
     std::set<PartitionId> followed_;  // whose followers have work
     uint64_t turn_ = 0;

@@ -5,8 +5,8 @@
 
 namespace motet::durable {
 
-StoreLink::StoreLink(System &system, WriterQueue &queue, store::Store &connection)
-    : store(connection), system_(system), queue_(queue) {
+StoreLink::StoreLink(System &system, WriterQueue &queue, store::Store &connection, Pool &pool, Jobs &jobs)
+    : store(connection), system_(system), queue_(queue), pool_(pool), jobs_(jobs) {
     report.name = store.name();
     queue_.set_report(report);
 }
@@ -28,12 +28,30 @@ Status StoreLink::open() {
     }
     report.id = std::move(id.value());
     queue_.set_report(report);  // before any actor runs
+    pool_.renew(report.id);     // its connections may lead to a server that was replaced
     is_open_ = true;
     return {};
 }
 
+void StoreLink::take_answers(bool is_between_batches) {
+    const Status status = jobs_.take_answers(is_between_batches);
+    if (const std::optional<Nanos> time = jobs_.take_routine_time(); time && status.ok()) {
+        report.latency.add(*time, system_.clock().mono());
+    }
+    if (!status.ok()) {
+        const Nanos now = system_.clock().mono();
+        report.jobs = {status.message(), report.jobs.recent(now).empty() ? now : report.jobs.since, now};
+        ++report.errors;
+        if (const std::optional<std::string> more = system_.log().admit("store jobs", now)) {
+            system_.log().warning("a request to the store " + report.name + " has failed: " + status.message() + *more);
+        }
+    }
+}
+
+// An idle node asks the store only through its routine jobs, so these must tell that it does not answer.
 void StoreLink::set_busy(std::optional<Nanos> since) {
-    report.busy_since = since;
+    const std::optional<Nanos> of_routine = jobs_.routine_since();
+    report.busy_since = since && of_routine ? std::min(since, of_routine) : since ? since : of_routine;
     queue_.set_report(report);
 }
 
@@ -51,6 +69,7 @@ void StoreLink::end_round(const Status &status, Nanos begin) {
         if (const std::optional<std::string> more = is_new ? system_.log().admit("store", now) : std::nullopt) {
             system_.log().error("durable actors wait for the store " + report.name + ": " + report.error + *more);
         }
+        report.jobs = {};
         report.failing_since = failures_ == 0 ? begin : report.failing_since;
         retry_at_ = now + (10 * kMillisecond << failures_);
         failures_ = std::min(failures_ + 1, 7);

@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "core/entity/job/jobs.h"
 #include "core/entity/step/writer_queue.h"
 #include "core/local/actor/system.h"
 #include "core/store/store.h"
@@ -13,7 +14,7 @@ namespace motet::durable {
 
 class StoreLink {
   public:
-    StoreLink(System &system, WriterQueue &queue, store::Store &connection);
+    StoreLink(System &system, WriterQueue &queue, store::Store &connection, Pool &pool, Jobs &jobs);
 
     store::Store &store;
     StoreReport report;
@@ -28,6 +29,9 @@ class StoreLink {
     // Publishes the report. since: the start of the requests that run now; none if they have ended.
     void set_busy(std::optional<Nanos> since);
 
+    // Takes the answers of the pool; see Jobs::take_answers(). Their errors do not concern this connection.
+    void take_answers(bool is_between_batches);
+
     // Notes the result of a round of requests. After an error, the next round must wait until retry_at().
     void end_round(const Status &status, Nanos begin);
     bool is_failing() const { return failures_ > 0; }
@@ -36,6 +40,8 @@ class StoreLink {
   private:
     System &system_;
     WriterQueue &queue_;
+    Pool &pool_;
+    Jobs &jobs_;
     bool is_open_ = false;
     int failures_ = 0;  // in a row
     Nanos retry_at_ = 0;

@@ -51,12 +51,15 @@ bool Surveyor::is_due(const Pace &pace, Nanos longer_if_idle) const {
 }
 
 // A pass that fails does not reach its end, and so leaves the node not idle.
-void Surveyor::survey(Jobs &jobs, bool is_quiet, StoreReport &report) {
+void Surveyor::survey(Jobs &jobs, bool is_quiet, const IsEmpty &is_empty, StoreReport &report) {
+    if (passes_.any()) {
+        return;
+    }
     const bool counts = is_due(count_, 25 * kSecond);
-    const Pass pass{jobs, report, is_quiet, is_due(inspection_, 20 * kSecond)};
-    if (counts || pass.inspects) {
+    if (const bool inspects = is_due(inspection_, 20 * kSecond); counts || inspects) {
+        const Pass pass{jobs, report, is_quiet, inspects, passes_.token()};
         is_idle_ = false;
-        counts ? count(pass) : go_on(pass);
+        counts ? count(pass, is_empty) : go_on(pass);
     }
 }
 
@@ -70,7 +73,7 @@ void Surveyor::go_on(Pass pass) {
 }
 
 // By this request, a node without partitions also detects that its store is away.
-void Surveyor::count(Pass pass) {
+void Surveyor::count(Pass pass, const IsEmpty &is_empty) {
     constexpr Nanos kPauseForEachRow = 100'000;
     const Nanos begin = system_.clock().mono();
     std::vector<store::Claim> claims;
@@ -78,7 +81,8 @@ void Surveyor::count(Pass pass) {
     for (const std::shared_ptr<const Layout> &layout : queue_.layouts()) {
         for (int32_t number = 0; layout->can_run && number < layout->count; ++number) {
             // Also if its actor has ended, or the partition has no owner.
-            if (layout->is_plain() || layout->owner_of(number).value_or(system_.address()) == system_.address()) {
+            if (!is_empty({layout->path, number}) &&
+                (layout->is_plain() || layout->owner_of(number).value_or(system_.address()) == system_.address())) {
                 claims.push_back({layout->path, number});
                 layouts.push_back(layout);
             }
@@ -87,6 +91,7 @@ void Surveyor::count(Pass pass) {
     const auto ask = [](store::StoreQueries &store, const CountQuery &query) {
         return store.survey(query.claims, query.now);
     };
+    count_ = {begin + 5 * kSecond, 0};  // also if it fails. hasten() can come before the answer
     const auto take = [this, pass, begin, layouts = std::move(layouts)](const CountQuery &query,
                                                                         Result<store::Survey> found) {
         if (!found.ok()) {
@@ -102,18 +107,18 @@ void Surveyor::count(Pass pass) {
         has_open_tasks_ = std::ranges::any_of(survey.tasks, [](const store::TasksOfKind &kind) {
             return kind.waiting + kind.running + kind.failing > 0;
         });
-        count_ = {begin + 5 * kSecond, begin + (survey.cost + std::ssize(layouts)) * kPauseForEachRow};
+        count_.not_before = begin + (survey.cost + std::ssize(layouts)) * kPauseForEachRow;
         survey.parked == pass.report.parked ? go_on(pass) : name_parked(pass, survey.parked);
         return Status();
     };
-    pass.jobs.add(CountQuery{std::move(claims), wall_time(system_)}, ask, take);
+    pass.jobs.add(Lane::operators, CountQuery{std::move(claims), wall_time(system_)}, ask, take);
 }
 
 void Surveyor::name_parked(Pass pass, int64_t count) {
     store::MessageQuery first;
     first.only_parked = true;
     first.most = 1;
-    pass.jobs.add(std::move(first), &store::StoreAdmin::list_messages,
+    pass.jobs.add(Lane::operators, std::move(first), &store::StoreAdmin::list_messages,
                   [this, pass, count](const store::MessageQuery &, auto found) {
                       if (found.ok()) {
                           pass.report.parked = count;
@@ -127,6 +132,7 @@ void Surveyor::name_parked(Pass pass, int64_t count) {
 
 // A path that this node can run is left to count().
 void Surveyor::list_paths(Pass pass) {
+    inspection_.at = system_.clock().mono() + 10 * kSecond;  // also if it fails
     const auto take = [this, pass, begin = system_.clock().mono()](const store::PathQuery &,
                                                                    Result<std::vector<store::StoredPath>> listed) {
         if (!listed.ok()) {
@@ -142,7 +148,8 @@ void Surveyor::list_paths(Pass pass) {
         return Status();
     };
     // The paths below /archive come before /user, and are meant to have no node.
-    pass.jobs.add(store::PathQuery{wall_time(system_), "/user", true}, &store::StoreAdmin::list_paths, take);
+    pass.jobs.add(Lane::operators, store::PathQuery{wall_time(system_), "/user", true}, &store::StoreAdmin::list_paths,
+                  take);
 }
 
 void Surveyor::inspect(Pass pass, std::vector<std::string> paths, Nanos begin) {
@@ -163,8 +170,8 @@ void Surveyor::inspect(Pass pass, std::vector<std::string> paths, Nanos begin) {
         go_on(pass);
         return Status();
     };
-    pass.jobs.add(InspectionQuery{std::move(paths), wall_time(system_), queue_.faults().unreadable()}, inspect_and_load,
-                  take);
+    pass.jobs.add(Lane::operators, InspectionQuery{std::move(paths), wall_time(system_), queue_.faults().unreadable()},
+                  inspect_and_load, take);
 }
 
 // A path has no node for a moment while a cluster starts, or while its only node restarts. So its messages are reported

@@ -22,8 +22,9 @@ class Surveyor {
     Surveyor(System &system, WriterQueue &queue) : system_(system), queue_(queue) {}
 
     // Adds the jobs that are due, one after the other. Their answers go to the report, which must outlive them.
-    // is_quiet: the last poll has shown that no message is due.
-    void survey(Jobs &jobs, bool is_quiet, StoreReport &report);
+    // is_quiet: the last poll has shown that no message is due. is_empty: it has shown that for this partition.
+    using IsEmpty = std::function<bool(const PartitionId &)>;
+    void survey(Jobs &jobs, bool is_quiet, const IsEmpty &is_empty, StoreReport &report);
 
     // Something has changed that an operator expects to see by this time.
     void hasten(Nanos time) {
@@ -48,10 +49,11 @@ class Surveyor {
         StoreReport &report;
         bool is_quiet = false;
         bool inspects = false;
+        std::shared_ptr<void> token;  // which each of its jobs has
     };
 
     bool is_due(const Pace &pace, Nanos longer_if_idle) const;
-    void count(Pass pass);
+    void count(Pass pass, const IsEmpty &is_empty);
     void name_parked(Pass pass, int64_t count);
     void list_paths(Pass pass);
     void inspect(Pass pass, std::vector<std::string> paths, Nanos begin);
@@ -61,6 +63,7 @@ class Surveyor {
 
     System &system_;
     WriterQueue &queue_;
+    UnderWay passes_;
     Pace count_;
     Pace inspection_;
     bool is_idle_ = false;

@@ -12,7 +12,6 @@ namespace motet::durable {
 
 namespace {
 
-constexpr int32_t kKeysOfBatch = 500;
 constexpr Nanos kStuckPause = 5 * kSecond;
 
 // Returns nullptr unless the partition runs here, and has this claim. owner: 0 stands for any.
@@ -78,7 +77,8 @@ struct OrphanQuery {
     store::TableRef table;
     std::optional<std::string> after;
     int32_t count = 0;  // of the partitions
-    store::Load load;   // without actors. Only the partitions of its claims count
+    int32_t most = 0;
+    store::Load load;  // without actors. Only the partitions of its claims count
 };
 
 struct Orphans {
@@ -88,7 +88,7 @@ struct Orphans {
 };
 
 Result<Orphans> find_orphans(store::StoreQueries &store, const OrphanQuery &query) {
-    auto keys = store.list_row_keys(*query.table, query.after, kKeysOfBatch);
+    auto keys = store.list_row_keys(*query.table, query.after, query.most);
     if (!keys.ok()) {
         return std::move(keys.status());
     }
@@ -127,15 +127,16 @@ void TableUpkeep::add_creation(Jobs &jobs, const Layout &layout, std::function<S
     WantedTables wanted{layout.path, layout.tables, declared.row_lists};
     wanted.fields.insert(wanted.fields.end(), declared.row_maps.begin(), declared.row_maps.end());
     wanted.fields.insert(wanted.fields.end(), declared.retired_fields.begin(), declared.retired_fields.end());
-    jobs.add(
-        std::move(wanted), check_and_create, [this, then = std::move(then)](const WantedTables &asked, auto dropped) {
-            if (dropped.ok() && !dropped.value().empty()) {
-                system_.log().warning(asked.path + " begins with an empty table " + joined(dropped.value(), " and ") +
-                                      ": it was dropped, and its rows are lost unless you restore them from a backup");
-            }
-            Status &status = dropped.status();
-            return status.ok() || status.code() == Code::INVALID ? then(std::move(status)) : std::move(status);
-        });
+    jobs.add(Lane::in_turn, std::move(wanted), check_and_create,
+             [this, then = std::move(then)](const WantedTables &asked, auto dropped) {
+                 if (dropped.ok() && !dropped.value().empty()) {
+                     system_.log().warning(
+                         asked.path + " begins with an empty table " + joined(dropped.value(), " and ") +
+                         ": it was dropped, and its rows are lost unless you restore them from a backup");
+                 }
+                 Status &status = dropped.status();
+                 return status.ok() || status.code() == Code::INVALID ? then(std::move(status)) : std::move(status);
+             });
 }
 
 void TableUpkeep::prepare_tables(Jobs &jobs, WriterQueue &queue) {
@@ -260,6 +261,7 @@ void TableUpkeep::prepare_batch(Round &round) {
             store::Batch batch;
             batch.claims = {*hosted->claim};
             batch.rows.clears = {clearing.left.front()};
+            batch.patience = clearing.stuck.times_too_slow * kStuckPause;
             prepared_ = std::move(batch);
             last_ = actor;
             return;
@@ -286,14 +288,19 @@ void TableUpkeep::confirmed(Nanos begin, Nanos end) {
     }
 }
 
-void TableUpkeep::rejected(const Status &why, Nanos now) {
+// All steps have waited for a batch that was too slow. So the next one comes much later, and is smaller if it can be.
+void TableUpkeep::rejected(const Status &why, Nanos now, bool was_too_slow) {
     const auto *path = std::get_if<std::string>(&last_);
     const auto *actor = std::get_if<store::ActorId>(&last_);
     Stuck &stuck = path ? fills_.at(*path).stuck : clears_.at(*actor).stuck;
     const std::string text = (path ? "the states of " + *path + " cannot be published: "
                                    : "the rows of " + name_in_text(*actor) + " cannot be deleted: ") +
                              printable(why.message());
-    if (std::exchange(stuck, {text, now + kStuckPause}).why != text) {
+    const int32_t times = stuck.times_too_slow + (was_too_slow ? 1 : 0);
+    if (path && was_too_slow) {
+        fills_.at(*path).page = std::max(fills_.at(*path).page / 8, 1);
+    }
+    if (std::exchange(stuck, {text, now + kStuckPause * (was_too_slow ? times * times : 1), times}).why != text) {
         system_.log().error(text);
     }
 }
@@ -334,19 +341,20 @@ void TableUpkeep::go_on_with_fill(Round &round) {
     if (fill.cursor.stage != Fill::Stage::marks && !fill.owners.empty()) {
         return read_page(round);
     }
-    round.jobs.add(path, &store::StoreQueries::list_published, [this, &round](const std::string &, auto marks) {
-        if (marks.ok()) {
-            begin_fill(round.hosted, marks.value());
-            read_page(round);
-        }
-        return std::move(marks.status());
-    });
+    round.jobs.add(Lane::in_turn, path, &store::StoreQueries::list_published,
+                   [this, &round](const std::string &, auto marks) {
+                       if (marks.ok()) {
+                           begin_fill(round.hosted, marks.value());
+                           read_page(round);
+                       }
+                       return std::move(marks.status());
+                   });
 }
 
 void TableUpkeep::begin_fill(Hosted &all, std::span<const store::Published> marks) {
     const std::string &path = filled_path();
     Fill &fill = fills_.at(path);
-    fill = {};
+    fill = {.cursor = {}, .next = {}, .owners = {}, .stuck = {}, .page = fill.page};
     const Layout *layout = find_hosted_layout(all, path);
     for (int32_t number = 0; layout && layout->settings.publishes_state && number < layout->count; ++number) {
         if (const PartitionWriter *hosted = find_claimed(all, {path, number}, 0)) {
@@ -395,9 +403,11 @@ void TableUpkeep::add_deletions(Round &round, const Layout &layout, std::vector<
         }
         return end_page(round, std::move(found.status()), std::move(batch), begin);
     };
-    round.jobs.add(OrphanQuery{layout.tables.back(),
+    round.jobs.add(Lane::in_turn,
+                   OrphanQuery{layout.tables.back(),
                                fills_.at(layout.path).cursor.after,
                                layout.count,
+                               fills_.at(layout.path).page,
                                {std::move(claims), {}, int64_t{1} << 20, round.last}},
                    find_orphans, take);
 }
@@ -423,9 +433,10 @@ void TableUpkeep::add_states(Round &round, const Layout &layout, std::vector<sto
         return end_page(round, std::move(page.status()), std::move(batch), begin);
     };
     const std::optional<std::string> &after = fills_.at(layout.path).cursor.after;
-    round.jobs.add(
-        store::StateQuery{layout.path, after ? store::ActorId{layout.path, *after} : store::ActorId(), kKeysOfBatch},
-        &store::StoreQueries::list_states, take);
+    round.jobs.add(Lane::in_turn,
+                   store::StateQuery{layout.path, after ? store::ActorId{layout.path, *after} : store::ActorId(),
+                                     fills_.at(layout.path).page},
+                   &store::StoreQueries::list_states, take);
 }
 
 // A page that has nothing to write is done without a commit.
@@ -435,6 +446,7 @@ Status TableUpkeep::end_page(const Round &round, Status status, store::Batch bat
     } else if (!status.ok()) {
         return status;
     } else if (!batch.rows.is_empty()) {
+        batch.patience = fills_.at(filled_path()).stuck.times_too_slow * kSecond;
         prepared_ = std::move(batch);
     } else if (round.doubted.empty()) {
         confirmed(begin, system_.clock().mono());

@@ -50,7 +50,7 @@ class TableUpkeep {
     // Returns that batch, if there is one. One of the next two functions follows, unless a claim is lost.
     std::optional<store::Batch> take_batch() { return std::exchange(prepared_, std::nullopt); }
     void confirmed(Nanos begin, Nanos end);
-    void rejected(const Status &why, Nanos now);
+    void rejected(const Status &why, Nanos now, bool was_too_slow = false);
 
     Nanos next_time() const { return needs_list_ ? 0 : clears_.empty() && fills_.empty() ? INT64_MAX : next_at_; }
 
@@ -61,6 +61,7 @@ class TableUpkeep {
     struct Stuck {
         std::string why;
         Nanos until = 0;
+        int32_t times_too_slow = 0;
     };
 
     struct Clearing {
@@ -85,6 +86,7 @@ class TableUpkeep {
         Cursor next;                        // when its batch is stored
         std::map<int32_t, int64_t> owners;  // of the partitions that it fills
         Stuck stuck;
+        int32_t page = 500;  // keys
     };
 
     void add_creation(Jobs &jobs, const Layout &layout, std::function<Status(Status)> then);

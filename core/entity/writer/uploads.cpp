@@ -3,7 +3,6 @@
 #include <set>
 
 #include "core/base/random.h"
-#include "core/base/thread.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -13,100 +12,49 @@ static bool has_large_state(const Step &step) {
     return step.save && *step.save && (*step.save)->data.size() >= size_t{128} << 10;
 }
 
-Uploads::~Uploads() {
-    {
-        const std::lock_guard lock(mutex_);
-        is_closed_ = true;
-        if (store_) {
-            store_->interrupt();
-        }
-    }
-    changed_.notify_one();
-    if (thread_.joinable()) {
-        thread_.join();
-    }
-}
-
 bool Uploads::take(Request &step) {
-    const auto away = away_.find(step.cell.get());
-    if (step.kind == Request::Kind::uploaded) {
-        if (--away->second == 0) {
-            away_.erase(away);
-        }
+    if (!is_possible_ || (!away_.contains(step.cell.get()) && !has_large_state(*step.step))) {
         return false;
     }
-    if (!is_possible_ || (away == away_.end() && !has_large_state(*step.step))) {
-        return false;
-    }
-    if (!thread_.joinable()) {
-        Result<std::thread> thread = start_thread("motet-uploads", [this] { work(); });
-        if (!thread.ok()) {
-            return false;
-        }
-        thread_ = std::move(thread.value());
-    }
-    int32_t &count = away_[step.cell.get()];
-    {
-        const std::lock_guard lock(mutex_);
-        waiting_.push_back(std::move(step));
-    }
-    ++count;
-    changed_.notify_one();
+    steps_.push_back(std::move(step));
+    ++away_[steps_.back().cell.get()];
     return true;
 }
 
-// After a long pause it gives the connection back. Its last request, without states, lets the store delete the uploads
-// that no commit has used.
-void Uploads::work() {
-    constexpr size_t kMaxBytes = size_t{4} << 20;
-    constexpr std::chrono::milliseconds kPause(3 * store::kUploadLife);
-    std::unique_lock lock(mutex_);
-    while (!is_closed_) {
-        const bool has_work = changed_.wait_for(
-            lock, kPause, [this]() MOTET_REQUIRES(mutex_) { return is_closed_ || !waiting_.empty(); });
-        if (is_closed_ || (!has_work && !store_)) {
-            continue;
-        }
-        std::deque<Request> steps;
-        for (size_t bytes = 0; !waiting_.empty() && bytes < kMaxBytes; waiting_.pop_front()) {
-            bytes += steps.emplace_back(std::move(waiting_.front())).step->bytes;
-        }
-        store_ = store_ ? store_ : original_.connect_again();
-        const std::shared_ptr<store::Store> store = store_;
-        lock.unlock();
-        upload(steps, *store);
-        for (; !steps.empty(); steps.pop_front()) {
-            steps.front().kind = Request::Kind::uploaded;
-            queue_.push(std::move(steps.front()));
-        }
-        lock.lock();
-        if (!has_work) {
-            store_.reset();
-            is_open_ = false;
+// A batch has only the last state of each actor, so the earlier ones need no upload. A last request without states,
+// after a long pause, lets the store delete the uploads that no commit has used.
+void Uploads::send(Round &round) {
+    if (job_.any() || (steps_.empty() && round.now < clean_at_)) {
+        return;
+    }
+    clean_at_ = steps_.empty() ? INT64_MAX : round.now + 3 * store::kUploadLife * kMillisecond;
+    size_t count = 0;
+    for (size_t bytes = 0; count < steps_.size() && bytes < kMaxBytesOfBatch; ++count) {
+        bytes += steps_[count].step->bytes;
+    }
+    std::vector<store::Save> saves;
+    std::set<const Cell *> savers;
+    for (size_t at = count; at-- > 0;) {
+        Request &each = steps_[at];
+        const bool needs_one = each.step->save && savers.insert(each.cell.get()).second && has_large_state(*each.step);
+        each.upload = needs_one ? static_cast<int64_t>(random_number() | 1) : 0;
+        if (needs_one) {
+            saves.push_back({{}, *each.step->save, each.upload});
         }
     }
-}
-
-// A batch has only the last state of each actor, so the earlier ones need no upload.
-void Uploads::upload(std::deque<Request> &steps, store::Store &store) {
-    try {
-        std::vector<store::Save> saves;
-        std::set<const Cell *> savers;
-        for (auto each = steps.rbegin(); each != steps.rend(); ++each) {
-            if (each->step->save && savers.insert(each->cell.get()).second && has_large_state(*each->step)) {
-                each->upload = static_cast<int64_t>(random_number() | 1);
-                saves.push_back({{}, *each->step->save, each->upload});
+    const auto ask = [](store::StoreQueries &store, const std::vector<store::Save> &own) { return store.upload(own); };
+    const auto take_answer = [this, count](const std::vector<store::Save> &, Status status) {
+        for (size_t left = count; left > 0; --left, steps_.pop_front()) {
+            Request &step = steps_.front();
+            if (--away_.at(step.cell.get()) == 0) {
+                away_.erase(step.cell.get());
             }
+            step.upload = status.ok() ? step.upload : 0;
+            on_ready_(std::move(step));
         }
-        if (!saves.empty() || steps.empty()) {
-            is_open_ = (is_open_ || store.open("").ok()) && store.queries().upload(saves).ok();
-        }
-    } catch (const std::bad_alloc &) {
-        is_open_ = false;
-    }
-    for (Request &step : steps) {
-        step.upload = is_open_ ? step.upload : 0;
-    }
+        return status;
+    };
+    round.jobs.add(Lane::callers, std::move(saves), ask, take_answer, job_.token());
 }
 
 }  // namespace motet::durable

@@ -8,14 +8,16 @@
 
 namespace motet::durable {
 
-Writer::Writer(System &system, WriterQueue &queue, Jobs &jobs, store::Store &store)
-    : system_(system), queue_(queue), jobs_(jobs), link_(system, queue, store),
-      committer_(system, queue, store.commits(), link_.report, {partitions_, fence_, locks_, readers_, upkeep_},
+Writer::Writer(System &system, WriterQueue &queue, Jobs &jobs, Pool &pool, store::Store &store)
+    : system_(system), queue_(queue), jobs_(jobs), link_(system, queue, store, pool, jobs),
+      committer_(system, queue, store.commits(), link_.report, {partitions_, fence_, readers_, upkeep_},
                  [this](const store::Batch &batch) { note_stored(batch); }) {}
 
 Nanos Writer::run() {
     MOTET_ASSERT(jobs_.is_empty());
     const Nanos now = round_.now = system_.clock().mono();
+    link_.take_answers(false);
+    run_jobs();
     take_requests();
     if (now >= tick_at_) {
         tick();
@@ -44,12 +46,15 @@ Nanos Writer::next_time() const {
     const Nanos now = round_.now;
     const Nanos of_steps =
         !committer_.has_steps() && link_.is_open() ? tick_at_ : std::max(now, committer_.gathers_until());
-    const Nanos next = std::min({of_steps, partitions_.next_time(), std::max(now, locks_.next_time()),
-                                 readers_.has_more() ? now : std::max(now, upkeep_.next_time())});
+    const Nanos next = std::min(
+        {of_steps, partitions_.next_time(),
+         std::max(now, std::min({committer_.aside().next_time(), readers_.next_time(), upkeep_.next_time()}))});
     return std::max(next, std::min(link_.retry_at(), tick_at_));
 }
 
 void Writer::finish() {
+    jobs_.leave_pool();
+    run_jobs();
     if (link_.is_open() && !committer_.has_open_batch()) {
         take_requests();
         partitions_.change_all();
@@ -61,7 +66,7 @@ void Writer::finish() {
     }
 }
 
-void Writer::run_jobs(bool are_routine) {
+void Writer::run_jobs() {
     while (!jobs_.is_empty()) {
         MOTET_ASSERT(!link_.is_open() || !committer_.has_open_batch());
         link_.set_busy(system_.clock().mono());
@@ -70,10 +75,10 @@ void Writer::run_jobs(bool are_routine) {
         } else if (!jobs_.run_first(link_.store).ok()) {
             link_.close();
         }
-        if (!are_routine) {
-            surveyor_.hasten(tick_at_);
-        }
         link_.set_busy(std::nullopt);
+    }
+    if (jobs_.has_ended_posted()) {  // an operator expects to see the effect of a command
+        surveyor_.hasten(tick_at_);
     }
 }
 
@@ -118,7 +123,6 @@ void Writer::tick() {
     }
     queue_.residents().review();
     link_.report.tables = upkeep_.problem();
-    link_.report.locked = locks_.report(round_.now);
     messages_.tick(round_.now);
     tick_at_ = round_.now + kSecond;
 }
@@ -153,7 +157,8 @@ Status Writer::make_requests() {
         if (Status opened = link_.open(); !opened.ok()) {
             return opened;
         }
-        return run_stages({&Writer::commit, &Writer::recall, &Writer::watch_paths, &Writer::poll,
+        return run_stages({&Writer::settle, &Writer::take_answers, &Writer::recheck, &Writer::upload, &Writer::commit,
+                           &Writer::recall, &Writer::rehearse, &Writer::watch_paths, &Writer::poll,
                            &Writer::serve_partitions, &Writer::prepare_tables, &Writer::serve_readers,
                            &Writer::keep_tables, &Writer::recheck, &Writer::survey});
     } catch (const std::bad_alloc &) {  // states can be large. It may have stopped anywhere, so all begins again
@@ -180,7 +185,28 @@ Status Writer::run_stages(std::initializer_list<Stage> stages) {
 
 // ---- The stages of a round
 
+Status Writer::settle() { return committer_.settle(round_.now); }
+
+Status Writer::take_answers() {
+    link_.take_answers(true);
+    return {};
+}
+
+Status Writer::upload() {
+    uploads_.send(round_);
+    return {};
+}
+
 Status Writer::commit() { return committer_.commit(round_.now); }
+
+Status Writer::rehearse() {
+    committer_.aside().rehearse(round_);
+    std::vector<StoreReport::TableWait> waits;
+    committer_.aside().add_waits(waits);
+    readers_.add_waits(waits);
+    waits_.note(std::move(waits), jobs_, round_.now);
+    return {};
+}
 
 // It is not a job, because it must directly follow the commit: no batch or read may come between the choice of an
 // unstored post and its delivery. Like a load, it presents the claims, or an outdated copy would let a handler run for
@@ -224,14 +250,8 @@ Status Writer::watch_paths() {
 }
 
 Status Writer::poll() {
-    Result<bool> must_read = messages_.poll(round_);
-    if (must_read.ok() && must_read.value()) {
-        for (auto &[id, hosted] : partitions_.change_all()) {
-            hosted.wake();
-        }
-        surveyor_.wake();
-    }
-    return std::move(must_read.status());
+    messages_.poll(round_, partitions_, [this] { surveyor_.wake(); });
+    return {};
 }
 
 // Each of these passes over all partitions.
@@ -289,7 +309,11 @@ Status Writer::recheck() {
 }
 
 Status Writer::survey() {
-    surveyor_.survey(jobs_, messages_.is_quiet(), link_.report);
+    const auto is_empty = [this](const PartitionId &id) {
+        const PartitionWriter *hosted = partitions_.find(id);
+        return hosted && hosted->is_quiet;
+    };
+    surveyor_.survey(jobs_, messages_.is_quiet(), is_empty, link_.report);
     return {};
 }
 

@@ -10,16 +10,17 @@
 #include "core/entity/writer/store_link.h"
 #include "core/entity/writer/surveyor.h"
 #include "core/entity/writer/suspects.h"
+#include "core/entity/writer/table_waits.h"
 #include "core/entity/writer/uploads.h"
 
 namespace motet::durable {
 
 class Writer {
   public:
-    Writer(System &system, WriterQueue &queue, Jobs &jobs, store::Store &store);
+    Writer(System &system, WriterQueue &queue, Jobs &jobs, Pool &pool, store::Store &store);
 
-    // Makes at most one request of each kind, and blocks meanwhile. Returns when to call it again, unless the queue
-    // gets work before. REQUIRES: run_jobs() has left no job.
+    // Takes the answers of the pool, makes at most one request of each kind, and blocks meanwhile. Returns when to call
+    // it again, unless the queue gets work before. REQUIRES: run_jobs() has left no job.
     Nanos run();
 
     // Stores what the actors have left behind at their stop, unless the store fails. That keeps an orderly close from
@@ -27,8 +28,8 @@ class Writer {
     void finish();
 
     // Runs the jobs that were added since run(). They fail without a request if the store is not open, as it is not
-    // while a batch is in doubt. are_routine: they change nothing that an operator expects to see at once.
-    void run_jobs(bool are_routine = false);
+    // while a batch is in doubt.
+    void run_jobs();
     bool is_open() const { return link_.is_open(); }
 
     // Returns the partitions of other nodes that have got posts since the last call.
@@ -49,7 +50,11 @@ class Writer {
     Status make_requests();
     Status run_stages(std::initializer_list<Stage> stages);
 
+    Status settle();
+    Status take_answers();
+    Status upload();
     Status commit();
+    Status rehearse();
     Status recall();
     Status watch_paths();
     Status poll();
@@ -73,19 +78,19 @@ class Writer {
     Nanos tick_at_ = 0;
 
     Partitions partitions_{queue_};
-    TableLocks locks_{system_};
-    Readers readers_{queue_.faults(), locks_};
+    Readers readers_{queue_.faults()};
     TableUpkeep upkeep_{system_};
     Fence fence_{system_, link_.store.commits(), link_.report, partitions_, upkeep_};
-    Round round_{partitions_.all(), jobs_, fence_.last()};
+    Round round_{partitions_.all(), jobs_, fence_.last(), fence_.repairs()};
     PathWatch paths_{system_, link_.store.commits(), link_.report.name};
     Claimer claimer_{system_, fence_, paths_, upkeep_};
-    Loader loader_{system_, upkeep_};
+    Loader loader_{system_, partitions_, upkeep_};
     DueMessages messages_{system_, link_.store.commits(), link_.report};
     Suspects suspects_;
     Surveyor surveyor_{system_, queue_};
-    Uploads uploads_{queue_, link_.store};
+    TableWaits waits_{system_, link_.report};
     Committer committer_;
+    Uploads uploads_{link_.store, [this](Request step) { committer_.add(std::move(step)); }};
 };
 
 }  // namespace motet::durable

@@ -86,8 +86,8 @@ void read_key(System &system, const StateCommand &command, const std::function<v
     if (report.wait(now) >= kTimeForStore) {
         return refuse(report.error.empty() ? "it does not answer" : report.error);
     }
-    durable::Job job =
-        durable::make_job(command, run_on_store, [reply, refuse](const StateCommand &, CommandAnswer found) {
+    durable::Job job = durable::make_job(
+        durable::Lane::operators, command, run_on_store, [reply, refuse](const StateCommand &, CommandAnswer found) {
             if (found.ok() && found.value().ok()) {
                 reply(std::move(found.value().value()));
             } else {

@@ -46,7 +46,7 @@ Result<std::string> run_on_node(const StateCommand &command, System &system) {
                         : Status(status.code(), "the store " + durables.report().name + ": " + status.message()));
         return std::move(status);
     };
-    durable::Job job = durable::make_job(command, run_on_store, take);
+    durable::Job job = durable::make_job(durable::Lane::operators, command, run_on_store, take);
     job.is_wanted = [shared] { return !shared->is_taken.exchange(true); };
     const Status queued = durables.post(std::move(job));
     if (!queued.ok()) {

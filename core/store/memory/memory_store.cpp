@@ -1,10 +1,12 @@
 #include "core/store/memory/memory_store.h"
 
+#include <algorithm>
 #include <atomic>
 #include <utility>
 
 #include "core/base/lock_check.h"
 #include "core/store/keys.h"
+#include "core/store/row_rules.h"
 #include "core/store/rules.h"
 #include "core/store/sqlite/sqlite_file.h"
 #include "core/store/sqlite/sqlite_store.h"
@@ -45,6 +47,38 @@ void MemoryDatabase::set_lagging(bool is_lagging) {
 void MemoryDatabase::set_largest_load(int64_t bytes) {
     const std::lock_guard lock(mutex_);
     largest_load_ = bytes;
+}
+
+void MemoryDatabase::set_table_fault(const std::string &table, const std::optional<std::string> &key,
+                                     TableFault fault) {
+    const std::lock_guard lock(mutex_);
+    table_faults_.erase({table, key});
+    if (fault != TableFault::none) {
+        table_faults_.emplace(std::pair(table, key), fault);
+    }
+}
+
+void MemoryDatabase::set_slow_answers(Nanos time) {
+    const std::lock_guard lock(mutex_);
+    slow_answers_ = time;
+}
+
+std::pair<MemoryDatabase::TableFault, std::string> MemoryDatabase::find_fault(const RowChanges &rows) const {
+    for (const auto &[place, fault] : table_faults_) {
+        const std::string &table = place.first;
+        const std::optional<std::string> &key = place.second;
+        const auto changes = [&](const RowChange &row) {
+            return row.table->name == table && key.value_or(row.key) == row.key;
+        };
+        const auto clears = [&](const Clear &clear) {
+            return (clear.table.empty() ? table.starts_with(table_name(clear.path, "")) : clear.table == table) &&
+                   key.value_or(clear.key) == clear.key;
+        };
+        if (std::ranges::any_of(rows.rows, changes) || std::ranges::any_of(rows.clears, clears)) {
+            return {fault, table};
+        }
+    }
+    return {};
 }
 
 MemoryDatabase::Snapshot MemoryDatabase::snapshot() {
@@ -126,7 +160,15 @@ Result<std::vector<FoundRows>> MemoryDatabase::scan(Scan scan) {
         scan.claims.clear();
         scan.last = {};
     }
-    return (standby_ ? *standby_ : sql()).queries().scan(scan);
+    auto found = (standby_ ? *standby_ : sql()).queries().scan(scan);
+    for (size_t at = 0; found.ok() && at < found.value().size(); ++at) {
+        const auto fault = table_faults_.find({scan.ranges[at].table->name, std::nullopt});
+        if (scan.ranges[at].most > 0 && fault != table_faults_.end() && fault->second == TableFault::locks) {
+            found.value().resize(at);
+            found.value().push_back({.is_locked = true});
+        }
+    }
+    return found;
 }
 
 // To ignore claims, each request presents the claims that are stored, even those of another node.
@@ -160,6 +202,7 @@ class MemoryLink {
     explicit MemoryLink(std::shared_ptr<MemoryDatabase> database) : database_(std::move(database)) {}
 
     MemoryDatabase &database() { return *database_; }
+    const std::shared_ptr<MemoryDatabase> &shared_database() const { return database_; }
 
     Result<std::string> open(const std::string &system) {
         const std::lock_guard lock(database_->mutex_);
@@ -184,7 +227,7 @@ class MemoryLink {
     Nanos delay() {
         const std::lock_guard lock(database_->mutex_);
         const bool is_slow = database_->random_.unit() < database_->faults_ * kSlowShare;
-        return kMillisecond / 2 +
+        return std::exchange(lost_time_, 0) + kMillisecond / 2 +
                static_cast<Nanos>(database_->random_.below(is_slow ? 499 * kMillisecond : kMillisecond));
     }
 
@@ -214,6 +257,25 @@ class MemoryLink {
         return Status(Code::IO, "the connection to the simulated store was lost");
     }
 
+    // These need the lock. The time that a request has lost delays what follows it.
+    void slow_down() { lost_time_ = database_->slow_answers_; }
+
+    // hang: the error that a hanging trigger leads to.
+    Status meet_table_fault(const RowChanges &rows, Nanos lock_wait, Nanos patience, Code hang) {
+        using Fault = MemoryDatabase::TableFault;
+        const auto [fault, table] = database_->find_fault(rows);
+        if (fault == Fault::locks) {
+            lost_time_ = lock_wait;
+            return {Code::NOT_BEGUN, table + ": another session holds a lock"};
+        }
+        if (fault == Fault::hangs) {
+            lost_time_ = patience > 0 ? patience : 30 * kSecond;
+            is_open_ = hang == Code::FAILED;
+            return {hang, "the simulated store has not answered in time"};
+        }
+        return fault == Fault::fails ? Status(Code::FAILED, table + ": a simulated trigger has failed") : Status();
+    }
+
     void write_unanswered(std::function<void(MemoryDatabase &)> write) {
         const uint64_t fate = database_->random_.below(3);
         if (fate == 1) {
@@ -235,6 +297,7 @@ class MemoryLink {
 
     const std::shared_ptr<MemoryDatabase> database_;
     bool is_open_ = false;
+    Nanos lost_time_ = 0;
     std::atomic<bool> is_interrupted_ = false;
 };
 
@@ -256,11 +319,30 @@ class MemoryCommits final : public StoreCommits {
         return link_.request([&](Store &sql) { return sql.commits().check(claims, writer); });
     }
 
+    Result<Checked> seal(std::span<const Claim> claims, LastCommit last, int64_t new_writer) override {
+        const auto unanswered = [&] {
+            link_.write_unanswered([last, new_writer](MemoryDatabase &database) {
+                (void)database.sql().commits().seal({}, last, new_writer);
+            });
+        };
+        const auto answer = [&](Store &sql) -> Result<Checked> {
+            if (!link_.database().checks_claims_) {  // without a fence, a node could only repeat its steps
+                return Checked{{claims.begin(), claims.end()}, last.number};
+            }
+            return sql.commits().seal(claims, last, new_writer);
+        };
+        return link_.request(answer, unanswered);
+    }
+
     Result<bool> commit(const Batch &batch, bool *has_repeats) override {
         const auto unanswered = [&] {
             link_.write_unanswered([batch](MemoryDatabase &database) { (void)database.commit(batch, nullptr); });
         };
-        return link_.request([&](Store &) { return link_.database().commit(batch, has_repeats); }, unanswered);
+        const auto answer = [&](Store &) {
+            Status fault = link_.meet_table_fault(batch.rows, kLockWait, batch.patience, Code::TIMEOUT);
+            return fault.ok() ? link_.database().commit(batch, has_repeats) : std::move(fault);
+        };
+        return link_.request(answer, unanswered);
     }
 
     Result<Resumed> resume(const Resume &resume) override {
@@ -273,10 +355,6 @@ class MemoryCommits final : public StoreCommits {
 
     Result<std::vector<Due>> read(const Read &read) override {
         return link_.request([&](Store &) { return link_.database().read(read); });
-    }
-
-    Result<int64_t> revision_if_idle(LastCommit last, Millis now) override {
-        return link_.request([&](Store &sql) { return sql.commits().revision_if_idle(last, now); });
     }
 
     Result<std::vector<Rival>> find_rivals(const RivalQuery &query) override {
@@ -300,7 +378,10 @@ class MemoryQueries final : public StoreQueries {
     explicit MemoryQueries(MemoryLink &link) : link_(link) {}
 
     Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
-        return link_.request([&](Store &) { return link_.database().load(load); });
+        return link_.request([&](Store &) {
+            link_.slow_down();
+            return link_.database().load(load);
+        });
     }
 
     Result<std::vector<Recalled>> recall(const Recall &recall) override {
@@ -308,7 +389,22 @@ class MemoryQueries final : public StoreQueries {
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {
-        return link_.request([&](Store &) { return link_.database().scan(scan); });
+        return link_.request([&](Store &) {
+            link_.slow_down();
+            return link_.database().scan(scan);
+        });
+    }
+
+    Result<Polled> poll(const Poll &poll) override {
+        return link_.request([&](Store &sql) { return sql.queries().poll(poll); });
+    }
+
+    Status rehearse(const Rehearsal &rehearsal) override {
+        return link_.request([&](Store &sql) {
+            Status fault =
+                link_.meet_table_fault(rehearsal.rows, rehearsal.lock_wait, rehearsal.patience, Code::FAILED);
+            return fault.ok() ? sql.queries().rehearse(rehearsal) : std::move(fault);
+        });
     }
 
     Result<ExchangedTasks> exchange_tasks(const TaskExchange &exchange) override {
@@ -432,6 +528,8 @@ class MemoryStore final : public Store {
     StoreCommits &commits() override { return commits_; }
     StoreQueries &queries() override { return queries_; }
     StoreAdmin &admin() override { return admin_; }
+    std::unique_ptr<Store> connect_again() const override { return connect(link_.shared_database()); }
+    bool is_parallel() const override { return true; }
     void interrupt() override { link_.interrupt(); }
     Nanos delay() override { return link_.delay(); }
 

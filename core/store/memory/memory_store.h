@@ -5,8 +5,10 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -41,6 +43,14 @@ class MemoryDatabase {
     // Makes each load time out whose states have more bytes than this.
     void set_largest_load(int64_t bytes);
 
+    // What a user's lock or trigger does to each commit or rehearsal that writes to a table. A lock also stops its
+    // reads, unless it has a key. key: only the rows of this one are concerned.
+    enum class TableFault : uint8_t { none, locks, fails, hangs };
+    void set_table_fault(const std::string &table, const std::optional<std::string> &key, TableFault fault);
+
+    // Adds this time between each load or read of rows and its answer, in which commits can pass it.
+    void set_slow_answers(Nanos time);
+
     // restore() takes all rows back to a snapshot, as a failover to an outdated standby does.
     Snapshot snapshot();
     void restore(const Snapshot &snapshot);
@@ -73,6 +83,8 @@ class MemoryDatabase {
     Result<std::vector<Due>> read(const Read &read);
     Result<bool> commit(const Batch &batch, bool *has_repeats);
 
+    std::pair<TableFault, std::string> find_fault(const RowChanges &rows) const;  // and its table
+
     std::mutex mutex_;
     Random random_;
     const std::string id_;
@@ -83,6 +95,8 @@ class MemoryDatabase {
     int64_t largest_load_ = INT64_MAX;
     bool is_open_ = false;
     std::vector<LateWrite> late_;
+    std::map<std::pair<std::string, std::optional<std::string>>, TableFault> table_faults_;
+    Nanos slow_answers_ = 0;
     int64_t requests_ = 0;
     double faults_ = 0;
     bool is_away_ = false;

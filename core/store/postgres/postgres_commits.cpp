@@ -108,7 +108,7 @@ class PgReadResult {
 
 // The arrays of motet.commit(). The files in sql/ define the types of their rows.
 struct PgBatch {
-    PgBatch(const Batch &batch, const PgFloors &floors) {
+    PgBatch(const Batch &batch, const PgFloors &floors) : rows(batch.rows) {
         for (const auto &[actor, state, upload] : batch.saves) {
             if (!state) {
                 deletions.add_row(PgText{actor.path}, actor.key);
@@ -118,40 +118,12 @@ struct PgBatch {
                 saves.add_row(PgText{actor.path}, actor.key, state->type, state->version, state->data);
             }
         }
-        add_rows(batch.rows);
+        for (const auto &[path, partition, form] : batch.rows.published) {
+            marks.add_row(PgText{path}, partition, unless_empty(form));
+        }
         add_tasks(batch.tasks);
         add_changes_of_messages(batch, floors);
         add_new_messages(batch);
-    }
-
-    void add_rows(const RowChanges &changes) {
-        for (const auto &[action, clear, rows] : in_order(changes)) {
-            PgArray keys(PgType::bytea), ids(PgType::bytea), jsons(PgType::bytea), data(PgType::bytea);
-            for (const RowChange *change : rows) {
-                keys.add(sql_key(change->key));
-                ids.add(sql_id(change->id));
-                if (action == RowWrite::Action::put) {
-                    jsons.add(change->row->json);
-                    data.add(change->row->data);
-                }
-            }
-            constexpr std::string_view kActions[] = {"clear", "erase", "put"};
-            const PgText verb{kActions[static_cast<size_t>(action)]};
-            if (clear) {
-                row_writes.add_row(verb, PgText{null_if_empty(clear->table)}, PgText{}, PgText{clear->path},
-                                   sql_key(clear->key), clear->through, spared_json(*clear), keys, ids, jsons, data);
-            } else {
-                const Table &table = *rows[0]->table;
-                row_writes.add_row(verb, PgText{table.name}, PgText{name_of(table.kind)}, PgText{}, PgBytes{},
-                                   int64_t{0}, PgBytes{}, keys, ids, jsons, data);
-            }
-        }
-        for (const auto &[table, key, counter] : changes.counters) {
-            counters.add_row(PgText{table->name}, sql_key(key), counter.last, counter.trimmed, counter.incarnation);
-        }
-        for (const auto &[path, partition, form] : changes.published) {
-            marks.add_row(PgText{path}, partition, unless_empty(form));
-        }
     }
 
     // It leaves out each change that a later one ends, so the server can first end all old tasks, and then add the new.
@@ -216,8 +188,9 @@ struct PgBatch {
 
     static PgBytes unless_empty(const std::string &bytes) { return {null_if_empty(bytes)}; }
 
-    PgArray saves, deletions, uploads, row_writes, counters, marks, task_changes, handled, attempts, backlogs,
-        reminders, freed, receipts, posts, paths{PgType::text}, gathers;
+    PgRowChanges rows;
+    PgArray saves, deletions, uploads, marks, task_changes, handled, attempts, backlogs, reminders, freed, receipts,
+        posts, paths{PgType::text}, gathers;
 };
 
 // A purge begins where the last one has ended, because the deleted rows stay in the index until the next vacuum. Once
@@ -262,6 +235,10 @@ class PostgresCommits final : public StoreCommits {
     }
 
     Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
+        return seal(claims, {writer, -1}, 0);
+    }
+
+    Result<Checked> seal(std::span<const Claim> claims, LastCommit last, int64_t new_writer) override {
         Checked stored;
         const auto on_row = [&](const PgRow &result) {
             for (const PgRow &row : result.rows("claims", postgres_sql::found_claim_fields)) {
@@ -273,7 +250,8 @@ class PostgresCommits final : public StoreCommits {
             }
             stored.number = result.number("last_number");
         };
-        Status status = connection_.run(postgres_sql::check, {pg_held(claims), writer}, on_row);
+        Status status =
+            connection_.run(postgres_sql::check, {pg_held(claims), last.writer, last.number, new_writer}, on_row);
         if (status.ok() && stored.claims.size() != claims.size()) {
             status = {Code::IO, "the server has returned " + std::to_string(stored.claims.size()) +
                                     " claims instead of " + std::to_string(claims.size())};
@@ -295,15 +273,20 @@ class PostgresCommits final : public StoreCommits {
             add_horizon(row);
         };
         const auto part = [](const PgArray &array) { return array.null_if_empty(); };
-        Status status =
-            connection_.run(postgres_sql::commit,
-                            {pg_held(batch.claims), batch.last.writer,  batch.last.number,   batch.now,
-                             batch.nonce,           part(all.saves),    part(all.deletions), part(all.uploads),
-                             part(all.row_writes),  part(all.counters), part(all.marks),     part(all.task_changes),
-                             part(all.handled),     part(all.attempts), part(all.backlogs),  part(all.reminders),
-                             part(all.freed),       part(all.receipts), part(all.posts),     part(all.paths),
-                             part(all.gathers),     purge_limit,        purge_.position()},
-                            on_row);
+        connection_.limit_next(batch.patience);
+        Status status = connection_.run(postgres_sql::commit, {pg_held(batch.claims), batch.last.writer,
+                                                               batch.last.number,     batch.now,
+                                                               batch.nonce,           part(all.saves),
+                                                               part(all.deletions),   part(all.uploads),
+                                                               part(all.rows.writes), part(all.rows.counters),
+                                                               part(all.marks),       part(all.task_changes),
+                                                               part(all.handled),     part(all.attempts),
+                                                               part(all.backlogs),    part(all.reminders),
+                                                               part(all.freed),       part(all.receipts),
+                                                               part(all.posts),       part(all.paths),
+                                                               part(all.gathers),     purge_limit,
+                                                               purge_.position()},
+                                        on_row);
         if (status.ok() || status.code() == Code::REFUSED) {
             return status.ok();
         }
@@ -376,6 +359,33 @@ class PostgresCommits final : public StoreCommits {
 };
 
 }  // namespace
+
+PgRowChanges::PgRowChanges(const RowChanges &changes) {
+    for (const auto &[action, clear, rows] : in_order(changes)) {
+        PgArray keys(PgType::bytea), ids(PgType::bytea), jsons(PgType::bytea), data(PgType::bytea);
+        for (const RowChange *change : rows) {
+            keys.add(sql_key(change->key));
+            ids.add(sql_id(change->id));
+            if (action == RowWrite::Action::put) {
+                jsons.add(change->row->json);
+                data.add(change->row->data);
+            }
+        }
+        constexpr std::string_view kActions[] = {"clear", "erase", "put"};
+        const PgText verb{kActions[static_cast<size_t>(action)]};
+        if (clear) {
+            writes.add_row(verb, PgText{null_if_empty(clear->table)}, PgText{}, PgText{clear->path},
+                           sql_key(clear->key), clear->through, spared_json(*clear), keys, ids, jsons, data);
+        } else {
+            const Table &table = *rows[0]->table;
+            writes.add_row(verb, PgText{table.name}, PgText{name_of(table.kind)}, PgText{}, PgBytes{}, int64_t{0},
+                           PgBytes{}, keys, ids, jsons, data);
+        }
+    }
+    for (const auto &[table, key, counter] : changes.counters) {
+        counters.add_row(PgText{table->name}, sql_key(key), counter.last, counter.trimmed, counter.incarnation);
+    }
+}
 
 std::unique_ptr<StoreCommits> make_postgres_commits(PostgresConnection &connection, PgFloors &floors) {
     return std::make_unique<PostgresCommits>(connection, floors);

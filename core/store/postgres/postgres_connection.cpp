@@ -14,7 +14,9 @@
 
 #include "core/base/fork.h"
 #include "core/base/text.h"
+#include "core/store/postgres/sql.h"
 #include "core/store/rules.h"
+#include "core/store/store.h"
 
 namespace motet::store {
 
@@ -277,6 +279,7 @@ Status PostgresConnection::connect() {
     }
     has_successor_ = false;
     server_.clear();
+    request_ = {.statement = {}, .allowed = timeout_};
     look_at_ = SystemClock().mono() + kPgSilence;
     Status status;
     std::string reasons;
@@ -333,14 +336,16 @@ Status PostgresConnection::await_socket(short events) {
                           {first_ ? libpq().socket(first_->connection_) : -1, first_events_, 0}};
         if (poll(files, 3, static_cast<int>((left + kMillisecond - 1) / kMillisecond)) > 0 && files[0].revents != 0) {
             look_at_ = SystemClock().mono() + kPgSilence;
+            request_.times_unseen = 0;
             return {};
         }
         if (files[2].revents != 0) {
             return {Code::IO, "the first server has answered"};
         }
         if (now >= deadline_) {
-            return {Code::TIMEOUT, "the server has not answered within " + std::to_string(timeout_ / kMillisecond) +
-                                       " ms (store.timeout)"};
+            return {Code::TIMEOUT, "the server has not answered within " +
+                                       std::to_string(request_.allowed / kMillisecond) +
+                                       (request_.allowed == timeout_ ? " ms (store.timeout)" : " ms")};
         }
         if (!first_ && now >= look_at_) {
             if (Status replaced = look_for_successor(events); !replaced.ok()) {
@@ -361,13 +366,32 @@ Status PostgresConnection::look_for_successor(short events) {
     const bool has_answered = other.connect().ok();
     const Nanos now = SystemClock().mono();
     look_at_ = now + (has_answered ? 2 * kPgSilence : kPgSilence / 2);
-    if (!has_answered || other.server_ == server_) {
+    if (!has_answered) {
         return {};
+    }
+    if (other.server_ == server_) {
+        return is_forgotten(other) ? Status(Code::IO, "the server works, but no longer answers on this connection")
+                                   : Status();
     }
     host_ = other.host_;
     address_ = libpq().hostaddr(other.connection_);
     has_successor_ = true;
     return {Code::IO, "the server does not answer, and another one accepts writes"};
+}
+
+// One look is not enough, because the answer can be on its way, or a pooler can just have passed the request on.
+bool PostgresConnection::is_forgotten(PostgresConnection &other) {
+    if (request_.statement.empty() || SystemClock().mono() < request_.has_arrived) {
+        return false;
+    }
+    const Result<bool> is_running = other.one(postgres_sql::is_running, {request_.statement},
+                                              [](const PgRow &row) { return row.flag("is_running"); });
+    if (!is_running.ok() || is_running.value()) {
+        request_.times_unseen = 0;
+        return false;
+    }
+    look_at_ = SystemClock().mono() + kPgSilence;
+    return ++request_.times_unseen == 2;
 }
 
 Status PostgresConnection::await_result() {
@@ -404,10 +428,11 @@ Status PostgresConnection::receive(const OnRow &on_row) {
             }
         } else if (const std::string_view state = pg_error_field(result.get(), PG_DIAG_SQLSTATE); state == "MT001") {
             rejection = Status(Code::REFUSED);
-        } else if (state == "MT002" || state == "MT003" || state == "MT004") {
+        } else if (state == "MT002" || state == "MT003" || state == "MT004" || state == "MT006") {
             rejection = {state == "MT002"   ? Code::REFUSAL
                          : state == "MT003" ? Code::INVALID
-                                            : Code::NOT_BEGUN,
+                         : state == "MT004" ? Code::NOT_BEGUN
+                                            : Code::FAILED,
                          pg_error(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY)).message()};
         } else {
             const std::string_view reason = pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY);
@@ -417,17 +442,20 @@ Status PostgresConnection::receive(const OnRow &on_row) {
     }
 }
 
-Status PostgresConnection::begin_request() {
-    deadline_ = SystemClock().mono() + timeout_;
-    look_at_ = SystemClock().mono() + kPgSilence;
+Status PostgresConnection::begin_request(std::string statement, size_t bytes) {
+    constexpr Nanos kTimeOfByte = 10'000;
+    const Nanos now = SystemClock().mono();
+    const Nanos patience = std::exchange(patience_, 0);
+    request_ = {std::move(statement), patience > 0 ? std::min(patience, timeout_) : timeout_,
+                now + static_cast<Nanos>(bytes) * kTimeOfByte};
+    deadline_ = now + request_.allowed;
+    look_at_ = now + kPgSilence;
     return is_interrupted_ ? store_is_interrupted() : connection_ == nullptr ? store_is_not_open() : Status();
 }
 
 Status PostgresConnection::end_request(bool is_sent, const OnRow &on_row) {
     Status status = is_sent ? receive(on_row) : last_error();
-    const Code code = status.code();
-    if (code != Code::OK && code != Code::REFUSED && code != Code::REFUSAL && code != Code::INVALID &&
-        code != Code::NOT_BEGUN) {
+    if (!status.ok() && status.code() != Code::REFUSED && !is_rejection(status)) {
         close();
     }
     return status;
@@ -435,24 +463,26 @@ Status PostgresConnection::end_request(bool is_sent, const OnRow &on_row) {
 
 // The statement has no name, because a pooler can give each transaction another session.
 Status PostgresConnection::run(const char *sql, Parameters parameters, const OnRow &on_row) {
-    if (Status status = begin_request(); !status.ok()) {
-        return status;
-    }
     std::vector<const char *> values;
     std::vector<int> sizes;
+    size_t bytes = 0;
     for (const PgValue &value : parameters) {
         const std::string_view parameter = value.bytes();
         values.push_back(parameter.data());
         sizes.push_back(static_cast<int>(std::min<size_t>(parameter.size(), INT32_MAX)));  // libpq rejects that size
+        bytes += parameter.size();
+    }
+    if (Status status = begin_request(pg_on_primary(sql), bytes); !status.ok()) {
+        return status;
     }
     const std::vector<int> binary(values.size(), 1);
-    const int sent = libpq().sendQueryParams(connection_, pg_on_primary(sql).c_str(), static_cast<int>(values.size()),
+    const int sent = libpq().sendQueryParams(connection_, request_.statement.c_str(), static_cast<int>(values.size()),
                                              nullptr, values.data(), sizes.data(), binary.data(), 1);
     return end_request(sent == 1, on_row);
 }
 
 Status PostgresConnection::run_script(const std::string &sql) {
-    if (Status status = begin_request(); !status.ok()) {
+    if (Status status = begin_request(sql, sql.size()); !status.ok()) {
         return status;
     }
     return end_request(libpq().sendQuery(connection_, sql.c_str()) == 1, nullptr);

@@ -32,7 +32,8 @@ template <typename T> Result<T> result_of(Status status, T &value) {
 
 // A primary that hangs or has vanished gives no error until the timeout, although a standby may have taken over long
 // before. A short timeout would not do, because a request can be slow for good reasons. So while the server is silent,
-// the connection looks for another one that accepts writes, and gives up its request only if it finds one.
+// the connection looks for another one that accepts writes, and gives up its request if it finds one. It also gives up
+// if it finds the same server, and that knows nothing of the request: a proxy or firewall has forgotten the connection.
 //
 // Each error closes the connection, except those that run() names. It never cancels a statement: the server would stop
 // waiting for its standby.
@@ -49,11 +50,22 @@ class PostgresConnection {
     Status open();
     void close();
 
+    // Returns the server that open() has found, and makes the next open() begin with one.
+    struct Server {
+        size_t host = 0;    // its place in the list of the URL
+        std::string start;  // which tells it from others
+    };
+    Server server() const { return {host_, server_}; }
+    void prefer(const Server &server) { host_ = server.host; }
+
+    // Gives the next request only this time, unless it is 0 or longer than the timeout.
+    void limit_next(Nanos patience) { patience_ = patience; }
+
     // Returns the hosts that open() would try, without the folders of Unix sockets. It closes the connection.
     std::vector<std::string> hosts();
 
-    // Four SQLSTATEs keep the connection: MT001 gives REFUSED, MT002 gives REFUSAL, MT003 gives INVALID, and MT004
-    // gives NOT_BEGUN. It fails too if on_row has asked for a column that the result lacks.
+    // Five SQLSTATEs keep the connection: MT001 gives REFUSED, MT002 REFUSAL, MT003 INVALID, MT004 NOT_BEGUN, and MT006
+    // FAILED. It fails too if on_row has asked for a column that the result lacks.
     //
     // A query must begin with SELECT. Then it runs on a server that accepts writes or fails, also behind a pooler.
     Status run(const char *sql, Parameters parameters, const OnRow &on_row = nullptr);
@@ -83,12 +95,13 @@ class PostgresConnection {
     void start_connecting(const Options &options);
     Status connect();
     Status finish_connecting();
-    Status begin_request();
+    Status begin_request(std::string statement, size_t bytes);
     Status end_request(bool is_sent, const OnRow &on_row);
     Status receive(const OnRow &on_row);
     Status await_result();
     Status await_socket(short events);
     Status look_for_successor(short events);
+    bool is_forgotten(PostgresConnection &other);
     Status last_error() const;
     static void on_notice(void *connection, const pg_result *notice);
 
@@ -101,8 +114,16 @@ class PostgresConnection {
     std::string address_;  // of that host, for the next attempt only; empty: look it up
     std::string server_;   // the start of the connected one, which tells it from others
     Nanos deadline_ = 0;
+    Nanos patience_ = 0;
     Nanos look_at_ = 0;           // for another server
     bool has_successor_ = false;  // that has been found
+
+    struct {
+        std::string statement;     // empty while it connects
+        Nanos allowed = 0;         // its time
+        Nanos has_arrived = 0;     // by then, also over a slow link
+        int32_t times_unseen = 0;  // by the server, in a row
+    } request_;
 
     // Of a connection that only looks for another server. It gives up when the first one can go on.
     const PostgresConnection *first_ = nullptr;

@@ -6,10 +6,27 @@
 
 namespace motet::store {
 
+constexpr Millis kFreshFloor = 60'000;
+
 PgFloors::Floor PgFloors::of(const std::string &path, int32_t partition, Millis now) const {
-    constexpr Millis kFresh = 60'000;
+    const std::lock_guard lock(mutex_);
     const auto found = floors_.find({path, partition});
-    return found == floors_.end() || now - found->second.read_at > kFresh ? Floor() : found->second.floor;
+    return found == floors_.end() || now - found->second.read_at > kFreshFloor ? Floor() : found->second.floor;
+}
+
+bool PgFloors::keep(std::string_view era, std::span<const Claim> claims, Millis now) {
+    const std::lock_guard lock(mutex_);
+    for (const Claim &claim : claims) {
+        if (Known *known = find(claim.path, claim.partition); known && now - known->read_at <= kFreshFloor) {
+            known->read_at = now;
+        }
+    }
+    return era == era_;
+}
+
+void PgFloors::forget(const Claim &claim) {
+    const std::lock_guard lock(mutex_);
+    floors_.erase({claim.path, claim.partition});
 }
 
 PgFloors::Known *PgFloors::find(const std::string &path, int32_t partition) {
@@ -19,6 +36,7 @@ PgFloors::Known *PgFloors::find(const std::string &path, int32_t partition) {
 
 // It comes before the commit, because that can take effect without an answer.
 void PgFloors::before_commit(const Batch &batch) {
+    const std::lock_guard lock(mutex_);
     for (const auto &[change, message] : batch.reminders) {
         const auto claim = std::ranges::find(batch.claims, message.actor.path, &Claim::path);
         const int32_t count = claim == batch.claims.end() ? message.count : claim->count;
@@ -44,13 +62,16 @@ void PgFloors::before_commit(const Batch &batch) {
 bool PgFloors::enter(std::string_view era) {
     const bool is_same = era == era_;
     if (!is_same) {
-        *this = {};
+        floors_.clear();
+        horizons_.clear();
+        visible_ = 0;
         era_ = era;
     }
     return is_same;
 }
 
 void PgFloors::add_horizon(std::string_view era, int64_t last_id, int64_t transaction) {
+    const std::lock_guard lock(mutex_);
     if (last_id > 0) {
         enter(era);
         horizons_.resize(std::min<size_t>(horizons_.size(), 1));
@@ -59,6 +80,7 @@ void PgFloors::add_horizon(std::string_view era, int64_t last_id, int64_t transa
 }
 
 bool PgFloors::note_snapshot(std::string_view era, int64_t oldest) {
+    const std::lock_guard lock(mutex_);
     if (const bool had_floors = !floors_.empty(); !enter(era)) {
         return !had_floors;
     }
@@ -69,6 +91,7 @@ bool PgFloors::note_snapshot(std::string_view era, int64_t oldest) {
 }
 
 void PgFloors::raise(const Claim &claim, FirstRows first, bool has_backlogs, Millis now) {
+    const std::lock_guard lock(mutex_);
     Known &known = floors_[{claim.path, claim.partition}];
     known.floor = {first.post == 0 ? visible_ : std::min(visible_, first.post - 1),
                    first.due == 0 ? last_due(now) + 1 : first.due, has_backlogs};

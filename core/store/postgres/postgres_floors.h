@@ -1,5 +1,5 @@
 // A deleted row leaves its entry in an index until the next vacuum, and beside an open snapshot for as long as that
-// lasts. Each read would pass over all of these. So a connection remembers floors: where the messages of each partition
+// lasts. Each read would pass over all of these. So a node remembers floors: where the messages of each partition
 // that it reads begin. No message outside of the backlogs lies below its floor, or ever will.
 //
 // - Only the owner of a partition writes its reminders and backlogs, so their floors follow from its own commits.
@@ -9,11 +9,15 @@
 // - All floors are forgotten when the server has changed, since ids can come again then. The same follows when an
 //   operator has brought messages back, which raises motet.store.revision.
 //
+// Only the connection that commits raises them. The further ones of the node use them too, on their own threads.
+//
 // Knows: what reads and commits have shown. Must never know: statements, connections.
 #pragma once
 
 #include <deque>
 #include <map>
+#include <mutex>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -38,7 +42,11 @@ class PgFloors {
     // A partition that has not been read for a while may have had another owner, and so has no floor.
     Floor of(const std::string &path, int32_t partition, Millis now) const;
 
-    void forget(const Claim &claim) { floors_.erase({claim.path, claim.partition}); }
+    // Keeps the floors of partitions that this node still has, although it has no reason to read them. Returns false if
+    // the floors are of another era.
+    bool keep(std::string_view era, std::span<const Claim> claims, Millis now);
+
+    void forget(const Claim &claim);
     void before_commit(const Batch &batch);
 
     // era: names the server and the revision.
@@ -64,6 +72,7 @@ class PgFloors {
     Known *find(const std::string &path, int32_t partition);
     bool enter(std::string_view era);
 
+    mutable std::mutex mutex_;
     std::map<std::pair<std::string, int32_t>, Known> floors_;
     std::deque<Horizon> horizons_;  // the oldest one that is still ahead, and the newest
     int64_t visible_ = 0;           // each post up to this id

@@ -13,7 +13,7 @@ namespace motet::store {
 
 // The arguments must outlive the results.
 std::unique_ptr<StoreCommits> make_postgres_commits(PostgresConnection &connection, PgFloors &floors);
-std::unique_ptr<StoreQueries> make_postgres_queries(PostgresConnection &connection, const PgFloors &floors);
+std::unique_ptr<StoreQueries> make_postgres_queries(PostgresConnection &connection, PgFloors &floors);
 std::unique_ptr<StoreAdmin> make_postgres_admin(PostgresConnection &connection, StoreCommits &commits);
 
 inline int64_t pg_hash_of(std::string_view key) { return static_cast<int64_t>(stable_hash(key)); }
@@ -26,6 +26,13 @@ inline PgArray pg_held(std::span<const Claim> claims) {
     }
     return array;
 }
+
+// The arrays of motet.try_rows().
+struct PgRowChanges {
+    explicit PgRowChanges(const RowChanges &changes);
+
+    PgArray writes, counters;
+};
 
 // Adds a motet.part, or a row that begins like one.
 template <typename... More>

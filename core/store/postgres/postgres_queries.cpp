@@ -1,3 +1,4 @@
+#include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/store/columns.h"
 #include "core/store/postgres/postgres_inspection.h"
@@ -30,8 +31,7 @@ ExchangedTasks pg_exchanged_tasks(const PgRow &all) {
 
 class PostgresQueries final : public StoreQueries {
   public:
-    PostgresQueries(PostgresConnection &connection, const PgFloors &floors)
-        : connection_(connection), floors_(floors) {}
+    PostgresQueries(PostgresConnection &connection, PgFloors &floors) : connection_(connection), floors_(floors) {}
 
     Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
         PgArray wanted;
@@ -98,6 +98,60 @@ class PostgresQueries final : public StoreQueries {
                             {pg_held(scan.claims), scan.last.writer, scan.last.number, ranges, scan.most_bytes},
                             on_row),
             all);
+    }
+
+    // While no message is added and no claim changes, a node is idle until its next reminder. It relies on a look at
+    // its partitions only if all writes behind the marks had ended before. It still looks now and then, because an
+    // operator can change the tables by hand.
+    Result<Polled> poll(const Poll &poll) override {
+        constexpr Millis kLongestIdle = 600'000;
+        const std::vector<Claim> &claims = *poll.claims;
+        Polled found;
+        bool is_complete = false;
+        Status status =
+            connection_.run(postgres_sql::marks, {poll.last.writer, poll.last.number}, [&](const PgRow &row) {
+                found.concerns_all = row.is_null("era") || !floors_.keep(row.view("era"), claims, poll.now);
+                const uint64_t mark = stable_hash(row.view("marks"));
+                found.memo = mark == poll.memo.mark && !found.concerns_all ? poll.memo : Poll::Memo{mark};
+                is_complete = found.memo.horizon != 0 && found.memo.horizon < row.number("oldest_xid");
+            });
+        if (!status.ok() || found.concerns_all || poll.now < found.memo.idle_until) {
+            return result_of(std::move(status), found);
+        }
+        PgArray wanted;
+        for (const Claim &claim : claims) {
+            pg_add_part(wanted, floors_, claim.path, claim.partition, poll.now, claim.owner);
+        }
+        const auto on_row = [&](const PgRow &row) {
+            for (const std::string_view place : row.list("places")) {
+                found.places.push_back(static_cast<size_t>(pg_number_of(place) - 1));
+            }
+            found.memo.horizon = found.memo.horizon != 0 ? found.memo.horizon : row.number("xid");
+            const Millis next = row.is_null("next_due") ? poll.now + kLongestIdle : row.number("next_due");
+            found.memo.idle_until = is_complete && found.places.empty() ? next : 0;
+        };
+        const Millis through = last_due(poll.now + (is_complete ? kLongestIdle : 0));
+        return result_of(connection_.run(postgres_sql::poll, {wanted, last_due(poll.now), through}, on_row), found);
+    }
+
+    // Silence counts against the rows only if the server is found at work on them.
+    Status rehearse(const Rehearsal &rehearsal) override {
+        const PgRowChanges rows(rehearsal.rows);
+        const auto mark = static_cast<int64_t>(random_number());
+        connection_.limit_next(rehearsal.patience);
+        Status status = connection_.run(postgres_sql::rehearse,
+                                        {mark, rehearsal.lock_wait / kMillisecond, rows.writes, rows.counters});
+        if (status.code() != Code::TIMEOUT) {
+            return status;
+        }
+        const std::string server = connection_.server().start;
+        const bool is_same = connection_.open().ok() && connection_.server().start == server;
+        const Result<bool> has_run = is_same ? connection_.one(postgres_sql::abandon, {mark},
+                                                               [](const PgRow &row) { return row.flag("has_run"); })
+                                             : false;
+        return has_run.ok() && has_run.value()
+                   ? Status(Code::FAILED, "a trigger or index is too slow: " + status.message())
+                   : std::move(status);
     }
 
     Status upload(std::span<const Save> saves) override {
@@ -228,12 +282,12 @@ class PostgresQueries final : public StoreQueries {
 
   private:
     PostgresConnection &connection_;
-    const PgFloors &floors_;
+    PgFloors &floors_;
 };
 
 }  // namespace
 
-std::unique_ptr<StoreQueries> make_postgres_queries(PostgresConnection &connection, const PgFloors &floors) {
+std::unique_ptr<StoreQueries> make_postgres_queries(PostgresConnection &connection, PgFloors &floors) {
     return std::make_unique<PostgresQueries>(connection, floors);
 }
 

@@ -1,8 +1,10 @@
 #include "core/store/postgres/postgres_store.h"
 
+#include <mutex>
 #include <string_view>
 #include <utility>
 
+#include "core/base/lock_check.h"
 #include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/store/postgres/postgres_parts.h"
@@ -13,15 +15,23 @@ namespace motet::store {
 
 namespace {
 
+// What the first connection of a node shares with its further ones.
+struct PgShared {
+    PgFloors floors;
+    std::mutex mutex;
+    PostgresConnection::Server server MOTET_GUARDED_BY(mutex);  // of the first one
+};
+
 class PostgresStore final : public Store {
   public:
-    PostgresStore(std::string name, const std::string &url, Nanos timeout)
-        : name_(std::move(name)), url_(url), timeout_(timeout), connection_(url, timeout) {}
+    PostgresStore(std::string name, const std::string &url, Nanos timeout, std::shared_ptr<PgShared> of_first = nullptr)
+        : name_(std::move(name)), url_(url), timeout_(timeout), is_first_(!of_first),
+          shared_(of_first ? std::move(of_first) : std::make_shared<PgShared>()), connection_(url, timeout) {}
 
     std::string name() const override { return name_; }
 
     Result<std::string> open(const std::string &system) override {
-        if (Status status = connection_.open(); !status.ok()) {
+        if (Status status = connect(); !status.ok()) {
             return status;
         }
         const bool may_create = !system.empty() && !has_existed_;
@@ -42,12 +52,34 @@ class PostgresStore final : public Store {
     StoreAdmin &admin() override { return *admin_; }
 
     std::unique_ptr<Store> connect_again() const override {
-        return std::make_unique<PostgresStore>(name_, url_, timeout_);
+        return std::make_unique<PostgresStore>(name_, url_, timeout_, shared_);
     }
+
+    bool is_parallel() const override { return true; }
+    bool takes_uploads() const override { return true; }
 
     void interrupt() override { connection_.interrupt(); }
 
   private:
+    // Tasks and heartbeats present no commit, so nothing else would keep them from running on a former primary.
+    Status connect() {
+        std::unique_lock lock(shared_->mutex);
+        const PostgresConnection::Server first = shared_->server;
+        lock.unlock();
+        if (!is_first_) {
+            connection_.prefer(first);
+        }
+        Status status = connection_.open();
+        if (status.ok() && is_first_) {
+            lock.lock();
+            shared_->server = connection_.server();
+        } else if (status.ok() && !first.start.empty() && first.start != connection_.server().start) {
+            connection_.close();
+            return {Code::IO, "a further connection has reached another server than the one that gets the commits"};
+        }
+        return status;
+    }
+
     Result<std::string> identify_and_migrate(const std::string &system) {
         std::string id;
         Status fit = store_is_erased();
@@ -64,10 +96,11 @@ class PostgresStore final : public Store {
     const std::string name_;
     const std::string url_;
     const Nanos timeout_;
+    const bool is_first_;
+    const std::shared_ptr<PgShared> shared_;
     PostgresConnection connection_;
-    PgFloors floors_;
-    const std::unique_ptr<StoreCommits> commits_ = make_postgres_commits(connection_, floors_);
-    const std::unique_ptr<StoreQueries> queries_ = make_postgres_queries(connection_, floors_);
+    const std::unique_ptr<StoreCommits> commits_ = make_postgres_commits(connection_, shared_->floors);
+    const std::unique_ptr<StoreQueries> queries_ = make_postgres_queries(connection_, shared_->floors);
     const std::unique_ptr<StoreAdmin> admin_ = make_postgres_admin(connection_, *commits_);
     bool has_existed_ = false;
 };

@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "core/store/columns.h"
 #include "core/store/keys.h"
 #include "core/store/sqlite/sql.h"
@@ -32,9 +34,14 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
     }
 
     Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
+        return seal(claims, {writer, -1}, 0);
+    }
+
+    Result<Checked> seal(std::span<const Claim> claims, LastCommit last, int64_t new_writer) override {
         file_.begin_write();
         file_.run(sqlite_sql::touch_store);
-        Checked stored{{}, number_of(writer)};
+        file_.run(sqlite_sql::rename_writer, last.writer, last.number, new_writer);
+        Checked stored{{}, std::max(number_of(last.writer), number_of(new_writer))};
         for (const Claim &own : claims) {
             auto row = file_.query(sqlite_sql::find_claim, own.path, own.partition);
             stored.claims.push_back(row.next() ? claim_in(row, own) : Claim{own.path, own.partition, own.count});
@@ -44,7 +51,7 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
 
     Result<bool> commit(const Batch &batch, bool *has_repeats) override {
         file_.begin_write();
-        if (!is_current(batch.last, batch.claims)) {
+        if (!is_last(batch.last) || !is_current({}, batch.claims)) {
             return file_.finish(false);
         }
         file_.run(sqlite_sql::count_commit, batch.last.writer);
@@ -74,7 +81,7 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
              rows.next();) {
             resumed.edits.push_back({rows.bytes("key"), rows.flag("is_erased")});
         }
-        if (resumed.edits.empty() || std::ssize(resumed.edits) < known || !is_current(last)) {
+        if (resumed.edits.empty() || std::ssize(resumed.edits) < known || !is_last(last)) {
             resumed = {.is_lost = true};
         } else if (std::ssize(resumed.edits) == known) {
             resumed = {};
@@ -97,11 +104,6 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
         return file_.finish(std::move(all));
     }
 
-    Result<int64_t> revision_if_idle(LastCommit last, Millis now) override {
-        file_.begin_read();
-        return file_.finish(is_current(last) && messages_.is_idle(now) ? file_.number(sqlite_sql::revision) : 0);
-    }
-
     Result<std::vector<Rival>> find_rivals(const RivalQuery &query) override {
         std::vector<Rival> rivals;
         for (auto rows = file_.query(sqlite_sql::find_rivals, query.path, query.cluster, query.now); rows.next();) {
@@ -119,6 +121,9 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
     }
 
     Result<std::vector<Clear>> list_clears() override { return file_.finish(rows_.list_clears()); }
+
+  private:
+    bool is_last(LastCommit last) { return last.writer == 0 || number_of(last.writer) == last.number; }
 };
 
 }  // namespace

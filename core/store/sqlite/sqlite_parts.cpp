@@ -22,7 +22,7 @@ bool SqliteTables::is_held(const Claim &claim) {
 }
 
 bool SqliteTables::is_current(LastCommit last, std::span<const Claim> claims) {
-    return (last.writer == 0 || number_of(last.writer) == last.number) &&
+    return (last.writer == 0 || number_of(last.writer) >= last.number) &&
            std::ranges::all_of(claims, [&](const Claim &claim) { return is_held(claim); });
 }
 

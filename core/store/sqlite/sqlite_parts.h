@@ -25,7 +25,7 @@ class SqliteTables {
   protected:
     using Blob = SqliteFile::Blob;
 
-    // Begins a transaction that makes idle nodes read again; see StoreCommits::revision_if_idle().
+    // Begins a transaction that makes idle nodes read again; see Poll::Memo.
     void begin_revision();
 
     int64_t number_of(int64_t writer);  // of its last commit; -1: it is unknown

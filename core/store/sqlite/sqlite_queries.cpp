@@ -41,6 +41,21 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
         return file_.finish(is_current(scan.last, scan.claims) ? rows_.scan(scan) : std::vector<FoundRows>());
     }
 
+    // A read of all partitions is cheap here, so it only tells whether the whole store is idle, and has been before.
+    Result<Polled> poll(const Poll &poll) override {
+        file_.begin_read();
+        if (!is_current(poll.last) || !messages_.is_idle(poll.now)) {
+            return file_.finish(Polled{.concerns_all = true});
+        }
+        const auto revision = static_cast<uint64_t>(file_.number(sqlite_sql::revision));
+        return file_.finish(Polled{revision != poll.memo.mark, {}, {.mark = revision, .idle_until = poll.now + 1}});
+    }
+
+    Status rehearse(const Rehearsal &rehearsal) override {
+        file_.begin_write();
+        return file_.reject(rows_.write(rehearsal.rows, 0));
+    }
+
     Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) override {
         ExchangedTasks result;
         if (tasks_.has_work(request)) {

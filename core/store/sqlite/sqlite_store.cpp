@@ -42,6 +42,10 @@ class SqliteStore final : public Store {
     StoreQueries &queries() override { return *queries_; }
     StoreAdmin &admin() override { return *admin_; }
 
+    std::unique_ptr<Store> connect_again() const override {
+        return std::make_unique<SqliteStore>(std::make_shared<SqliteFile>(file_.path()));
+    }
+
     void interrupt() override { file_.interrupt(); }
 
   private:

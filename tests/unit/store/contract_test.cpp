@@ -352,21 +352,56 @@ TEST_P(StoreContract, RecallListsTheIdsOfAnActorUnlessTheyAreTooMany) {
     EXPECT_FALSE(must(store->queries().recall({claims, {{many, "new", true}}})).at(0).listed);
 }
 
-TEST_P(StoreContract, IsIdleOnlyWhileNothingIsDueAndNoCommitIsMissing) {
+TEST_P(StoreContract, PollNamesEachPartitionThatNeedsARead) {
     start(3);
     commit({.reminders = {reminder("r", 500, "R")}});
-    const auto revision = [&](Millis now) { return must(store->commits().revision_if_idle(last, now)); };
-    const int64_t idle = revision(499);
-    EXPECT_EQ(idle == 0, GetParam() == std::string("Postgres"));  // that store does not tell
+    must(store->commits().read({{{claims[0], {}}, {claims[1], {}}, {claims[2], {}}}, 1, 1, last}));
+    Poll poll{std::make_shared<const std::vector<Claim>>(claims)};
+    const auto names = [&](const std::string &key, Millis now, int64_t missing_commits = 0) {
+        poll.now = now;
+        poll.last = {last.writer, last.number + missing_commits};
+        const Polled found = must(store->queries().poll(poll));
+        poll.memo = found.memo;
+        return found.concerns_all ||
+               std::ranges::count(found.places, static_cast<size_t>(partition_of_key(key, 3))) > 0;
+    };
+    const auto become_idle = [&] {
+        do {  // other tests of the same server can have a transaction open
+            (void)names("a", 499);
+        } while (poll.memo.idle_until == 0);
+        EXPECT_FALSE(names("a", 499) || names("b", 499));
+    };
+    become_idle();
     commit({.saves = {save("b", "1")}});
-    EXPECT_EQ(revision(499), idle);
-    EXPECT_EQ(revision(500) + must(store->commits().revision_if_idle({last.writer, 9}, 499)), 0);
+    EXPECT_FALSE(names("b", 499));
+    EXPECT_TRUE(names("a", 500));
+    become_idle();
+    EXPECT_TRUE(names("b", 499, 1));
+    become_idle();
+    must(store->commits().commit({.posts = {post("c", "1")}}));
+    EXPECT_TRUE(names("c", 499));
     erase({kPath, "b"});
-    EXPECT_TRUE(idle == 0 || revision(499) > idle);
-    Post elsewhere = post("a", "1");
-    elsewhere.message.actor.path = "/user/z";
-    must(store->commits().commit({.posts = {elsewhere}}));
-    EXPECT_EQ(revision(499), 0);
+    EXPECT_TRUE(names("b", 499));
+}
+
+TEST_P(StoreContract, SealFindsABatchOrFencesIt) {
+    start();
+    const Batch stored{.claims = claims, .saves = {save("a", "1")}, .last = last};
+    EXPECT_TRUE(must(store->commits().commit(stored)));
+    EXPECT_EQ(must(store->commits().seal(claims, last, 71)).number, last.number + 1);
+    EXPECT_EQ(must(store->queries().load({claims, {{kPath, "a"}}, 1, last})).size(), 1u);  // a commit may pass a job
+    ++last.number;
+
+    const Batch late{.claims = claims, .saves = {save("a", "2")}, .last = last};
+    for (int attempt = 0; attempt < 2; ++attempt) {
+        EXPECT_EQ(must(store->commits().seal(claims, last, 73)).number, last.number);
+    }
+    EXPECT_FALSE(must(store->commits().commit(late)));
+    EXPECT_TRUE(must(store->queries().load({claims, {{kPath, "a"}}, 1, last})).empty());
+    last.writer = 73;
+    EXPECT_EQ(load("a"), "1");
+    commit({.saves = {save("a", "3")}});
+    EXPECT_EQ(must(store->commits().seal(claims, {73, last.number + 5}, 75)).number, last.number);  // commits are lost
 }
 
 TEST_P(StoreContract, ExpiredValuesArePurgedInPieces) {

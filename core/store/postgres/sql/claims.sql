@@ -1,4 +1,4 @@
--- Claims, writers and heartbeats: who may write for a partition, and which nodes are alive.
+-- Claims and writers say who may write for a partition. Heartbeats say which nodes are alive.
 
 CREATE TYPE motet.held AS (path text, part int, owner bigint);
 CREATE TYPE motet.new_claim AS (path text, part int, count int, owner bigint, cluster int, node text);
@@ -9,10 +9,19 @@ CREATE TYPE motet.edited_key AS (key bytea, is_erased bool);
 CREATE FUNCTION motet.is_current(held motet.held[], its_writer bigint, its_number bigint) RETURNS bool
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (its_writer = 0 OR EXISTS (SELECT FROM motet.commits WHERE (writer, number) = (its_writer, its_number)))
+    RETURN (its_writer = 0 OR EXISTS (SELECT FROM motet.commits WHERE writer = its_writer AND number >= its_number))
         AND NOT EXISTS (SELECT FROM unnest(held) h WHERE (SELECT owner = h.owner AND NOT is_suspended
             FROM motet.claims WHERE (path, part) = (h.path, h.part)) IS NOT TRUE);
 END $$;
+
+-- It lets an idle node see that no claim has changed, without a look at each; see motet.poll().
+CREATE SEQUENCE motet.claim_changes;
+CREATE FUNCTION motet.note_claim_change() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM nextval('motet.claim_changes');
+    RETURN NULL;
+END $$;
+CREATE TRIGGER changes AFTER UPDATE OR DELETE ON motet.claims EXECUTE FUNCTION motet.note_claim_change();
 
 -- postgres_floors.h explains eras and horizons.
 CREATE FUNCTION motet.era() RETURNS text LANGUAGE plpgsql STABLE AS $$
@@ -66,9 +75,21 @@ BEGIN
     COMMIT;
 END $$;
 
+-- A session that writes to public tables marks itself with an advisory lock, since a pooler hides which session a node
+-- has. This cancels its statement, and returns whether there was one. Nothing waits for such a lock.
+CREATE FUNCTION motet.abandon(mark bigint) RETURNS bool LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM pg_cancel_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 1 AND granted
+        AND (classid::bigint, objid::bigint) = ((mark >> 32) & 4294967295, mark & 4294967295);
+    RETURN FOUND;
+EXCEPTION WHEN insufficient_privilege THEN
+    RETURN true;
+END $$;
+
 -- It locks the claims, so that it waits for running commits and for the standby. The fields of a missing one are NULL.
-CREATE PROCEDURE motet.check(wanted motet.held[], its_writer bigint, OUT claims motet.found_claim[], OUT last_number bigint)
-LANGUAGE plpgsql AS $$
+-- With a new writer, it is a seal.
+CREATE PROCEDURE motet.check(wanted motet.held[], its_writer bigint, its_number bigint, new_writer bigint,
+    OUT claims motet.found_claim[], OUT last_number bigint) LANGUAGE plpgsql AS $$
 DECLARE
     w record;
     c motet.found_claim;
@@ -80,7 +101,12 @@ BEGIN
             WHERE (path, part) = (w.path, w.part) FOR NO KEY UPDATE;
         claims[w.ordinality] := c;
     END LOOP;
-    last_number := coalesce((SELECT number FROM motet.commits WHERE writer = its_writer ORDER BY number DESC LIMIT 1), -1);
+    UPDATE motet.commits SET writer = new_writer WHERE (writer, number) = (its_writer, its_number) AND new_writer <> 0;
+    IF FOUND THEN
+        PERFORM motet.abandon(its_writer);
+    END IF;
+    last_number := coalesce((SELECT number FROM motet.commits WHERE writer = new_writer),
+        (SELECT number FROM motet.commits WHERE writer = its_writer ORDER BY number DESC LIMIT 1), -1);
     COMMIT;
 END $$;
 

@@ -37,6 +37,12 @@ BEGIN
         SELECT * INTO era, last_id, xid FROM motet.horizon();
     END IF;
 
+    -- The public tables come before the fence, so that a trigger which hangs holds up neither a seal nor the next owner.
+    -- Users can lock these tables for hours, and all other commits of the node wait behind this one. So it gives up soon.
+    IF row_writes IS NOT NULL OR counters IS NOT NULL THEN
+        PERFORM motet.try_rows(its_writer, 50, row_writes, counters);
+    END IF;
+
     -- The fence. It only locks the claims, because an update would make a version of each row, over which later commits
     -- would pass while a snapshot is open. A shared lock would let the commits of an old owner overtake a new one. The
     -- fence also gives the transaction its id before any post gets one.
@@ -67,12 +73,6 @@ BEGIN
         PERFORM motet.take_uploads(uploads);
     END IF;
 
-    -- Users can lock a public table for hours, and all other commits of the node wait behind this one. So it gives up soon.
-    IF row_writes IS NOT NULL OR counters IS NOT NULL THEN
-        SET LOCAL lock_timeout = '50ms';
-        PERFORM motet.write_rows(coalesce(row_writes, '{}'), coalesce(counters, '{}'));
-        SET LOCAL lock_timeout = '10s';
-    END IF;
     IF marks IS NOT NULL THEN
         PERFORM motet.mark(marks);
     END IF;

@@ -53,6 +53,13 @@ SELECT 'slot' AS kind, slot_name::text AS name, NULL AS login, NULL AS applicati
 FROM pg_replication_slots, LATERAL (VALUES (xmin), (CASE WHEN NOT active THEN catalog_xmin END)) own(held)
 WHERE held IS NOT NULL ORDER BY changes DESC LIMIT 1;
 
+-- name: is_running(statement)
+-- Returns whether a session of this login has worked on a statement for a while, or may have. The server keeps only the
+-- beginning of a long one.
+SELECT NOT current_setting('track_activities')::bool OR EXISTS (SELECT FROM pg_stat_activity
+    WHERE datname = current_database() AND state = 'active' AND query_start < now() - interval '300 ms'
+        AND starts_with(:statement, query) AND wait_event IS DISTINCT FROM 'ClientWrite') AS is_running;
+
 -- name: blockers()
 -- A pooler hides which session the writer has. So this begins with all that have its user and application, and follows
 -- their locks to the sessions that wait for none. Those come first. The number 0 stands for a prepared transaction.

@@ -15,6 +15,7 @@ CREATE TYPE motet.recalled_id AS (path text, key bytea, once bytea, lists_all bo
 
 -- A partition with its floors; see postgres_floors.h.
 CREATE TYPE motet.part AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, most int);
+CREATE TYPE motet.polled AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, owner bigint);
 CREATE TYPE motet.reader AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, most int,
     owner bigint, most_backlogs int, most_ahead bigint, full_at bigint, seen bigint, busy bytea[]);
 
@@ -364,6 +365,34 @@ BEGIN
     IF true = ANY (with_backlogs) THEN
         RETURN QUERY SELECT * FROM motet.read_backlogs(readers, with_backlogs, last_due, most_bytes, most_of_backlog);
     END IF;
+END $$;
+
+-- Returns what changes with each new message and each claim, and how far all transactions have ended.
+CREATE FUNCTION motet.marks(its_writer bigint, its_number bigint, OUT era text, OUT marks text, OUT oldest_xid bigint)
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
+BEGIN
+    IF motet.is_current('{}', its_writer, its_number) THEN
+        era := motet.era();
+        marks := concat_ws(' ', era, (SELECT last_value FROM motet.messages_id_seq), (SELECT last_value FROM motet.claim_changes));
+        oldest_xid := pg_snapshot_xmin(pg_current_snapshot())::text;
+    END IF;
+END $$;
+
+-- Returns the places of the partitions that need a read, and the first reminder of all that is due until `through`.
+-- Each transaction that has changed the marks before this one has a lower id than `xid`.
+CREATE FUNCTION motet.poll(wanted motet.polled[], last_due bigint, through bigint, OUT places bigint[], OUT next_due bigint,
+    OUT xid bigint) LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    SELECT array_agg(w.ordinality ORDER BY w.ordinality) FILTER (WHERE first.due <= last_due
+            OR (SELECT true FROM motet.messages WHERE (path, part, backlog, due) = (w.path, w.part, 0, motet.due_of_post())
+                AND id > w.post_floor LIMIT 1)
+            OR (w.has_backlogs AND (SELECT true FROM motet.backlogs WHERE (path, part) = (w.path, w.part) AND due > 0 LIMIT 1))
+            OR (SELECT owner = w.owner AND NOT is_suspended FROM motet.claims WHERE (path, part) = (w.path, w.part)) IS NOT TRUE),
+        min(first.due) INTO places, next_due
+    FROM unnest(wanted) WITH ORDINALITY w LEFT JOIN LATERAL (SELECT due FROM motet.messages
+        WHERE (path, part, backlog) = (w.path, w.part, 0) AND due BETWEEN w.due_floor AND through ORDER BY due LIMIT 1) first ON true;
+    xid := pg_current_xact_id()::text;
 END $$;
 
 -- Returns a row for each of the first ids, with NULL if it has no receipt.

@@ -9,8 +9,8 @@ SELECT id, system FROM motet.store;
 -- name: claim(claims, new_writer)
 CALL motet.claim(:claims, :new_writer, NULL, NULL, NULL);
 
--- name: check(claims, writer)
-CALL motet.check(:claims, :writer, NULL, NULL);
+-- name: check(claims, writer, number, new_writer)
+CALL motet.check(:claims, :writer, :number, :new_writer, NULL, NULL);
 
 -- name: commit(held, writer, number, now, nonce, saves, deletions, uploads, row_writes, counters, marks, task_changes, handled, attempts, backlogs, reminders, freed, receipts, posts, paths, gathers, purge_limit, purged)
 CALL motet.commit(:held, :writer, :number, :now, :nonce, :saves, :deletions, :uploads, :row_writes, :counters, :marks,
@@ -42,6 +42,18 @@ SELECT * FROM motet.recall(:held, :writer, :number, :ids, :now, :most_bytes, :mo
 
 -- name: scan(held, writer, number, ranges, most_bytes)
 SELECT * FROM motet.scan(:held, :writer, :number, :ranges, :most_bytes);
+
+-- name: marks(writer, number)
+SELECT * FROM motet.marks(:writer, :number);
+
+-- name: poll(partitions, last_due, through)
+SELECT * FROM motet.poll(:partitions, :last_due, :through);
+
+-- name: rehearse(mark, lock_wait, row_writes, counters)
+CALL motet.rehearse(:mark, :lock_wait, :row_writes, :counters);
+
+-- name: abandon(mark)
+SELECT motet.abandon(:mark) AS has_run;
 
 -- name: upload(numbers, data, lasts)
 CALL motet.upload(:numbers, :data, :lasts);

@@ -34,11 +34,12 @@ CREATE FUNCTION motet.table_name(path text) RETURNS text LANGUAGE sql IMMUTABLE 
     SELECT 'rows_' || lower(regexp_replace(regexp_replace(path COLLATE "C", '^/(user/)?', ''),
         '[^A-Za-z0-9]|(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z](?:[a-rt-z]|s[a-z]))', '_', 'g')) $$;
 
--- Returns the SQLSTATE for an error of a public table. It is MT004 for a lock or a conflict with another transaction,
--- NULL if the server has a fault, MT003 if the table is to blame, and otherwise MT002, since a trigger can raise any code.
+-- Returns the SQLSTATE for an error of a public table; see StoreCommits::commit(). It is MT004 for a lock, a conflict with
+-- another transaction or a lack of resources, MT003 if the table is to blame, and MT006 if the code does not tell. All
+-- others give MT002, since a trigger can raise any code. NULL: the server accepts no writes.
 CREATE FUNCTION motet.blame(code text) RETURNS text LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN code ~ '^(40|55P03)' THEN 'MT004' WHEN code ~ '^(08|25|53|57|58|72|XX)' THEN NULL
-        WHEN code ~ '^(0A|3F|42|55)' THEN 'MT003' ELSE 'MT002' END $$;
+    SELECT CASE WHEN code = '25006' THEN NULL WHEN code ~ '^(40|53|55P03|58)' THEN 'MT004'
+        WHEN code ~ '^(08|25|57|72|XX)' THEN 'MT006' WHEN code ~ '^(0A|3F|42|55)' THEN 'MT003' ELSE 'MT002' END $$;
 
 CREATE FUNCTION motet.forget_table(its_name text) RETURNS void LANGUAGE sql AS $$
     DELETE FROM motet.row_tables WHERE name = its_name;
@@ -277,7 +278,7 @@ BEGIN
     END LOOP;
     its_name := NULL;
     SET CONSTRAINTS ALL IMMEDIATE;
-EXCEPTION WHEN OTHERS OR assert_failure THEN
+EXCEPTION WHEN OTHERS OR assert_failure OR query_canceled THEN
     IF motet.blame(SQLSTATE) IS NULL THEN
         RAISE;
     ELSIF its_name IS NULL THEN
@@ -286,7 +287,28 @@ EXCEPTION WHEN OTHERS OR assert_failure THEN
     IF motet.blame(SQLSTATE) = 'MT003' THEN
         GET STACKED DIAGNOSTICS detail = PG_EXCEPTION_DETAIL;
     END IF;
-    RAISE '%', concat_ws(': ', nullif(its_name, ''), SQLERRM, nullif(detail, '')) USING ERRCODE = motet.blame(SQLSTATE);
+    RAISE '%', concat_ws(': ', nullif(its_name, ''), CASE SQLSTATE WHEN '55P03' THEN 'another session holds a lock' ELSE SQLERRM END,
+        nullif(detail, '')) USING ERRCODE = motet.blame(SQLSTATE);
+END $$;
+
+-- Writes the rows of a commit or a rehearsal. mark: see motet.abandon(). lock_wait: in milliseconds.
+CREATE FUNCTION motet.try_rows(mark bigint, lock_wait bigint, writes motet.row_write[], counters motet.row_counter[])
+RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    usual text := current_setting('lock_timeout');
+    ignored text;
+BEGIN
+    ignored := pg_try_advisory_xact_lock_shared(mark) || set_config('lock_timeout', lock_wait::text, true);
+    PERFORM motet.write_rows(coalesce(writes, '{}'), coalesce(counters, '{}'));
+    ignored := set_config('lock_timeout', usual, true);
+END $$;
+
+CREATE PROCEDURE motet.rehearse(mark bigint, lock_wait bigint, writes motet.row_write[], counters motet.row_counter[])
+LANGUAGE plpgsql AS $$
+BEGIN
+    CALL motet.enter();
+    PERFORM motet.try_rows(mark, lock_wait, writes, counters);
+    ROLLBACK;
 END $$;
 
 CREATE FUNCTION motet.mark(marks motet.row_mark[]) RETURNS void LANGUAGE plpgsql AS $$
@@ -337,7 +359,7 @@ BEGIN
                 EXIT WHEN r.most_bytes <= 0;
             END LOOP;
         EXCEPTION WHEN OTHERS THEN
-            IF motet.blame(SQLSTATE) IS NULL THEN
+            IF SQLSTATE ~ '^(25|53|57|58)' THEN  -- the server's own trouble
                 RAISE;
             ELSIF motet.blame(SQLSTATE) = 'MT004' THEN
                 what := 'locked';

@@ -38,6 +38,9 @@ SELECT number FROM commits WHERE writer = :writer;
 -- name: count_commit(writer)
 UPDATE commits SET number = number + 1, made = strftime('%s') WHERE writer = :writer;
 
+-- name: rename_writer(writer, number, new_writer)
+UPDATE commits SET writer = :new_writer WHERE writer = :writer AND number = :number;
+
 -- name: count_of_path(path)
 SELECT count FROM claims WHERE path = :path LIMIT 1;
 

@@ -14,7 +14,7 @@ class JobsTest : public testing::Test {
         const auto ask = [](store::Store &, const std::string &own) -> Result<std::string> {
             return own == "bad" ? Result<std::string>(Status(Code::IO, "failed")) : own;
         };
-        return make_job(name, ask, [this, next](const std::string &, Result<std::string> answer) {
+        return make_job(Lane::callers, name, ask, [this, next](const std::string &, Result<std::string> answer) {
             taken.push_back(answer.ok() ? answer.value() : answer.status().message());
             if (!next.empty()) {
                 jobs.add(job(next));
