@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import runpy
+import statistics
 import sys
 import tempfile
 import urllib.parse
@@ -100,6 +101,25 @@ def age(build, _turns, _seconds, other):
         pages = json.loads(programs.execute(*programs.python(TESTS / "age.py", each.folder / "python")))
         for name, (new, old) in pages.items():
             yield f"figure durable.age.{name}{suffix} {old:.0f} pages ratio {old / new:.2f} of a-new-store"
+
+
+def costs(build, what):
+    return json.loads(programs.execute(*programs.python(TESTS / "costs.py", build.folder / "python"), what))
+
+
+def cold(build, _turns, _seconds, other):
+    """Yields the calls to keys that are not in the server's memory, against an update of such a row in plain SQL."""
+    for suffix, each in [("", build), *([(f".{other[0]}", other[1])] if other else [])]:
+        turns = costs(each, "cold")
+        value, ratio = statistics.median(ours for ours, _ in turns), statistics.median(a / b for a, b in turns)
+        yield f"figure durable.cold{suffix} {value:.0f} calls/s ratio {ratio:.2f} of plain-SQL"
+
+
+def idle_pages(build, _turns, _seconds, other):
+    """Yields the pages that PostgreSQL visits each second for an idle node with 20 classes."""
+    value, _ = costs(build, "idle")
+    against = f" ratio {value / costs(other[1], 'idle')[0]:.3f} of {other[0]}" if other else ""
+    yield f"figure durable.idle-pages {value:.0f} pages/s{against}"
 
 
 def idle_hour(build, turns, _seconds, other):
@@ -203,6 +223,8 @@ FIGURES = {
 }
 FIGURES |= {
     "durable.age": (age, {"motet_python"}),
+    "durable.cold": (cold, {"motet_python"}),
+    "durable.idle-pages": (idle_pages, {"motet_python"}),
     "durable.idle-hour": (idle_hour, {"motet_python"}),
     "durable.keys": (keys, {"motet"}),
     "durable.rows.bytes": (row_bytes, {"motet"}),

@@ -96,6 +96,7 @@ class Postgres:
             "max_standby_archive_delay": -1,
             **settings,
         }
+        self.environment = {"LC_ALL": "C", "TZ": "UTC"}
         self._process = None
 
     def __enter__(self):
@@ -130,7 +131,7 @@ class Postgres:
             return subprocess.Popen(
                 [self.programs / program, "-D", self.folder / "data", *arguments],
                 cwd=self.folder,
-                env={"LC_ALL": "C", "TZ": "UTC"},
+                env=self.environment,
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,

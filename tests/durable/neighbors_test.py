@@ -1,0 +1,234 @@
+"""One slow or bad thing in PostgreSQL stops only itself: neighbors_test.py BUILD_FOLDER [TEST]"""
+
+import asyncio
+import contextlib
+import dataclasses
+import pathlib
+import subprocess
+import sys
+import unittest
+
+sys.dont_write_bytecode = True
+BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
+sys.path.insert(1, str(BUILD / "python"))
+
+import costs  # noqa: E402
+from postgres import PATIENCE, PgBouncer, Postgres, change_routine  # noqa: E402
+
+import motet  # noqa: E402
+from motet.testkit import await_until  # noqa: E402
+
+OWN = "FROM pg_stat_activity WHERE application_name = 'motet'"
+SLEEPING = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+
+
+@dataclasses.dataclass
+class Line:
+    text: str
+
+
+class Chat(motet.Entity, name="chats"):
+    said: int = 0
+    lines: motet.RowList[Line]
+
+    async def say(self, text: str) -> int:
+        self.said += 1
+        return self.lines.append(Line(text))
+
+    async def read(self) -> list[str]:
+        return [row.value.text for row in await self.lines.last(100)]
+
+
+class Account(motet.Entity, name="accounts"):
+    balance: int = 0
+
+    async def deposit(self) -> int:
+        self.balance += 1
+        return self.balance
+
+
+class Proxy:
+    """Passes bytes on, until it forgets the connections that it has. It closes none of these."""
+
+    def __init__(self, server):
+        self.server, self.generation, self.never = server, 0, asyncio.Event()
+
+    async def start(self, stack):
+        listener = await asyncio.start_server(self.serve, "127.0.0.1", 0)
+        stack.addCleanup(listener.close)
+        self.url = self.server.url.replace(f":{self.server.port}/", f":{listener.sockets[0].getsockname()[1]}/")
+        return self
+
+    async def serve(self, reader, writer):
+        async def copy(source, target, generation=self.generation):
+            with contextlib.closing(target):
+                while data := await source.read(65536):
+                    if generation != self.generation:
+                        await self.never.wait()
+                    target.write(data)
+
+        with contextlib.suppress(OSError, asyncio.CancelledError):
+            answers, requests = await asyncio.open_connection(self.server.host, self.server.port)
+            await asyncio.gather(copy(reader, requests), copy(answers, writer))
+
+
+class Neighbors(unittest.IsolatedAsyncioTestCase):
+    """The store's timeout is longer than each test may take, so none passes by waiting for it."""
+
+    async def asyncSetUp(self):
+        asyncio.get_running_loop().set_debug(False)
+        self.server = self.enterContext(Postgres(fsync="off"))
+        self.deposits = 0
+
+    async def start(self, through=None):
+        settings = {"log.level": "off", "cluster.url": self.server.url, "store.timeout": "1h"}
+        settings["store.url"] = (through or self.server).url
+        self.system = await self.enterAsyncContext(motet.System(settings))
+        self.system.host(motet.durable(Chat, publish_state=True), partitions=4)
+        self.system.host(Account, partitions=4)
+        await self.say("first", "hello")
+
+    async def sql(self, statement):
+        return await asyncio.to_thread(self.server.sql, statement)
+
+    async def until(self, query, value):
+        async def has_it():
+            return await self.sql(query) == value
+
+        await await_until(has_it, PATIENCE)
+
+    def say(self, key, text):
+        return asyncio.ensure_future(motet.call(self.system.entity(Chat, key).say(text), timeout=PATIENCE))
+
+    async def deposit(self, key="ada"):
+        balance = await motet.call(self.system.entity(Account, key).deposit(), timeout=PATIENCE)
+        self.deposits += key == "ada"
+        self.assertEqual(balance, self.deposits if key == "ada" else 1)
+
+    async def add_trigger(self, body):
+        await self.sql(
+            f"CREATE OR REPLACE FUNCTION own() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN {body}; RETURN NEW; END$$"
+        )
+        await self.sql(
+            "CREATE OR REPLACE TRIGGER own AFTER INSERT ON motet.rows_chats_lines FOR EACH ROW EXECUTE FUNCTION own()"
+        )
+
+    @contextlib.asynccontextmanager
+    async def holding(self, statement):
+        """Yields the number of a session whose transaction has run this statement."""
+        psql = [self.server.programs / "psql", "-XqAt", self.server.url]
+        with subprocess.Popen(psql, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as session:
+            print(f"BEGIN; {statement} \\g /dev/null\nSELECT pg_backend_pid();", file=session.stdin, flush=True)
+            yield (await asyncio.to_thread(session.stdout.readline)).strip()
+
+    async def find_problem(self, *words):
+        async def is_shown():
+            command = [BUILD / "cli/motet", "stuck", "--cluster", self.server.url]
+            done = await asyncio.to_thread(subprocess.run, command, capture_output=True, text=True)
+            lines = [line for line in done.stdout.splitlines() if all(word in line for word in words)]
+            self.assertTrue(lines, done.stdout + done.stderr)
+            return True
+
+        await await_until(is_shown, PATIENCE)
+
+    async def talk_until(self, call):
+        """Other keys of the class and other classes commit, for as long as a call has not ended."""
+        while not call.done():
+            await asyncio.gather(self.say("good", "hello"), self.deposit())
+
+    async def test_a_value_with_an_unknown_error_fails_alone(self):
+        await self.start()
+        await self.add_trigger("IF NEW.value->>'text' = 'bad' THEN RAISE 'no shape' USING ERRCODE = 'XX000'; END IF")
+        calls = [self.say(str(number), "bad" if number == 7 else "good") for number in range(20)]
+        bad = calls.pop(7)
+        self.assertEqual(await asyncio.gather(*calls), [1] * 19)
+        await self.talk_until(bad)
+        with self.assertRaisesRegex(motet.Error, "although it takes others: rows_chats_lines: no shape"):
+            await bad
+        self.assertEqual(await self.say("7", "good"), 1)
+
+    async def test_a_locked_row_stops_only_its_key_and_the_problem_names_all(self):
+        await self.start(self.enterContext(PgBouncer(self.server)))
+        async with self.holding("SELECT FROM motet.rows_chats WHERE key = 'first' FOR UPDATE") as session:
+            locked = [self.say("first", text) for text in ("a", "b")]
+            await self.find_problem("chats/first", "rows_chats", f"session {session} ")
+            self.assertEqual(await asyncio.gather(*(self.say(str(number), "x") for number in range(20))), [1] * 20)
+            self.assertFalse(locked[0].done())
+        self.assertEqual(await asyncio.gather(*locked), [2, 3])
+
+    async def test_a_burst_passes_a_statement_timeout(self):
+        await self.sql("ALTER ROLE CURRENT_USER SET statement_timeout = '1s'")
+        await self.start()
+        await asyncio.gather(*(motet.call(self.system.entity(Chat, n).read(), timeout=PATIENCE) for n in range(400)))
+        await self.add_trigger("PERFORM pg_sleep(0.005)")
+        self.assertEqual(await asyncio.gather(*(self.say(str(number), "x") for number in range(400))), [1] * 400)
+        self.assertEqual(await self.sql("SELECT count(*) FROM motet.rows_chats_lines"), "401")
+
+    async def test_a_trigger_that_hangs_stops_only_its_table_and_leaves_no_session_behind(self):
+        await self.start(self.enterContext(PgBouncer(self.server)))
+        await self.add_trigger("PERFORM pg_sleep(3600)")
+        calls = asyncio.gather(*(self.say(str(number), "x") for number in range(5)))
+        await self.find_problem("chats/", "rows_chats_lines", "too slow")
+        await self.deposit()
+        self.assertFalse(calls.done())
+        await self.sql("CREATE OR REPLACE FUNCTION own() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RETURN NEW; END$$")
+        self.assertEqual(await calls, [1] * 5)
+        await self.until(SLEEPING, "0")
+
+    async def test_a_step_that_needs_longer_than_a_commit_waits_is_stored_once(self):
+        await self.start()
+        await self.add_trigger("PERFORM pg_sleep(3)")
+        self.assertEqual(await self.say("slow", "x"), 1)
+        self.assertEqual(await self.sql("SELECT count(*) FROM motet.rows_chats_lines WHERE key = 'slow'"), "1")
+
+    async def test_a_connection_that_a_proxy_has_forgotten_is_replaced(self):
+        proxy = await Proxy(self.server).start(self)
+        await self.start(proxy)
+        await self.deposit()
+        for work in self.deposit, lambda: self.deposit("cold"), lambda: self.say("first", "again"):
+            proxy.generation += 1
+            await work()
+
+    async def test_no_commit_waits_behind_other_work_and_the_connections_are_few(self):
+        await self.start()
+        await self.deposit()
+        for routine in "load", "scan", "survey", "marks":
+            await asyncio.to_thread(
+                change_routine,
+                self.server,
+                f"motet.{routine}",
+                r"\nBEGIN\n",
+                "\nBEGIN PERFORM pg_advisory_xact_lock_shared(1);\n",
+            )
+        async with self.holding("SELECT pg_advisory_lock(1)"):
+            read = asyncio.ensure_future(motet.call(self.system.entity(Chat, "first").read(), timeout=PATIENCE))
+            cold = asyncio.gather(*(self.deposit(str(number)) for number in range(500)))
+            waiting = f"{OWN} AND wait_event = 'advisory'"
+            await self.until(f"SELECT count(*) FILTER (WHERE query ~ 'motet.(load|scan)'), count(*) {waiting}", "6|8")
+            await self.deposit()
+            self.assertFalse(read.done() or cold.done())
+            self.assertLessEqual(int(await self.sql(f"SELECT count(*) {OWN}")), 11)
+        self.assertEqual(await read, ["hello"])
+        await cold
+
+    async def test_a_node_works_if_the_server_has_no_connection_for_its_pool(self):
+        await self.sql(f"CREATE ROLE few LOGIN PASSWORD '{self.server.password}' CONNECTION LIMIT 1")
+        await self.sql("CREATE DATABASE few OWNER few")
+        few = dataclasses.make_dataclass("Few", ["url"])(
+            self.server.url.replace("//motet:", "//few:").rpartition("/")[0] + "/few"
+        )
+        await self.start(few)
+        await asyncio.gather(*(self.deposit(str(number)) for number in range(100)))
+        self.assertEqual(await self.system.entity(Chat, "first").read(), ["hello"])
+
+
+class Costs(unittest.IsolatedAsyncioTestCase):
+    async def test_an_idle_node_visits_few_pages_with_many_classes(self):
+        asyncio.get_running_loop().set_debug(False)
+        each_second, largest = await costs.idle(seconds=12)
+        self.assertLess(each_second, 500)
+        self.assertLess(largest, 1000)  # one look at each partition would take 30,000
+
+
+if __name__ == "__main__":
+    unittest.main()
