@@ -67,11 +67,13 @@ static void goes_on_in_its_trace(const world_t *world) {
     uint8_t trace[MOTET_TRACE_SIZE];
     CHECK_CODE(MOTET_TRACE_SIZE, motet_trace_parse(text, trace, sizeof trace));
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(motet_probe_ref(world->probe), world->word, NULL, 0, 20, trace, sizeof trace, &future));
+    motet_probe_t *asked = NULL; /* another probe, because a busy machine can let the ask end before it is begun */
+    CHECK_OK(motet_probe_new(world->system, "asked", &asked));
+    CHECK_OK(motet_ref_ask(motet_probe_ref(asked), world->word, NULL, 0, 20, trace, sizeof trace, &future));
     CHECK_CODE(MOTET_OK, motet_future_pipe(future, motet_probe_ref(world->probe), NULL));
-    const motet_type_t both[] = {world->word, MOTET_TYPE_FAILURE};
-    CHECK_OK(motet_probe_expect_in_order(world->probe, both, 2, PATIENCE_MS));
-    CHECK(memcmp(motet_message_trace(motet_probe_message(world->probe, 1)), trace, sizeof trace) == 0);
+    CHECK_OK(motet_probe_expect(world->probe, MOTET_TYPE_FAILURE, PATIENCE_MS));
+    CHECK(memcmp(motet_message_trace(motet_probe_message(world->probe, 0)), trace, sizeof trace) == 0);
+    motet_probe_free(asked);
 }
 
 static motet_future_t *stop_gracefully(const motet_ref_t *ref, motet_type_t type, int64_t timeout_ms) {

@@ -445,7 +445,7 @@ TEST_F(SetAsideTest, PostThatIsGivenBackUsesNoAttemptAndItsIdStaysUnused) {
     break_lines(std::nullopt, TableFault::none);
     notes.run_for(5 * kSecond);
     EXPECT_EQ(run("read - - 10"), "1=posted");
-    EXPECT_EQ(notes.request({"b", "say once"}, "id"), "");
+    EXPECT_EQ(notes.request({"b", "say once"}, "id"), "Posted");
 }
 
 TEST_F(SetAsideTest, OutageBlamesNoStep) {

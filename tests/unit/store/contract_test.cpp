@@ -90,7 +90,7 @@ TEST_P(StoreContract, LoadEndsAtItsLimitInBytes) {
     }
 }
 
-TEST_P(StoreContract, LoadReturnsNothingIfAnOwnerOrTheLastCommitDiffers) {
+TEST_P(StoreContract, LoadReturnsNothingIfAnOwnerDiffersOrACommitIsMissing) {
     start(2);
     commit({.saves = {save("a", "1")}});
     const auto loaded = [&](const Claim &second, LastCommit known) {
@@ -98,7 +98,8 @@ TEST_P(StoreContract, LoadReturnsNothingIfAnOwnerOrTheLastCommitDiffers) {
     };
     const Claim &own = claims[1];
     EXPECT_EQ(loaded(own, last), 1u);
-    EXPECT_EQ(loaded(own, {last.writer, 0}) + loaded(own, {last.writer, 2}) + loaded(own, {5, 1}), 0u);
+    EXPECT_EQ(loaded(own, {last.writer, 0}), 1u);  // a load runs beside the commits of its writer
+    EXPECT_EQ(loaded(own, {last.writer, 2}) + loaded(own, {5, 1}), 0u);
     EXPECT_EQ(loaded({kPath, 1, 2, 77}, last) + loaded({"/unclaimed", 1, 2, own.owner}, last), 0u);
 }
 
@@ -156,7 +157,7 @@ TEST_P(StoreContract, RepeatedBatchIsRefusedAlsoAfterLaterOnes) {
     for (int later = 0; later < 3; ++later) {
         commit(later == 0 ? batch : Batch());
         EXPECT_FALSE(must(store->commits().commit(batch)));
-        EXPECT_FALSE(must(store->commits().read({{{claims[0], {}, 9}}, 9, 99, batch.last})).at(0).is_claimed);
+        EXPECT_EQ(check().number, later + 1);
     }
     EXPECT_EQ(data_of(due()), "1");
     EXPECT_FALSE(must(store->commits().commit({.claims = claims, .last = {last.writer, last.number + 1}})));
@@ -321,14 +322,14 @@ TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
     EXPECT_TRUE(due().at(0).origin == first.message.origin && due().at(0).attempts == 1);
     const Receipt open = must(store->queries().recall({claims, {{{kPath, "a"}, "x"}}})).at(0).receipt.value();
     EXPECT_TRUE(open.digest == -5 && open.client == 6 && open.is_awaited && open.type.empty());
-    const LastCommit outdated = last;
     commit({.receipts = {{{kPath, "a"}, "x", 1000, -5, 6, "Sum", "12"}, {{kPath, "a"}, "y", 1000, 1, 0, "Sum", "34"}}});
     commit({.receipts = {{{kPath, "a"}, "x", 999, -5, 6, "Sum", "of an earlier post with this id"}}});
     const auto found =
         must(store->queries().recall({claims, {{{kPath, "a"}, "x"}, {{kPath, "a"}, "y"}, {{kPath, "a"}, "x"}}, 0, 3}));
     ASSERT_EQ(found.size(), 2u);
     EXPECT_EQ(found[0].receipt.value().type + found[0].receipt.value().data + found[1].receipt.value().data, "Sum1234");
-    EXPECT_TRUE(must(store->queries().recall({claims, {{{kPath, "a"}, "x"}}, 0, 99, outdated})).empty());
+    const LastCommit missing{last.writer, last.number + 1};
+    EXPECT_TRUE(must(store->queries().recall({claims, {{{kPath, "a"}, "x"}}, 0, 99, missing})).empty());
 }
 
 TEST_P(StoreContract, RecallListsTheIdsOfAnActorUnlessTheyAreTooMany) {

@@ -11,6 +11,11 @@ class MemoryFaults : public StoreFixture {
         start();
     }
 
+    bool is_unchanged() {
+        const auto [stored, number] = check();
+        return stored.at(0).owner == claims[0].owner && number == last.number;
+    }
+
     // Returns what has happened to each of 100 writes.
     std::vector<std::string> fates(uint64_t seed, bool of_claims) {
         memory = std::make_shared<MemoryDatabase>(seed);
@@ -26,8 +31,7 @@ class MemoryFaults : public StoreFixture {
             memory->set_faults(0);
             reopen();
             int unchanged = 0;
-            while (unchanged < 5 &&
-                   must(store->commits().read({.partitions = {{claims[0]}}, .last = last})).at(0).is_claimed) {
+            while (unchanged < 5 && is_unchanged()) {
                 ++unchanged;
             }
             const char *effect = unchanged == 0 ? "unanswered" : unchanged < 5 ? "late" : "lost";
