@@ -1,8 +1,10 @@
 // Finds the node or the store that gets a command.
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <sstream>
+#include <thread>
 
 #include "commands.h"
 #include "generate/text.h"
@@ -120,7 +122,7 @@ motet_error_t *call_member(motet_control_t *control, const std::string &member, 
     });
 }
 
-motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out) {
+static motet_error_t *call_once(const std::string &command, const ControlOptions &options, Reply &out) {
     const std::string line =
         (options.json ? "json " : "") + command + (options.argument.empty() ? "" : " ") + options.argument;
     const int64_t timeout_ms = int64_t{options.timeout} * 1000;
@@ -165,6 +167,18 @@ motet_error_t *call_node(const std::string &command, const ControlOptions &optio
         return call_store(store);
     }
     return error;
+}
+
+// All commits wait for a change of the store, which therefore gives up on a lock after at most a second. The pause lets
+// them go on for at least as long.
+motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::min(options.timeout, 5));
+    for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
+        motet_error_t *error = call_once(command, options, out);
+        if (error != nullptr || out.code != MOTET_E_NOT_BEGUN || std::chrono::steady_clock::now() >= deadline) {
+            return error;
+        }
+    }
 }
 
 }  // namespace motet::cli

@@ -459,6 +459,11 @@ std::vector<Line> key_lines(const json &value, const std::string &name) {
                            harmless(payload_of(row))});
         }
         table.print(lines, SIZE_MAX);
+        if (collection.is("locked")) {
+            lines.insert(lines.end(), {{},
+                                       {"the rows of " + collection.text("collection") +
+                                        " cannot be shown, because another session has locked their table"}});
+        }
     }
     std::string more;
     for (const Item &list : view.list("more")) {

@@ -4,6 +4,9 @@
 // It suspends the claim, and notes the key. That fences the owner just as well. The owner then drops what it knows of
 // that key, and resumes its claim.
 //
+// All commits wait for a change by an operator, so no change waits long for a lock. It fails with NOT_BEGUN instead,
+// which names the table and leaves the store open and unchanged.
+//
 // Knows: what belongs to a key. Must never know: the meaning of a payload, or of an origin.
 #pragma once
 
@@ -36,6 +39,7 @@ struct KeyView {
     struct Collection {
         std::string name;
         std::vector<Row> rows = {};  // from the highest id
+        bool is_locked = false;      // by another session, so its rows are missing
     };
     struct Task {
         store::Task task;        // with its name, kind, started, due, type, terms, attempts and error

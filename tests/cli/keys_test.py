@@ -268,6 +268,28 @@ class Postgresql(OfEachStore, OnPostgres):
         dump = subprocess.check_output([self.server.programs / "pg_dump", self.url])
         return dump.replace(b"secret@".hex().encode(), b"secret@")
 
+    async def test_commands_beside_a_locked_table_name_it_and_try_again(self):
+        await self.host()
+        await motet.call(self.order("ada").place("ada@example.org"), timeout=PATIENCE)
+        shell = self.server.programs / "psql", "-XAtq", self.url
+        session = self.enterContext(subprocess.Popen(shell, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        print("BEGIN; LOCK motet.rows_orders_lines; SELECT 'locked';", file=session.stdin, flush=True)
+        self.assertEqual(session.stdout.readline(), "locked\n")
+        shown = await self.output("show", "orders/ada")
+        self.assertIn("ada@example.org", shown)
+        self.assertIn("the rows of lines cannot be shown, because another session has locked their table", shown)
+        self.assertIn("LATEST ROWS OF tags", shown)
+        for error in await asyncio.gather(*(way("erase", "orders/ada", code=1) for way in (self.output, self.direct))):
+            self.assertIn("rows_orders_lines: another session holds a lock; run the command again", error)
+        self.assertEqual(await self.order("ada").add(1), 1)
+        self.assertEqual([line for line in self.log if "rows_orders_lines" in line], [], "the store has not failed")
+
+        attempts = self.server.log().count("ERROR:  rows_orders_lines")
+        erasure = asyncio.create_task(self.output("erase", "orders/ada"))
+        await self.expect("True", lambda: self.server.log().count("ERROR:  rows_orders_lines") > attempts)
+        session.stdin.close()
+        self.assertEqual(await erasure, "erased orders/ada\n")
+
 
 class Large(OnPostgres):
     async def test_erasing_a_large_key_delays_no_commit_for_long(self):

@@ -125,7 +125,10 @@ VIEW = {
     "calls": [{"time": "1970-01-01T00:59:00Z", "kind": "ask", "type": "bank.Pay", "duration": 0.1, "outcome": "OK"}],
     "last_step": "1970-01-01T00:59:00Z",
     "state": {"type": "bank.Account", "version": 1, "size": 9, "value": {"owner": "ada"}},
-    "rows": [{"collection": "entries", "latest": [{"id": 1, "value": ["first"]}]}],
+    "rows": [
+        {"collection": "entries", "latest": [{"id": 1, "value": ["first"]}]},
+        {"collection": "notes", "locked": True},
+    ],
     "tasks": [{"name": "check", "type": "bank.Check", "status": "waiting", "attempts": 1, "error": "no"}],
     "reminders": [{**POST, "reminder": "interest", "schedule": "daily"}],
     "waiting": [{**POST, "value": "five"}],

@@ -148,6 +148,8 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  * and after put, repeat finish until its reply is empty. Before that, it is rows while some remain, or host while the
  * actor can still answer from its former state.
  *
+ * A change fails with NOT_BEGUN if another session has locked a table that it needs. Repeat it after a pause.
+ *
  * The reply has the errors of the command and of the store. Free it with motet_control_reply_free().
  *
  * Errors: INVALID (an argument is NULL). Since 0.1.

@@ -25,7 +25,7 @@ const Json &key_part_shape() {
             "calls": [{"time": "", "kind": "", "type": "", "duration": 0, "outcome": "", "!error": "", "trace": ""}],
             "store_error": "", "last_step": "", "more": [""],
             "state": {"type": "", "version": 0, "size": 0, "!value": null, "!base64": "", "!cut": false},
-            "rows": [{"collection": "", "!latest": [{"id": null, "value": null, "cut": false}]}],
+            "rows": [{"collection": "", "locked": false, "!latest": [{"id": null, "value": null, "cut": false}]}],
             "tasks": [{"name": "", "id": "", "kind": "", "type": "", "status": "", "node": "", "attempts": 0,
                        "!error": "", "since": ""}],
             "waiting": [{"id": "", "path": "", "key": "", "key_hex": "", "type": "", "due": "", "stored": "",

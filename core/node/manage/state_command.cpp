@@ -219,8 +219,8 @@ std::string json_of_view(const StateCommand &command, const store::ActorId &acto
     std::ranges::sort(waiting.found, {}, [](const auto &each) { return each.message.id; });
     const auto of_collection = [&](const store::KeyView::Collection &each) {
         const auto of_row = [&](const store::KeyView::Row &row) { return json_of_row(command, row); };
-        return "{" + text_member("collection", each.name) + ",\"latest\":" + list("rows", each.rows, false, of_row) +
-               "}";
+        return "{" + text_member("collection", each.name) + (each.is_locked ? ",\"locked\":true" : "") +
+               ",\"latest\":" + list("rows", each.rows, false, of_row) + "}";
     };
     std::string json = "{" + actor_members(actor) +
                        ",\"state\":" + (view.state ? json_of_state(command, *view.state) : "null") + "," +
@@ -349,7 +349,7 @@ Status put_state(const StateCommand &command, store::Store &store, store::Millis
 bool is_empty(const store::KeyView &view) {
     return !view.state && view.saved == 0 && view.tasks.empty() && view.named.found.empty() &&
            view.sent.found.empty() &&
-           std::ranges::all_of(view.collections, [](const auto &each) { return each.rows.empty(); });
+           std::ranges::all_of(view.collections, [](const auto &each) { return each.rows.empty() && !each.is_locked; });
 }
 
 // A mistyped key must not look like an erased one.
@@ -496,7 +496,18 @@ bool StateCommand::needs_local_user() const {
                            verb != Verb::retry && verb != Verb::paths && verb != Verb::show);
 }
 
+// A lock of another session is not an error of the store. The caller repeats the command, so that no thread of a node
+// waits.
 Status StateCommand::run(store::Store &store, Result<std::string> &outcome) const {
+    Status status = request(store, outcome);
+    if (status.code() != Code::NOT_BEGUN) {
+        return status;
+    }
+    outcome = Status(Code::NOT_BEGUN, status.message() + "; run the command again later");
+    return {};
+}
+
+Status StateCommand::request(store::Store &store, Result<std::string> &outcome) const {
     const store::ActorId actor{path, key.value_or("")};
     const std::string done = json ? "{\"ok\":true}" : "";
     const auto answer = [&outcome](auto result, const auto &describe) -> Status {

@@ -46,7 +46,8 @@ struct StateCommand {
     // Returns whether it shows a payload, destroys data or writes a file.
     bool needs_local_user() const;
 
-    // Makes one request to an open store, and returns its error. outcome gets the text, or NOT_FOUND.
+    // Makes one request to an open store, and returns its error. outcome gets the text, NOT_FOUND, or NOT_BEGUN if a
+    // table is locked.
     Status run(store::Store &store, Result<std::string> &outcome) const;
 
     // Opens the store of a URL for this command. Errors: those of the store, and NOT_FOUND.
@@ -66,6 +67,9 @@ struct StateCommand {
     bool continues = false;  // an erasure, after after_key
     store::State state;      // for a put. A negative version keeps the stored one
     std::string schema;      // of that state; empty: unknown
+
+  private:
+    Status request(store::Store &store, Result<std::string> &outcome) const;
 };
 
 }  // namespace motet

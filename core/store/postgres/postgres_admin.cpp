@@ -25,7 +25,9 @@ class PostgresAdmin final : public StoreAdmin {
             view.saved = row.number("saved");
         };
         const auto on_row = [&](const PgRow &row) {
-            if (row.is_null("id")) {
+            if (row.flag("is_locked") && !view.collections.empty()) {
+                view.collections.back().is_locked = true;
+            } else if (row.is_null("id")) {
                 view.collections.push_back({row.bytes("collection")});
                 view.saved = std::max(view.saved, row.number("saved"));
             } else if (!view.collections.empty()) {

@@ -496,6 +496,42 @@ TEST_P(RowsInPostgres, ExistingTablesAreNotLocked) {
     must(store->queries().create_tables(std::vector{lines, table("fresh", Table::Kind::list)}));
 }
 
+TEST_P(RowsInPostgres, ViewLeavesOutOnlyTheRowsOfALockedTable) {
+    commit({.saves = {save("a", "1")}, .rows = {.rows = {put(lines, "a", 1, ""), put(members, "a", "x", "")}}});
+    PostgresConnection user(url, 300 * kSecond);
+    must(user.open());
+    must(user.run_script("BEGIN; LOCK motet.rows_accounts_lines"));
+    const KeyView view = must(store->admin().view_key({{kPath, "a"}}));
+    EXPECT_EQ(view.state->data, "1");
+    const auto summary = [](const KeyView::Collection &each) {
+        return each.name + " " + std::to_string(each.rows.size()) + (each.is_locked ? " locked" : "");
+    };
+    EXPECT_EQ(joined(view.collections, ", ", summary), "lines 0 locked, teammembers 1");
+}
+
+TEST_P(RowsInPostgres, OperatorGivesUpOnALockAndNamesItsTable) {
+    commit({.saves = {save("a", "1")}, .rows = {.rows = {put(lines, "a", 1, ""), publish("a", "x")}}});
+    fill("b", Clear::kMaxCleared + 1);
+    write({.clears = {{kPath, "b"}}});
+    PostgresConnection user(url, 300 * kSecond);
+    must(user.open());
+    const auto locked_table = [](const auto &result) {
+        const std::string message = result.status().message();
+        return result.status().code() == Code::NOT_BEGUN ? message.substr(0, message.find(':')) : "not: " + message;
+    };
+    StoreAdmin &admin = store->admin();
+    must(user.run_script("BEGIN; SELECT FROM motet.rows_accounts FOR UPDATE"));
+    EXPECT_EQ(locked_table(admin.put({{kPath, "a"}, "Balance", {}, "2", "{}"})), "rows_accounts");
+    EXPECT_EQ(locked_table(admin.move_path({0, kPath, kTarget})), "rows_accounts");
+    must(user.run_script("ROLLBACK; BEGIN; LOCK motet.rows_accounts_lines"));
+    EXPECT_EQ(locked_table(admin.erase({{kPath, "a"}})), "rows_accounts_lines");
+    EXPECT_EQ(locked_table(admin.finish_edit({kPath, "b"}, 0)), "rows_accounts_lines");
+    must(user.run_script("ROLLBACK; BEGIN; LOCK motet.store IN ROW SHARE MODE"));  // as a slow commit does
+    EXPECT_EQ(locked_table(admin.retry({})), "motet.store");
+    EXPECT_EQ(load("a"), "1");
+    write({.rows = {publish("a", "y")}});  // the claim is neither suspended nor revoked
+}
+
 TEST_P(RowsInPostgres, StatisticsOfAnEmptyTableMakeNoRequestReadAllRows) {
     sql("ALTER TABLE rows_accounts_lines SET (autovacuum_enabled = off)");
     fill("a", 50);

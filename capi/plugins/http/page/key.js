@@ -14,7 +14,7 @@ const VIEW = {
   calls: [{ time: "", kind: "", type: "", duration: optional(0), outcome: "", error: "", trace: "", node: "" }],
   store_error: "", last_step: "", more: [""],
   state: optional({ type: "", version: 0, size: 0, ...PAYLOAD }),
-  rows: [{ collection: "", latest: [{ id: payload, ...PAYLOAD }] }],
+  rows: [{ collection: "", locked: false, latest: [{ id: payload, ...PAYLOAD }] }],
   tasks: [{ name: "", id: "", type: "", status: "", attempts: 0, error: "", since: "" }],
   reminders: [MESSAGE], waiting: [MESSAGE], sent: [MESSAGE],
 };
@@ -154,6 +154,8 @@ function Lists({ view, now }) {
       <${Stored} view=${view} id="rows-${collection}" title=${html`Rows of <code>${collection}</code>`} note="the latest" rows=${latest} columns=${[
         { title: "Id", cell: (row) => html`<code>${visible(typeof row.id === "string" ? row.id : JSON.stringify(row.id ?? ""))}</code>` },
         { title: "Value", wraps: true, cell: (row) => html`<${Value} of=${row} />` }]} />`)}
+    ${view.rows.filter(({ locked }) => locked).map(({ collection }) => html`
+      <p class="none">The rows of <code>${collection}</code> cannot be shown, because another session has locked their table.</p>`)}
     ${none.length > 0 && html`<p class="none">It has no ${new Intl.ListFormat("en", { type: "disjunction" }).format(none)}.</p>`}`;
 }
 

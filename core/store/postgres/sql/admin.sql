@@ -1,5 +1,21 @@
 -- What operators do: they view and edit one key, retry and discard messages, move a path, and fork a store.
 
+-- Each change begins with this. All commits of the cluster queue behind it, even while it only waits for its lock. So it
+-- gives up soon, and the command tries again after a pause.
+CREATE FUNCTION motet.hold_commits() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    SET LOCAL lock_timeout = '1s';
+    LOCK motet.store IN EXCLUSIVE MODE;
+EXCEPTION WHEN lock_not_available THEN
+    RAISE 'motet.store: another session holds a lock' USING ERRCODE = 'MT004';
+END $$;
+
+-- Users can lock a public table for hours, so a change gives up on one even sooner.
+CREATE FUNCTION motet.edit_rows(writes motet.row_write[]) RETURNS void LANGUAGE plpgsql SET lock_timeout = '50ms' AS $$
+BEGIN
+    PERFORM motet.write_rows(writes, '{}');
+END $$;
+
 -- The newest posts come first. Without claims, each sender has guessed the number of partitions.
 CREATE FUNCTION motet.places_of_posts(its_path text, its_hash bigint)
 RETURNS TABLE (its_part int, its_backlog bigint, its_due bigint) LANGUAGE plpgsql STABLE AS $$
@@ -84,11 +100,12 @@ BEGIN
     END LOOP;
 END $$;
 
--- For each collection it returns a row without an id, and then its rows.
+-- For each collection it returns a row without an id, and then its rows. If its table is locked, a row that says so
+-- takes their place.
 CREATE FUNCTION motet.rows_of_key(its_path text, its_key bytea, most bigint, most_bytes bigint)
-RETURNS TABLE (collection text, kind text, saved bigint, id text, value text) LANGUAGE plpgsql STABLE
+RETURNS TABLE (collection text, kind text, saved bigint, id text, value text, is_locked bool) LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan
-SET enable_sort = off SET lock_timeout = '10s' AS $$
+SET enable_sort = off SET lock_timeout = '50ms' AS $$
 DECLARE
     table_name text;
 BEGIN
@@ -96,14 +113,20 @@ BEGIN
             WHERE path = its_path AND t.kind <> 'state' AND motet.has_table(name) ORDER BY t.collection COLLATE "C" LOOP
         PERFORM motet.check_policies(table_name);
         id := NULL;
+        is_locked := false;
         saved := (SELECT extract(epoch FROM c.saved) * 1000 FROM motet.row_counters c
             WHERE (name, key) = (table_name, motet.text_of(its_key)));
         RETURN NEXT;
-        FOR id, value IN EXECUTE format('SELECT t.id::text, CASE WHEN octet_length(value::text) <= $2 '
-                'THEN value::text END FROM motet.%I t WHERE key = $1 ORDER BY t.id DESC LIMIT $3', table_name)
-                USING motet.text_of(its_key), most_bytes, most LOOP
+        BEGIN
+            FOR id, value IN EXECUTE format('SELECT t.id::text, CASE WHEN octet_length(value::text) <= $2 '
+                    'THEN value::text END FROM motet.%I t WHERE key = $1 ORDER BY t.id DESC LIMIT $3', table_name)
+                    USING motet.text_of(its_key), most_bytes, most LOOP
+                RETURN NEXT;
+            END LOOP;
+        EXCEPTION WHEN lock_not_available THEN
+            is_locked := true;
             RETURN NEXT;
-        END LOOP;
+        END;
     END LOOP;
 EXCEPTION WHEN insufficient_privilege THEN
     RAISE '%: %', table_name, SQLERRM USING ERRCODE = 'MT003';
@@ -114,16 +137,16 @@ CREATE PROCEDURE motet.put(its_path text, its_key bytea, its_hash bigint, row_ke
     OUT type bytea, OUT version int, OUT data bytea) LANGUAGE plpgsql AS $$
 BEGIN
     CALL motet.enter();
-    LOCK motet.store IN EXCLUSIVE MODE;
+    PERFORM motet.hold_commits();
     SELECT s.type, s.version, s.data INTO type, version, data FROM motet.states s
         WHERE (path, key) = (its_path, motet.short(its_key));
     IF FOUND THEN
         UPDATE motet.states s SET type = new_type, version = coalesce(new_version, s.version), data = new_data, saved = now()
             WHERE (path, key) = (its_path, motet.short(its_key));
         PERFORM motet.suspend(its_path, its_key, its_hash, false);
-        PERFORM motet.write_rows(ARRAY(
+        PERFORM motet.edit_rows(ARRAY(
             SELECT ('put', name, kind, NULL, NULL, NULL, NULL, ARRAY[row_key], NULL, ARRAY[new_json], NULL)::motet.row_write
-            FROM motet.row_tables WHERE path = its_path AND kind = 'state' AND motet.has_table(name)), '{}');
+            FROM motet.row_tables WHERE path = its_path AND kind = 'state' AND motet.has_table(name)));
         DELETE FROM motet.row_marks WHERE republishes
             AND (path, part) = (its_path, motet.part_of(its_hash, motet.count_of(its_path)));
     END IF;
@@ -194,7 +217,7 @@ BEGIN
     IF anonymous IS NOT NULL THEN
         sent := motet.all_sent(its_path, its_key);
     END IF;
-    LOCK motet.store IN EXCLUSIVE MODE;
+    PERFORM motet.hold_commits();
     FOREACH h IN ARRAY sent LOOP
         UPDATE motet.messages SET origin = anonymous, sender_path = NULL, sender_key = NULL
             WHERE (path, part, due, id) = (h.path, h.part, h.due, h.id) AND backlog IN (0, h.backlog);
@@ -214,11 +237,11 @@ BEGIN
         DELETE FROM motet.states WHERE (path, key) = (its_path, motet.short(its_key));
         PERFORM motet.cancel_all(its_path, its_key);
         PERFORM motet.cancel_tasks(ARRAY(SELECT motet.tasks_of(its_path, its_key)));
-        PERFORM motet.write_rows(ARRAY[clear], '{}');
+        PERFORM motet.edit_rows(ARRAY[clear]);
     ELSIF anonymous IS NOT NULL THEN
         -- If a table refuses the last round, nothing may be gone by then. So the first one tries that, and undoes it.
         BEGIN
-            PERFORM motet.write_rows(ARRAY[clear], '{}');
+            PERFORM motet.edit_rows(ARRAY[clear]);
             RAISE SQLSTATE 'MT005';
         EXCEPTION WHEN SQLSTATE 'MT005' THEN
         END;
@@ -240,8 +263,8 @@ DECLARE
 BEGIN
     CALL motet.enter();
     IF cardinality(motet.clears_of(its_path, row_key)) > 0 THEN
-        LOCK motet.store IN EXCLUSIVE MODE;
-        PERFORM motet.write_rows(motet.clears_of(its_path, row_key), '{}');
+        PERFORM motet.hold_commits();
+        PERFORM motet.edit_rows(motet.clears_of(its_path, row_key));
     END IF;
     LOCK motet.store IN ROW SHARE MODE;
     its_part := motet.part_of(its_hash, motet.count_of(its_path));
@@ -268,7 +291,7 @@ BEGIN
             RETURN '{}';
         END IF;
     END IF;
-    LOCK motet.store IN EXCLUSIVE MODE;
+    PERFORM motet.hold_commits();
     RETURN ARRAY(SELECT ctid FROM motet.messages WHERE (NOT only_parked OR due = motet.parked())
         AND (its_id IS NULL OR (id, nonce) = (its_id, its_nonce)) AND (its_path IS NULL OR path = its_path)
         AND (its_part IS NULL OR part = its_part) AND (its_key IS NULL OR key = its_key));
@@ -329,7 +352,7 @@ DECLARE
     paused_tasks bigint;
 BEGIN
     CALL motet.enter();
-    LOCK motet.store IN EXCLUSIVE MODE;
+    PERFORM motet.hold_commits();
     host := (SELECT node FROM motet.nodes WHERE expires > now() LIMIT 1);
     IF host IS NULL THEN
         DELETE FROM motet.backlogs;
@@ -396,7 +419,7 @@ DECLARE
     has_moved_rows bool;
 BEGIN
     CALL motet.enter();
-    LOCK motet.store IN EXCLUSIVE MODE;
+    PERFORM motet.hold_commits();
     host := motet.host_of(source);
     IF host IS NULL THEN
         SELECT count(*) OVER (), coalesce(long_key, key) INTO existing, example FROM motet.states s WHERE path = source

@@ -390,8 +390,9 @@ EXCEPTION WHEN OTHERS THEN
 END $$;
 
 -- Moves the keys that have no state under the new path, so it must come before the move of the states. An unfinished
--- clear of either path must not meet the rows of the other one.
-CREATE FUNCTION motet.move_rows(source text, target text, leaves_keys bool) RETURNS bool LANGUAGE plpgsql AS $$
+-- clear of either path must not meet the rows of the other one. All commits wait meanwhile, so it gives up on a locked table.
+CREATE FUNCTION motet.move_rows(source text, target text, leaves_keys bool) RETURNS bool LANGUAGE plpgsql
+SET lock_timeout = '50ms' AS $$
 DECLARE
     t motet.row_tables;
     c motet.row_clears;
@@ -435,4 +436,7 @@ BEGIN
         END IF;
     END LOOP;
     RETURN has_moved;
+EXCEPTION WHEN lock_not_available THEN
+    RAISE '%: another session holds a lock', concat_ws(' or ', t.name, CASE WHEN motet.has_table(new_name) THEN new_name END)
+        USING ERRCODE = 'MT004';
 END $$;
