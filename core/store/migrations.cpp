@@ -115,15 +115,19 @@ void apply_migrations(SqliteFile &file, const Formats &formats) {
     }
 }
 
-// There is no table to lock yet, so it takes an advisory lock. An administrator can have created the schema, for a user
-// that may not.
-std::string postgres_creation(const std::string &table, const std::string &contents, const Formats &formats) {
+// There is no table to lock yet, so it takes an advisory lock.
+std::string postgres_one_creator() {
     return R"(
 BEGIN ISOLATION LEVEL READ COMMITTED;
 SET LOCAL synchronous_commit = on;
-DO $creation$
+DO $$ BEGIN PERFORM pg_advisory_xact_lock(x'4d6f746574'::bigint); END $$;
+)";
+}
+
+// An administrator can have created the schema, for a user that may not.
+std::string postgres_creation(const std::string &table, const std::string &contents, const Formats &formats) {
+    return postgres_one_creator() + R"(DO $creation$
 BEGIN
-PERFORM pg_advisory_xact_lock(x'4d6f746574'::bigint);
 IF EXISTS (SELECT FROM pg_tables WHERE schemaname = 'motet' AND tablename = ')" +
            table + R"(') THEN
     RETURN;

@@ -50,6 +50,9 @@ Status migrate(PostgresConnection &connection, const Formats &formats, Opener op
 Status create_if_missing(PostgresConnection &connection, const std::string &table, const std::string &script,
                          bool has_existed);
 
+// Returns the beginning of a transaction that creates tables. Of several nodes, only one at a time gets past it.
+std::string postgres_one_creator();
+
 // Returns the script for create_if_missing(), without its COMMIT. contents: creates the first format. Several nodes can
 // run it at once.
 std::string postgres_creation(const std::string &table, const std::string &contents, const Formats &formats);

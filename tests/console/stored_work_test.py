@@ -276,7 +276,7 @@ class Postgresql(Incidents, Nodes):
     """The nodes have a login that sees neither the state nor the times of other sessions."""
 
     schema = "motet."
-    blocking = "BEGIN", "LOCK motet.store"
+    blocking = "BEGIN", "LOCK motet_private.write_lock"
     reading = "BEGIN ISOLATION LEVEL REPEATABLE READ", "SELECT count(*) FROM motet.states"
 
     async def asyncSetUp(self):

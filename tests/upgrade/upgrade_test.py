@@ -62,7 +62,7 @@ class Cluster(contextlib.ExitStack):
         self.journal.touch()
         self.url = server.url if server else f"sqlite:{self.folder}/motet.db"
         if server:
-            server.sql("SET client_min_messages = warning; DROP SCHEMA IF EXISTS motet CASCADE")
+            server.sql("SET client_min_messages = warning; DROP SCHEMA IF EXISTS motet, motet_private CASCADE")
 
     def members(self):
         return [node for node in self.nodes if not node.is_client]

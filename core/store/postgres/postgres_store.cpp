@@ -83,10 +83,15 @@ class PostgresStore final : public Store {
     Result<std::string> identify_and_migrate(const std::string &system) {
         std::string id;
         Status fit = store_is_erased();
+        bool has_lock = true;
         Status status = connection_.run(postgres_sql::identify, {}, [&](const PgRow &row) {
             id = row.bytes("id");
+            has_lock = row.flag("has_lock");
             fit = check_store_system(row.bytes("system"), system);
         });
+        if (status.ok() && fit.ok() && !has_lock) {
+            status = connection_.run_script(postgres_one_creator() + postgres_sql::write_lock_script + "COMMIT;");
+        }
         if (status.ok() && fit.ok()) {
             fit = migrate(connection_, postgres_store_formats(), system.empty() ? Opener::visitor : Opener::node);
         }
@@ -123,14 +128,14 @@ Result<std::unique_ptr<Store>> make_postgres_store(const std::string &setting, c
 std::string postgres_store_creation(const std::string &id, const std::string &system) {
     using namespace postgres_sql;
     const std::string files = std::string(schema_script) + claims_script + states_script + rows_script + tasks_script +
-                              messages_script + commit_script + admin_script;
+                              messages_script + commit_script + admin_script + write_lock_script;
     return postgres_creation("store",
                              files + "CALL motet.initialize(" + pg_literal(id) + ", " + pg_literal(system) + ");\n",
                              postgres_store_formats());
 }
 
 Formats postgres_store_formats() {
-    return {.subject = "the store", .table = "motet.store_formats", .lock = "motet.store"};
+    return {.subject = "the store", .table = "motet.store_formats", .lock = "motet_private.write_lock"};
 }
 
 }  // namespace motet::store

@@ -70,7 +70,7 @@ class StoreFixture : public testing::Test {
             url = "sqlite:" + file;
         } else if (kind == "Postgres") {
             url = postgres_variable("POSTGRES_STORE_URL");
-            psql("DROP SCHEMA IF EXISTS motet, motet_erased CASCADE");
+            psql("DROP SCHEMA IF EXISTS motet, motet_private, motet_erased CASCADE");
         }
         store = another();
     }

@@ -87,9 +87,24 @@ TEST_F(PostgresFaults, UserNeedsOnlyItsPasswordAndSchema) {
     url += "&password=right";
     EXPECT_TRUE(fails(another()->open("shop"), "permission denied"));
     psql("CREATE SCHEMA motet AUTHORIZATION shop");
+    EXPECT_TRUE(fails(another()->open("shop"), "must run CREATE SCHEMA motet_private AUTHORIZATION shop"));
+    psql("CREATE SCHEMA motet_private AUTHORIZATION shop");
     reopen();
     start();
     commit({.saves = {save("a", "1")}, .posts = {post("a", "1", "once")}});
+
+    // A dump of only the schema motet lacks the other one. An administrator is the first to open its copy.
+    psql("DROP SCHEMA motet_private CASCADE");
+    must(must(make_store(postgres_variable("POSTGRES_STORE_URL"), 300 * kSecond))->open(""));
+    commit({.saves = {save("a", "2")}});
+}
+
+TEST_F(PostgresFaults, StoreBeginsAgainAfterOnlyTheSchemaMotetWasDropped) {
+    start();
+    psql("SET client_min_messages = error; DROP SCHEMA motet CASCADE");
+    reopen();
+    start();
+    commit({.saves = {save("a", "1")}});
 }
 
 TEST_F(PostgresFaults, TriesEachHostAndNamesItsFault) {
@@ -288,10 +303,27 @@ TEST_F(PostgresFaults, AnswerWithoutAColumnIsAnError) {
     EXPECT_TRUE(fails(store->admin().list_messages({}), "lacks the column origin"));
 }
 
-TEST_F(PostgresFaults, NoRoutineTakesALockThatEachLoginMayTake) {
+TEST_F(PostgresFaults, NoRoutineWaitsForALockThatEachLoginMayTake) {
     start();
-    EXPECT_EQ(psql("SELECT count(*) FROM pg_proc WHERE pronamespace = 'motet'::regnamespace AND prosrc ~ 'advisory'"),
-              "0");
+    EXPECT_EQ(psql(R"(SELECT proname FROM pg_proc WHERE pronamespace = 'motet'::regnamespace
+                      AND prosrc ~ 'pg_advisory|\mLOCK (?!motet_private\.)')"),
+              "");
+    psql("DROP ROLE IF EXISTS reports; CREATE ROLE reports; GRANT USAGE ON SCHEMA motet TO reports;"
+         "GRANT SELECT ON ALL TABLES IN SCHEMA motet TO reports");
+    EXPECT_EQ(psql("SELECT has_schema_privilege('reports', 'motet_private', 'USAGE')"), "f");
+}
+
+// These are the locks of a transaction that writes to each table.
+TEST_F(PostgresFaults, NoRequestWaitsForAWeakLockInTheSchemaMotet) {
+    start();
+    const std::string all =
+        psql("SELECT string_agg('motet.' || tablename, ', ') FROM pg_tables WHERE schemaname = 'motet'");
+    const Session other = session(("BEGIN; LOCK " + all + " IN ROW EXCLUSIVE MODE").c_str());
+    const TableRef state = std::make_shared<Table>(Table{kPath, "", "rows_accounts", Table::Kind::state});
+    must(store->queries().create_tables({&state, 1}));
+    start(2);
+    commit({.saves = {save("a", "1")}, .posts = {post("a", "1")}});
+    EXPECT_EQ(erase({kPath, "a"}), 1);
 }
 
 TEST_F(PostgresFaults, CommitWithoutItsStandbyIsNotConfirmed) {

@@ -455,8 +455,10 @@ TEST_P(RowsInPostgres, TableThatCanLoseAWriteIsRefused) {
 // A superuser is above all policies, so the store gets the rights of an ordinary owner.
 TEST_P(RowsInPostgres, PolicyThatAppliesToMotetFailsEachRequest) {
     fill("a", 2);
-    sql("DROP ROLE IF EXISTS tenant_owner; CREATE ROLE tenant_owner; GRANT ALL ON SCHEMA motet TO tenant_owner;"
-        "GRANT ALL ON ALL TABLES IN SCHEMA motet TO tenant_owner; GRANT ALL ON ALL SEQUENCES IN SCHEMA motet TO "
+    sql("DROP ROLE IF EXISTS tenant_owner; CREATE ROLE tenant_owner; GRANT ALL ON SCHEMA motet, motet_private TO "
+        "tenant_owner;"
+        "GRANT ALL ON ALL TABLES IN SCHEMA motet, motet_private TO tenant_owner; GRANT ALL ON ALL SEQUENCES IN SCHEMA "
+        "motet TO "
         "tenant_owner;"
         "ALTER TABLE rows_accounts_lines OWNER TO tenant_owner, ENABLE ROW LEVEL SECURITY");
     url += "?options=-crole%3Dtenant_owner";
@@ -526,8 +528,8 @@ TEST_P(RowsInPostgres, OperatorGivesUpOnALockAndNamesItsTable) {
     must(user.run_script("ROLLBACK; BEGIN; LOCK motet.rows_accounts_lines"));
     EXPECT_EQ(locked_table(admin.erase({{kPath, "a"}})), "rows_accounts_lines");
     EXPECT_EQ(locked_table(admin.finish_edit({kPath, "b"}, 0)), "rows_accounts_lines");
-    must(user.run_script("ROLLBACK; BEGIN; LOCK motet.store IN ROW SHARE MODE"));  // as a slow commit does
-    EXPECT_EQ(locked_table(admin.retry({})), "motet.store");
+    must(user.run_script("ROLLBACK; BEGIN; LOCK motet_private.write_lock IN ROW SHARE MODE"));  // as a slow commit does
+    EXPECT_EQ(locked_table(admin.retry({})), "motet_private.write_lock");
     EXPECT_EQ(load("a"), "1");
     write({.rows = {publish("a", "y")}});  // the claim is neither suspended nor revoked
 }

@@ -5,9 +5,9 @@
 CREATE FUNCTION motet.hold_commits() RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     SET LOCAL lock_timeout = '1s';
-    LOCK motet.store IN EXCLUSIVE MODE;
+    LOCK motet_private.write_lock IN EXCLUSIVE MODE;
 EXCEPTION WHEN lock_not_available THEN
-    RAISE 'motet.store: another session holds a lock' USING ERRCODE = 'MT004';
+    RAISE 'motet_private.write_lock: another session holds a lock' USING ERRCODE = 'MT004';
 END $$;
 
 -- Users can lock a public table for hours, so a change gives up on one even sooner.
@@ -266,7 +266,7 @@ BEGIN
         PERFORM motet.hold_commits();
         PERFORM motet.edit_rows(motet.clears_of(its_path, row_key));
     END IF;
-    LOCK motet.store IN ROW SHARE MODE;
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
     its_part := motet.part_of(its_hash, motet.count_of(its_path));
     UPDATE motet.claims c SET owner = 0 WHERE (path, part) = (its_path, its_part) AND owner <> 0 AND is_suspended
         AND NOT EXISTS (SELECT FROM motet.nodes WHERE node = c.node AND expires > now());

@@ -43,9 +43,9 @@ DECLARE
 BEGIN
     CALL motet.enter();
     IF EXISTS (SELECT FROM unnest(wanted) w WHERE motet.count_of(w.path) IS DISTINCT FROM w.count) THEN
-        LOCK motet.store IN EXCLUSIVE MODE;
+        LOCK motet_private.write_lock IN EXCLUSIVE MODE;
     END IF;
-    LOCK motet.store IN ROW SHARE MODE;
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
     SELECT * INTO era, last_id, xid FROM motet.horizon();
     IF new_writer <> 0 THEN
         DELETE FROM motet.commits WHERE ctid = ANY (ARRAY(SELECT ctid FROM motet.commits
@@ -57,7 +57,7 @@ BEGIN
     END IF;
     FOREACH c IN ARRAY wanted LOOP
         IF motet.count_of(c.path) IS DISTINCT FROM c.count THEN
-            LOCK motet.store IN EXCLUSIVE MODE;
+            LOCK motet_private.write_lock IN EXCLUSIVE MODE;
             UPDATE motet.claims SET owner = 0, count = c.count WHERE path = c.path;
             PERFORM motet.end_backlogs(c.path);
             UPDATE motet.messages SET count = c.count, part = motet.part_of(hash, c.count)
@@ -95,7 +95,7 @@ DECLARE
     c motet.found_claim;
 BEGIN
     CALL motet.enter();
-    LOCK motet.store IN ROW SHARE MODE;
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
     FOR w IN SELECT * FROM unnest(wanted) WITH ORDINALITY ORDER BY path COLLATE "C", part LOOP
         SELECT count, owner, is_suspended, cluster, node INTO c FROM motet.claims
             WHERE (path, part) = (w.path, w.part) FOR NO KEY UPDATE;
@@ -129,7 +129,7 @@ CREATE PROCEDURE motet.resume(its_path text, its_part bigint, its_owner bigint, 
     its_number bigint, OUT is_lost bool, OUT edited motet.edited_key[]) LANGUAGE plpgsql AS $$
 BEGIN
     CALL motet.enter();
-    LOCK motet.store IN ROW SHARE MODE;
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
     PERFORM FROM motet.claims WHERE (path, part, owner) = (its_path, its_part, its_owner) AND is_suspended
         FOR NO KEY UPDATE;
     is_lost := NOT FOUND;
@@ -186,7 +186,7 @@ DECLARE
     c motet.held;
 BEGIN
     CALL motet.enter();
-    LOCK motet.store IN ROW SHARE MODE;
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
     FOREACH c IN ARRAY held LOOP
         UPDATE motet.claims SET cluster = new_cluster WHERE (path, part, owner) = (c.path, c.part, c.owner);
     END LOOP;

@@ -32,7 +32,7 @@ BEGIN
     IF (reminders IS NOT NULL OR posts IS NOT NULL) AND motet.has_moved() THEN
         PERFORM motet.catch_up();
     END IF;
-    LOCK motet.store IN ROW SHARE MODE;
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
     IF handled IS NOT NULL OR attempts IS NOT NULL OR gathers IS NOT NULL THEN
         SELECT * INTO era, last_id, xid FROM motet.horizon();
     END IF;

@@ -44,7 +44,7 @@ END $$;
 
 CREATE FUNCTION motet.catch_up() RETURNS void LANGUAGE plpgsql SET enable_seqscan = on AS $$
 BEGIN
-    LOCK motet.store IN EXCLUSIVE MODE;
+    LOCK motet_private.write_lock IN EXCLUSIVE MODE;
     IF motet.has_moved() THEN
         PERFORM setval('motet.messages_id_seq', greatest(last_value, (SELECT max(id) FROM motet.messages)))
             FROM motet.messages_id_seq;

@@ -2,7 +2,8 @@
 -- with a name. Each NULL in a CALL stands for a result. A number is always sent as a bigint.
 
 -- name: identify()
-SELECT id, system FROM motet.store;
+SELECT id, system, EXISTS (SELECT FROM pg_tables WHERE (schemaname, tablename) = ('motet_private', 'write_lock')) AS has_lock
+FROM motet.store;
 
 -- StoreCommits
 

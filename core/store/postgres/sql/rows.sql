@@ -119,7 +119,8 @@ BEGIN
             AND motet.has_table(t.name) THEN
             RETURN;
         END IF;
-        LOCK motet.row_tables IN EXCLUSIVE MODE;  -- another node can have been faster
+        -- This mode excludes other creations, but no commit. Another node can have been faster.
+        LOCK motet_private.write_lock IN SHARE UPDATE EXCLUSIVE MODE;
     END LOOP;
     FOR other IN SELECT * FROM motet.row_tables WHERE (name = t.name OR (path, collection) = (t.path, t.collection))
             AND (name, path, collection, kind) <> (t.name, t.path, t.collection, t.kind) LOOP
@@ -146,7 +147,7 @@ DECLARE
     t motet.row_table;
 BEGIN
     CALL motet.enter();
-    LOCK motet.store IN ROW SHARE MODE;
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
     FOREACH t IN ARRAY wanted LOOP
         PERFORM motet.create_table(t);
     END LOOP;

@@ -221,9 +221,9 @@ END $$;
 -- A session keeps its plans, also those for tables that were nearly empty. So no statement joins a table with an array,
 -- only one index fits each, and the planner may not scan a table. Functions that only read have the same settings.
 --
--- Each write then locks the table motet.store: EXCLUSIVE if it changes a count or comes from an operator, and otherwise
+-- Each write then locks motet_private.write_lock: EXCLUSIVE if it changes a count or comes from an operator, and otherwise
 -- ROW SHARE. So a post is either visible to the claim that moves the messages of its path, or sees the new count. A dump
--- conflicts with neither mode. A lock that needs no table would not do, because every login could take it.
+-- conflicts with neither mode. No routine may lock any other table; write_lock.sql says why.
 --
 -- No routine may be named `begin`: psql would wait for its END, and so restore nothing of a dump.
 CREATE PROCEDURE motet.enter() LANGUAGE plpgsql AS $$

@@ -113,7 +113,7 @@ BEGIN
     IF cardinality(ends) > 0 AND motet.has_moved() THEN
         PERFORM motet.catch_up();
     END IF;
-    LOCK motet.store IN ROW SHARE MODE;
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
     IF cardinality(ends) + cardinality(whole) > 0 THEN
         PERFORM motet.lock_tasks(ARRAY(SELECT serial FROM unnest(ends))
             || ARRAY(SELECT serial FROM motet.tasks WHERE node = ANY (whole)));
