@@ -115,6 +115,9 @@ struct StateOptions {
     bool hex = false;     // the key is in hexadecimal digits
     bool values = false;  // of stored messages
     bool skips_existing = false;
+    std::vector<std::string> lists;  // this and the next two: what has a table
+    std::vector<std::string> maps;
+    bool publishes_state = false;
 };
 // Runs `motet state VERB`, and prints all pages of its result.
 ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options);

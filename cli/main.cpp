@@ -170,6 +170,11 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
     add_option(backup, "FILE", "", state.file, "a new file")->required();
     add_option(add("create", "create the schema"), "SYSTEM", "", state.system, "the system.name of its nodes")
         ->required();
+    CLI::App *tables =
+        with_path(add("tables", "print the SQL that creates the tables of a class; needs no database"), true);
+    add_option(tables, "--list", "FIELD", state.lists, "a list of rows; can be repeated");
+    add_option(tables, "--map", "FIELD", state.maps, "a map of rows; can be repeated");
+    tables->add_flag("--state", state.publishes_state, "the class publishes its state");
 }
 
 void add_edits(CLI::App &program, PutOptions &put, ControlOptions &options) {

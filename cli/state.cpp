@@ -21,6 +21,20 @@ std::string key_of_digits(const std::string &digits) {
     return key;
 }
 
+std::string arguments_of_tables(const StateOptions &state) {
+    if (state.lists.empty() && state.maps.empty() && !state.publishes_state) {
+        throw UsageError("state tables: name the tables with --list FIELD, --map FIELD or --state");
+    }
+    const auto argument = [](const char *name, const std::vector<std::string> &fields) {
+        std::string all;
+        for (const std::string &field : fields) {
+            all += (all.empty() ? "" : ",") + field;
+        }
+        return command_argument(name, all);
+    };
+    return argument("lists", state.lists) + argument("maps", state.maps) + (state.publishes_state ? " state=on" : "");
+}
+
 // The store takes a node for running until 12 s after its last heartbeat. An operator who has just stopped the nodes
 // should not have to know that, so a refusal counts only when it has lasted longer.
 ExitCode run_when_unused(const std::string &command, const ControlOptions &options) {
@@ -47,18 +61,18 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     if (target.key && !state.key.empty()) {
         throw UsageError(quote_argument(state.path) + " has a key already, so leave out " + quote_argument(state.key));
     }
-    if (verb == "move" && (to.key || target.key)) {
-        throw UsageError("state move is for all keys of a name, such as orders; leave out the key");
+    if ((verb == "move" || verb == "tables") && (to.key || target.key)) {
+        throw UsageError("state " + verb + " is for all keys of a name, such as orders; leave out the key");
     }
     if (target.key && verb == "purge") {
         throw UsageError("state purge is for all keys of a name; `motet erase` removes all data of one key");
     }
     const std::string key = target.key.value_or(state.hex ? key_of_digits(state.key) : state.key);
-    const std::string command = "state " + verb + command_argument("path", target.path) + command_argument("key", key) +
-                                command_argument("id", state.id) + command_argument("file", file) +
-                                command_argument("system", state.system) + (state.values ? " values=on" : "") +
-                                command_argument("to", to.path + state.url) +
-                                (state.skips_existing ? " skip-existing=on" : "");
+    const std::string command =
+        "state " + verb + command_argument("path", target.path) + command_argument("key", key) +
+        command_argument("id", state.id) + command_argument("file", file) + command_argument("system", state.system) +
+        (state.values ? " values=on" : "") + command_argument("to", to.path + state.url) +
+        (state.skips_existing ? " skip-existing=on" : "") + (verb == "tables" ? arguments_of_tables(state) : "");
     if (verb == "move" || verb == "fork" || verb == "copy") {
         return run_when_unused(command, options);
     }

@@ -140,6 +140,25 @@ class WithOrders(WithNodes):
 
 
 class OfEachStore:
+    async def test_a_host_uses_the_tables_that_a_migration_has_created(self):
+        command, scheme = ("state", "tables", "orders"), ("--store", self.url.partition(":")[0] + ":")
+        script = await self.output(*command, "--list", "lines", "--map", "tags", "--state", at=scheme)
+        self.assertEqual(list(self.folder.iterdir()), [], "it has opened no store")
+        for statement in script.split(";")[:-1]:
+            self.sql(statement)
+        for table in "rows_orders", "rows_orders_lines", "rows_orders_tags":
+            self.sql(f"ALTER TABLE {table} ADD origin text DEFAULT 'migration'")
+        await self.host()
+        await motet.call(self.order("ada").place("ada@example.org"), timeout=PATIENCE)
+        self.assertEqual(self.sql("SELECT key, origin FROM rows_orders"), "ada|migration")
+        self.assertEqual(self.sql("SELECT id, origin FROM rows_orders_lines"), "1|migration")
+        self.assertEqual(self.sql("SELECT id, origin FROM rows_orders_tags"), "ada@example.org|migration")
+
+        as_json = json.loads(await self.output(*command, "--list", "pinnedLines", "--json", at=scheme))
+        self.assertIn("rows_orders_pinned_lines (", as_json["sql"])
+        self.assertIn("name the tables", await self.output(*command, at=scheme, code=2))
+        self.assertIn("more than 63 bytes", await self.output(*command, "--map", "x" * 60, at=scheme, code=1))
+
     async def test_a_view_has_all_parts_of_a_key(self):
         await self.host()
         await self.make_busy("ada", "ada@example.org")

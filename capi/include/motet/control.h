@@ -138,6 +138,7 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  *   state fork
  *   state copy to=URL
  *   state create system=NAME
+ *   state tables path=PATH [lists=FIELD,...] [maps=FIELD,...] [state=on]
  *
  * In a value, % and two hexadecimal digits stand for a byte, such as a space. list, export, messages, parked and
  * paths return one page. Append its first line to the command to get the next page, until the reply is empty. move

@@ -36,6 +36,9 @@ Result<std::string> run_on_node(const StateCommand &command, System &system) {
     if (command.verb == StateCommand::Verb::copy) {
         return Status(Code::INVALID, "state copy: no node may run on the store; stop it, and use --store URL");
     }
+    if (command.verb == StateCommand::Verb::tables) {
+        return Status(Code::INVALID, "state tables: this needs no node; use --store sqlite: or --store postgresql:");
+    }
     durable::Durables &durables = durable::Durables::of(system);
     const auto shared = std::make_shared<QueuedCommand>();
     std::future<Result<std::string>> outcome = shared->outcome.get_future();

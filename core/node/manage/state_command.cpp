@@ -14,12 +14,14 @@
 #include "core/entity/durable/discard.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/progress.h"
+#include "core/entity/step/step_rows.h"
 #include "core/entity/step/step_tasks.h"
 #include "core/features/contract/schema.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
 #include "core/store/copy.h"
+#include "core/store/definitions.h"
 #include "core/store/rules.h"
 
 namespace motet {
@@ -27,7 +29,7 @@ namespace motet {
 namespace {
 
 constexpr std::string_view kStateVerbs =
-    "list|export|show|put|erase|finish|messages|parked|retry|discard|backup|create|paths|move|purge|fork|copy";
+    "list|export|show|put|erase|finish|messages|parked|retry|discard|backup|create|paths|move|purge|fork|copy|tables";
 
 // For each verb: the argument that it needs, and all that it accepts.
 constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
@@ -47,7 +49,8 @@ constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
     {"path", "path|to|skip-existing"},
     {"path", "path"},
     {"", ""},
-    {"to", "to"}};
+    {"to", "to"},
+    {"path", "path|lists|maps|state"}};
 
 std::string hex_of_key(std::string_view bytes) {
     std::string text(2 * bytes.size(), '\0');
@@ -396,6 +399,32 @@ Result<std::string> outcome_of_copy(const StateCommand &command, const store::Co
            joined(copied.left_out, ",", quoted) + "]}";
 }
 
+// Returns the tables that a class with these arguments would have. The names of fields have commas between them.
+Result<std::vector<store::TableRef>> tables_in(std::map<std::string_view, std::string> &arguments) {
+    const auto fields = [](std::string_view rest) {
+        std::vector<std::string> names;
+        while (!rest.empty()) {
+            names.emplace_back(rest.substr(0, rest.find(',')));
+            rest.remove_prefix(std::min(names.back().size() + 1, rest.size()));
+        }
+        std::erase(names, "");
+        return names;
+    };
+    durable::Durability declared;
+    declared.row_lists = fields(arguments["lists"]);
+    declared.row_maps = fields(arguments["maps"]);
+    declared.publishes_state = arguments["state"] == "on";
+    return durable::tables_of(arguments["path"], declared);
+}
+
+Result<std::string> outcome_of_tables(const StateCommand &command, const std::string &url) {
+    Result<std::string> script = store::script_of_tables(url, command.tables);
+    if (script.ok() && command.json) {
+        return "{" + text_member("sql", script.value()) + "}";
+    }
+    return script;
+}
+
 Result<std::string> count_of_messages(const StateCommand &command, int64_t count) {
     if (count == 0 && command.id) {
         const std::string id = store::public_id({.id = command.id->first, .nonce = command.id->second});
@@ -488,6 +517,13 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     if (Status valid = needed == "system" ? Config().set("system.name", command.name) : Status(); !valid.ok()) {
         return Status(Code::INVALID, valid.message());
     }
+    if (command.verb == Verb::tables) {
+        Result<std::vector<store::TableRef>> tables = tables_in(values);
+        if (!tables.ok()) {
+            return Status(Code::INVALID, excerpt(command.path) + ": " + tables.status().message());
+        }
+        command.tables = std::move(tables.value());
+    }
     return command;
 }
 
@@ -559,6 +595,7 @@ Status StateCommand::request(store::Store &store, Result<std::string> &outcome) 
     case Verb::backup:
     case Verb::create:
     case Verb::copy:
+    case Verb::tables:
         break;
     }
     outcome = done;
@@ -566,6 +603,9 @@ Status StateCommand::request(store::Store &store, Result<std::string> &outcome) 
 }
 
 Result<std::string> StateCommand::run_at(const std::string &url, Nanos timeout) const {
+    if (verb == Verb::tables) {
+        return outcome_of_tables(*this, url);
+    }
     if (verb == Verb::copy) {
         Result<store::Copied> copied = store::copy_to_postgres(url, target, timeout);
         return copied.ok() ? outcome_of_copy(*this, copied.value()) : std::move(copied.status());

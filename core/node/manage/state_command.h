@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/store/store.h"
 
@@ -37,7 +38,8 @@ struct StateCommand {
         move,
         purge,
         fork,
-        copy
+        copy,
+        tables
     };
 
     // words: what follows "state". Errors: INVALID.
@@ -67,6 +69,7 @@ struct StateCommand {
     bool continues = false;  // an erasure, after after_key
     store::State state;      // for a put. A negative version keeps the stored one
     std::string schema;      // of that state; empty: unknown
+    std::vector<store::TableRef> tables;
 
   private:
     Status request(store::Store &store, Result<std::string> &outcome) const;

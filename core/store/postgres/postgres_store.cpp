@@ -7,6 +7,7 @@
 #include "core/base/lock_check.h"
 #include "core/base/random.h"
 #include "core/base/text.h"
+#include "core/store/definitions.h"
 #include "core/store/postgres/postgres_parts.h"
 #include "core/store/postgres/sql.h"
 #include "core/store/rules.h"
@@ -128,7 +129,8 @@ Result<std::unique_ptr<Store>> make_postgres_store(const std::string &setting, c
 std::string postgres_store_creation(const std::string &id, const std::string &system) {
     using namespace postgres_sql;
     const std::string files = std::string(schema_script) + claims_script + states_script + rows_script + tasks_script +
-                              messages_script + commit_script + admin_script + write_lock_script;
+                              messages_script + commit_script + admin_script + write_lock_script +
+                              postgres_definitions();
     return postgres_creation("store",
                              files + "CALL motet.initialize(" + pg_literal(id) + ", " + pg_literal(system) + ");\n",
                              postgres_store_formats());

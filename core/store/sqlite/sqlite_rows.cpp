@@ -5,6 +5,7 @@
 
 #include "core/base/text.h"
 #include "core/store/columns.h"
+#include "core/store/definitions.h"
 #include "core/store/keys.h"
 #include "core/store/sqlite/sql.h"
 
@@ -63,18 +64,11 @@ void SqliteRows::forget(const std::string &name) {
     file_.run(sqlite_sql::forget_clears, name);
 }
 
-const char *SqliteRows::definition_of(const Table &table) {
-    return sql(table.kind == Table::Kind::state  ? sqlite_sql::create_state_table
-               : table.kind == Table::Kind::list ? sqlite_sql::create_list_table
-                                                 : sqlite_sql::create_map_table,
-               table.name);
-}
-
 Status SqliteRows::check_table(const Table &table) {
     auto row = file_.query(sqlite_sql::fault_of_table, table.name, name_of(table.kind));
     return !row.next() ? Status()
                        : Status(Code::INVALID, table.name + ": " + printable(row.bytes("fault")) +
-                                                   (row.flag("needs_definition") ? definition_of(table) : ""));
+                                                   (row.flag("needs_definition") ? sqlite_definition_of(table) : ""));
 }
 
 Status SqliteRows::create_table(const Table &table) {
@@ -108,7 +102,7 @@ Status SqliteRows::create_table(const Table &table) {
     if (table.kind == Table::Kind::state) {
         file_.run(sqlite_sql::delete_marks, table.path);
     }
-    file_.run(definition_of(table));
+    file_.run(file_.keep(sqlite_definition_of(table)));
     const Status status = blame(table.name);
     return status.ok() ? check_table(table) : Status(Code::INVALID, status.message());
 }

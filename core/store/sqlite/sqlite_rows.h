@@ -37,7 +37,6 @@ class SqliteRows {
     bool is_noted(const Table &table);
     std::vector<Table> tables_of(const std::string &path);
     const char *sql(const char *text, const std::string &table, const std::string &target = {});
-    const char *definition_of(const Table &table);
     Status blame(const std::string &table);
     void rename_table(const Table &from, const Table &to);
     void forget(const std::string &name);

@@ -55,7 +55,7 @@ class SqliteStore final : public Store {
             file_.run("COMMIT");
             return;
         }
-        if (file_.number(sqlite_sql::count_schema) > 0) {
+        if (file_.number(sqlite_sql::count_schema) > 0 && file_.number(sqlite_sql::has_only_a_migration) == 0) {
             file_.fail({Code::INCOMPATIBLE,
                         printable(file_.path()) + " is the database of another program; give the store its own file"});
         } else if (has_existed_ || system.empty()) {

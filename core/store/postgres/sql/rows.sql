@@ -1,4 +1,5 @@
--- The public tables, which hold the rows of entities and their published states.
+-- The public tables, which hold the rows of entities and their published states. motet.definition_of() returns
+-- the statement that creates one, and is made of tables.sql.
 --
 -- Keys, ids and JSON arrive as bytea in UTF-8. So one that the encoding of the database lacks fails only where it is
 -- written. A list has the digits of its numbers as ids.
@@ -45,14 +46,6 @@ CREATE FUNCTION motet.forget_table(its_name text) RETURNS void LANGUAGE sql AS $
     DELETE FROM motet.row_tables WHERE name = its_name;
     DELETE FROM motet.row_counters WHERE name = its_name;
     DELETE FROM motet.row_clears WHERE name = its_name $$;
-
-CREATE FUNCTION motet.definition_of(name text, kind text) RETURNS text STABLE
-    RETURN format('CREATE TABLE motet.%I (key text COLLATE "C", %s) '
-        'WITH (toast_tuple_target = 8160, vacuum_truncate = off, fillfactor = %s)', name, CASE kind
-            WHEN 'state' THEN 'value jsonb, PRIMARY KEY (key)'
-            WHEN 'list' THEN 'id bigint, value jsonb, data bytea, PRIMARY KEY (key, id)'
-            ELSE 'id text COLLATE "C", value jsonb, data bytea, PRIMARY KEY (key, id)' END,
-        CASE kind WHEN 'list' THEN 100 ELSE 70 END);
 
 -- Returns a table and all its partitions. Unlike pg_partition_tree(), it takes no lock.
 CREATE FUNCTION motet.with_partitions(name text) RETURNS oid[] LANGUAGE plpgsql STABLE AS $$

@@ -6,6 +6,11 @@ PRAGMA application_id;
 -- name: count_schema()
 SELECT count(*) FROM sqlite_master;
 
+-- name: has_only_a_migration()
+-- A migration tool can create the public tables, and its own, before the first node creates the store.
+SELECT 1 FROM sqlite_master WHERE type = 'table' AND name GLOB 'rows_*'
+    AND NOT EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'store');
+
 -- name: insert_store(id, system)
 INSERT INTO store (id, system, last_message, revision) VALUES (:id, :system, 0, 1);
 
