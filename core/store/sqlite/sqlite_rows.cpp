@@ -163,11 +163,30 @@ Status SqliteRows::erase_row(const Table &table, const std::string &key, const s
     return remains ? skipped_by_trigger(table, "deletion") : blame(table.name);
 }
 
+// A later deletion would miss a row that a trigger has given another key or id, and a read would return other data.
+Status SqliteRows::check_written(std::span<const RowChange *const> rows) {
+    const Table &table = *rows[0]->table;
+    const bool is_state = table.kind == Table::Kind::state;
+    const char *const find = sql(is_state ? sqlite_sql::has_state_row : sqlite_sql::has_row_with_data, table.name);
+    for (const RowChange *each : rows) {
+        const std::string key = sql_key(each->key), id = sql_id(each->id);
+        if ((is_state ? file_.number(find, key) : file_.number(find, key, id, SqliteFile::Blob{each->row->data})) ==
+            0) {
+            return !file_.is_ok()
+                       ? blame(table.name)
+                       : Status(Code::REFUSAL, table.name + ": a trigger has changed the key, id or data of a row; let "
+                                                            "it change only value and your own columns");
+        }
+    }
+    return {};
+}
+
 // rows: of one table.
 Status SqliteRows::change(RowWrite::Action action, std::span<const RowChange *const> rows) {
     const Table &table = *rows[0]->table;
     const bool is_state = table.kind == Table::Kind::state;
     const char *const put = sql(is_state ? sqlite_sql::put_state_row : sqlite_sql::put_row, table.name);
+    const int64_t before = file_.number(sqlite_sql::count_changes);
     for (const RowChange *each : rows) {
         const std::string key = sql_key(each->key), id = sql_id(each->id);
         if (action == RowWrite::Action::erase) {
@@ -179,7 +198,9 @@ Status SqliteRows::change(RowWrite::Action action, std::span<const RowChange *co
             return file_.is_ok() ? skipped_by_trigger(table, "write") : blame(table.name);
         }
     }
-    return {};
+    const bool has_trigger_written =
+        action == RowWrite::Action::put && file_.number(sqlite_sql::count_changes) > before + std::ssize(rows);
+    return has_trigger_written ? check_written(rows) : Status();
 }
 
 Status SqliteRows::write(const RowChanges &changes, Millis now) {

@@ -42,6 +42,7 @@ class SqliteRows {
     void forget(const std::string &name);
     Status clear(const Clear &clear);
     Status erase_row(const Table &table, const std::string &key, const std::string &id);
+    Status check_written(std::span<const RowChange *const> rows);
     Status change(RowWrite::Action action, std::span<const RowChange *const> rows);
     Status clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,
                        int64_t most);

@@ -332,6 +332,40 @@ TEST_P(StoreTables, TriggerThatSkipsARowRefusesTheBatch) {
     write({.clears = {{kPath, "b"}}, .rows = {{lines, "a", 9}}});  // there is nothing to skip
 }
 
+TEST_P(StoreTables, TriggerThatChangesAKeyAnIdOrTheDataRefusesTheBatch) {
+    const auto add_trigger = [&](const std::string &name, const std::string &column, const std::string &value,
+                                 bool is_before) {
+        const std::string update = "UPDATE " + std::string(is_postgres ? "motet." : "") + name + " SET " + column +
+                                   " = " + value + " WHERE key = new.key;";
+        sql(is_postgres ? "DROP FUNCTION IF EXISTS change CASCADE; CREATE FUNCTION change() RETURNS trigger LANGUAGE "
+                          "plpgsql AS $$BEGIN " +
+                              (is_before ? "new." + column + " := " + value + ";" : update) +
+                              " RETURN new; END$$; CREATE TRIGGER change " + (is_before ? "BEFORE" : "AFTER") +
+                              " INSERT ON " + name + " FOR EACH ROW EXECUTE FUNCTION change()"
+                        : "DROP TRIGGER IF EXISTS change; CREATE TRIGGER change AFTER INSERT ON " + name + " BEGIN " +
+                              update + " END");
+    };
+    const std::string error =
+        ": a trigger has changed the key, id or data of a row; let it change only value and your own columns";
+    for (const bool is_before : {false, true}) {  // SQLite has only one way
+        for (const RowChange &row : {put(lines, "a", 1, "x"), put(members, "a", "m", "x")}) {
+            for (const std::string column : {"key", "id", "data"}) {
+                add_trigger(row.table->name, column, "'7'", is_before);
+                EXPECT_EQ(rejection({.rows = {row}}), "REFUSAL " + row.table->name + error) << column;
+            }
+        }
+        add_trigger(state->name, "key", "'7'", is_before);
+        EXPECT_EQ(rejection({.rows = {publish("a", "x")}}), "REFUSAL rows_accounts" + error);
+    }
+    for (const RowChanges &changes : {RowChanges{.rows = {put(lines, "a", 1, ""), put(lines, "\xff", 2, "x")}},
+                                      {.rows = {put(members, "a", "010", "x")}},
+                                      {.rows = {publish("a", "x")}}}) {
+        add_trigger(changes.rows[0].table->name, "value", "'7'", false);
+        write(changes);
+        EXPECT_EQ(sql("SELECT DISTINCT value FROM " + changes.rows[0].table->name), "7");
+    }
+}
+
 TEST_P(StoreTables, LongClearThatAForeignKeyRefusesIsUndoneWhole) {
     constexpr int64_t kRows = 2 * Clear::kMaxCleared + 1;
     fill("a", kRows);

@@ -196,6 +196,24 @@ BEGIN
     END IF;
 END $$;
 
+-- A later deletion would miss a row that a trigger has given another key or id, and a read would return other data. So
+-- this reads the rows back if the table or a partition can have a trigger. RETURNING would miss what AFTER triggers do.
+CREATE FUNCTION motet.check_written(w motet.row_write) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    differs bool;
+BEGIN
+    IF (SELECT relhastriggers OR relhassubclass FROM pg_class WHERE oid = to_regclass('motet.' || quote_ident(w.name))) THEN
+        EXECUTE format('SELECT EXISTS (SELECT FROM unnest($1, $2, $3) own(key, id, data) WHERE (SELECT ' || CASE w.kind
+                WHEN 'state' THEN 'true FROM motet.%I t WHERE'
+                ELSE 't.data IS NOT DISTINCT FROM own.data FROM motet.%I t WHERE t.id = motet.text_of(own.id)::%s AND' END
+                || ' t.key = motet.text_of(own.key)) IS NOT TRUE)', w.name, motet.type_of_id(w.kind))
+            INTO differs USING w.keys, w.ids, w.all_data;
+    END IF;
+    IF differs THEN
+        RAISE 'a trigger has changed the key, id or data of a row; let it change only value and your own columns';
+    END IF;
+END $$;
+
 CREATE FUNCTION motet.change_rows(w motet.row_write) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     keys bytea[] := w.keys;  -- a field finds an element only by passing over those before it
@@ -231,6 +249,7 @@ BEGIN
     IF changed < cardinality(keys) THEN
         RAISE 'a trigger has skipped the write of a row; let it raise an error instead';
     END IF;
+    PERFORM motet.check_written(w);
 END $$;
 
 -- A deferred constraint would fail in COMMIT, where its error cannot be told from others. The detail of an error can quote

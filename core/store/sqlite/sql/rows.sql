@@ -30,6 +30,10 @@ FROM sqlite_master WHERE name = :name AND type = 'table' AND (
 -- name: has_delete_trigger(name)
 SELECT 1 FROM sqlite_master WHERE type = 'trigger' AND tbl_name = :name COLLATE NOCASE AND sql LIKE '%delete%';
 
+-- name: count_changes()
+-- Unlike the count of one statement, this includes the changes of triggers.
+SELECT total_changes();
+
 -- name: is_referenced(name)
 SELECT 1 FROM sqlite_master other, pragma_foreign_key_list(other.name) reference
 WHERE other.type = 'table' AND reference."table" = :name COLLATE NOCASE;
@@ -127,6 +131,9 @@ DELETE FROM @table WHERE key = :key AND id = :id;
 
 -- name: has_row(key, id)
 SELECT 1 FROM @table WHERE key = :key AND id = :id;
+
+-- name: has_row_with_data(key, id, data)
+SELECT 1 FROM @table WHERE key = :key AND id = :id AND data IS :data;
 
 -- name: clear_rows(name, key, is_list, through, spared, most)
 DELETE FROM @table WHERE key = :key AND id IN (SELECT id FROM @table
