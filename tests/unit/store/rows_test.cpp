@@ -486,6 +486,26 @@ TEST_P(RowsInPostgres, TableThatCanLoseAWriteIsRefused) {
     EXPECT_EQ(all(lines, "a"), "1 2");
 }
 
+// The test has no Citus, but only the columns of its catalog that Motet reads.
+TEST_P(RowsInPostgres, TableThatCitusHasDistributedIsRefused) {
+    sql("SET allow_system_table_mods = on; CREATE TABLE pg_catalog.pg_dist_partition "
+        "(logicalrelid regclass, partmethod \"char\", colocationid int, repmodel \"char\")");
+    const auto distribute = [&](const std::string &name, const std::string &how) {
+        sql("DELETE FROM pg_dist_partition; INSERT INTO pg_dist_partition VALUES ('" + name + "', " + how + ")");
+    };
+    for (const char *how : {"'h', 1, 's'", "'n', 0, 't'", "'n', 2, 's'"}) {  // by hash, as a reference, with its schema
+        distribute(lines->name, how);
+        EXPECT_TRUE(
+            fails(store->queries().create_tables({&lines, 1}), "rows_accounts_lines: Citus has distributed it"));
+    }
+    EXPECT_TRUE(store->commits().claim(claims, 0).ok()) << "other classes run";
+    distribute(lines->name, "'n', 0, 's'");
+    EXPECT_TRUE(store->queries().create_tables({&lines, 1}).ok()) << "it is on the coordinator";
+    distribute("states", "'h', 1, 's'");
+    EXPECT_TRUE(fails(store->commits().claim(claims, 0), "Citus has distributed motet.states"));
+    sql("SET allow_system_table_mods = on; DROP TABLE pg_catalog.pg_dist_partition");
+}
+
 // A superuser is above all policies, so the store gets the rights of an ordinary owner.
 TEST_P(RowsInPostgres, PolicyThatAppliesToMotetFailsEachRequest) {
     fill("a", 2);

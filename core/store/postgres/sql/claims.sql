@@ -42,6 +42,7 @@ DECLARE
     c motet.new_claim;
 BEGIN
     CALL motet.enter();
+    PERFORM motet.check_not_distributed();
     IF EXISTS (SELECT FROM unnest(wanted) w WHERE motet.count_of(w.path) IS DISTINCT FROM w.count) THEN
         LOCK motet_private.write_lock IN EXCLUSIVE MODE;
     END IF;

@@ -75,6 +75,8 @@ DECLARE
 BEGIN
     PERFORM motet.check_policies(t.name);
     fault := coalesce(
+        CASE WHEN tree && motet.distributed_tables()
+            THEN 'Citus has distributed it, so a confirmed row could stay invisible; use undistribute_table()' END,
         (SELECT format('%s is %s, in which a write can get lost; use an ordinary table', relname,
                 CASE WHEN relkind IN ('r', 'p') THEN 'an unlogged table' WHEN relkind = 'f' THEN 'a foreign table' ELSE 'a view' END)
             FROM pg_class WHERE oid = ANY (tree) AND (relkind NOT IN ('r', 'p') OR relpersistence <> 'p') LIMIT 1),

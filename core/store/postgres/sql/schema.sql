@@ -215,6 +215,29 @@ BEGIN
     RETURN (SELECT count FROM motet.claims WHERE path = wanted LIMIT 1);
 END $$;
 
+-- Returns the tables that Citus keeps on other servers, where a row can become visible later than its commit is
+-- confirmed. The catalog also has the tables that Citus only manages, and leaves on the coordinator.
+CREATE FUNCTION motet.distributed_tables() RETURNS oid[] LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF to_regclass('pg_catalog.pg_dist_partition') IS NULL THEN
+        RETURN '{}';
+    END IF;
+    RETURN ARRAY(SELECT logicalrelid::oid FROM pg_catalog.pg_dist_partition
+        WHERE partmethod <> 'n' OR repmodel = 't' OR colocationid <> 0);
+END $$;
+
+-- It leaves out the public tables, because each of those stops only its own class.
+CREATE FUNCTION motet.check_not_distributed() RETURNS void LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    distributed oid[] := motet.distributed_tables();
+    its_name name;
+BEGIN
+    FOR its_name IN SELECT relname FROM pg_class WHERE oid = ANY (distributed) AND relnamespace = 'motet'::regnamespace
+            AND NOT starts_with(relname, 'rows_') AND NOT relispartition LOOP
+        RAISE 'Citus has distributed motet.%, so a confirmed change could stay invisible; use undistribute_table()', its_name;
+    END LOOP;
+END $$;
+
 -- Each write is a procedure that begins with this call and commits by itself. So the server never holds a lock while it
 -- waits for a client, which may be stopped or cut off. This sets what the defaults of the server must not change.
 --
