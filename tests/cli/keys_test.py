@@ -159,6 +159,30 @@ class OfEachStore:
         self.assertIn("name the tables", await self.output(*command, at=scheme, code=2))
         self.assertIn("more than 63 bytes", await self.output(*command, "--map", "x" * 60, at=scheme, code=1))
 
+    async def test_each_wait_for_a_refused_table_names_the_reason(self):
+        await self.direct("state", "create", "shop")
+        self.sql("CREATE TABLE rows_orders_tags (key text)")
+        self.sql("CREATE TABLE rows_registers (key text)")
+        await self.host()
+        self.system.host(motet.durable(Register, publish_state=True))
+        reason = "does not run, because one of its tables cannot be used: {}: it needs the columns"
+        with self.assertRaisesRegex(motet.Error, "/user/orders " + reason.format("rows_orders_tags")) as refusal:
+            await self.system.cluster.wait_up(PATIENCE)
+        self.assertEqual(refusal.exception.code, motet.Code.INVALID_STATE)
+
+        async def until_a_timeout_names(table, send, method):
+            await self.expect(reason.format(table), lambda: send(method(), timeout=0.5))
+
+        for system in self.system, await self.start("b", self.system):
+            order, register = system.entity(Order, "ada"), system.entity(Register, "ada")
+            await until_a_timeout_names("rows_orders_tags", motet.call, order.notes)
+            await until_a_timeout_names("rows_registers", motet.call, register.read)
+            await until_a_timeout_names("rows_registers", motet.post, register.read)
+        self.sql("DROP TABLE rows_orders_tags")
+        self.sql("DROP TABLE rows_registers")
+        await self.expect("None", self.system.cluster.wait_up)
+        self.assertEqual(await motet.call(order.add(1), timeout=PATIENCE), 1)
+
     async def test_a_view_has_all_parts_of_a_key(self):
         await self.host()
         await self.make_busy("ada", "ada@example.org")

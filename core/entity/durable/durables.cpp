@@ -160,7 +160,8 @@ Status Durables::wait_for_tables(Nanos timeout) {
     const std::shared_ptr<const Layout> layout = queue_.first_unprepared();
     lock.unlock();
     if (!layout) {
-        return {};
+        const auto refusals = queue_.refusals();
+        return refusals.empty() ? Status() : Status(Code::INVALID_STATE, refusals.begin()->second);
     }
     const std::string trouble = hindrance();
     return {Code::TIMEOUT,

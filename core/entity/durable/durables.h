@@ -45,7 +45,8 @@ class Durables final : public Extension {
     // (this node uses no store), QUEUE_FULL, CLOSED.
     Status post(Job job);
 
-    // Waits until the tables of all that this node hosts exist. Negative: no limit. Errors: TIMEOUT, CLOSED.
+    // Waits until the tables of all that this node hosts exist. Negative: no limit. Errors: TIMEOUT, CLOSED,
+    // INVALID_STATE if one is refused.
     Status wait_for_tables(Nanos timeout);
 
     // Creates an actor that serves tasks. Errors: those of open(), and of TaskServer::spawn().

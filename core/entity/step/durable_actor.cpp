@@ -481,6 +481,7 @@ std::string DurableActor::describe_wait(bool in_detail) const {
         return outer_gate_->describe_wait(in_detail);
     }
     const StoreReport report = queue_.report();
+    const std::string refusal = queue_.refusals()[id.path];
     const bool is_held_up =
         queue_.is_full(id.path) || ((!posts_.is_empty() || posts_.is_expected()) && !report.error.empty());
     const std::lock_guard lock(open_.mutex);
@@ -495,6 +496,7 @@ std::string DurableActor::describe_wait(bool in_detail) const {
     const bool is_locked_out = open_.output.is_locked_out(now) && wait != report.waits.end();
     const std::string why = !report.error.empty()                  ? report.error
                             : is_locked_out                        ? wait->describe(now)
+                            : !refusal.empty()                     ? refusal
                             : report.tables.actor.group == id.path ? report.tables.text
                             : open_.phase() == Phase::loading      ? report.jobs.recent(now)
                                                                    : "";

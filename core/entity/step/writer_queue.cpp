@@ -51,6 +51,7 @@ void WriterQueue::add_layout(std::shared_ptr<const Layout> layout) {
         if (needs_tables) {
             unprepared_.push_back(layout);
         }
+        refusals_.erase(layout->path);
         layouts_[layout->path].swap(layout);
     }
     if (needs_tables) {
@@ -66,6 +67,16 @@ std::shared_ptr<const Layout> WriterQueue::first_unprepared() const {
 void WriterQueue::note_prepared(const std::shared_ptr<const Layout> &layout) {
     const std::lock_guard lock(mutex_);
     std::erase(unprepared_, layout);
+}
+
+bool WriterQueue::set_refusal(const std::string &path, const std::string &text) {
+    const std::lock_guard lock(mutex_);
+    return text.empty() ? refusals_.erase(path) > 0 : std::exchange(refusals_[path], text) != text;
+}
+
+std::map<std::string, std::string> WriterQueue::refusals() const {
+    const std::lock_guard lock(mutex_);
+    return refusals_;
 }
 
 std::shared_ptr<const Layout> WriterQueue::find_layout(std::string_view path) const {

@@ -86,6 +86,11 @@ class WriterQueue {
     std::shared_ptr<const Layout> first_unprepared() const;
     void note_prepared(const std::shared_ptr<const Layout> &layout);
 
+    // By path: a sentence that says why the last check has refused one of its tables. An empty text removes it.
+    // set_refusal() returns whether that is news.
+    bool set_refusal(const std::string &path, const std::string &text);
+    std::map<std::string, std::string> refusals() const;
+
     void add_unconfirmed(int64_t bytes) { unconfirmed_.fetch_add(bytes, std::memory_order_relaxed); }
     bool is_full(const std::string &path) const {
         return unconfirmed_.load(std::memory_order_relaxed) >= kMaxUnconfirmed && has_no_room_for(path);
@@ -133,6 +138,7 @@ class WriterQueue {
     std::map<std::string, std::shared_ptr<const Layout>, std::less<>> layouts_ MOTET_GUARDED_BY(mutex_);
     std::vector<std::shared_ptr<const Layout>> unprepared_ MOTET_GUARDED_BY(mutex_);
     std::map<std::string, int64_t> set_aside_ MOTET_GUARDED_BY(mutex_);
+    std::map<std::string, std::string> refusals_ MOTET_GUARDED_BY(mutex_);
     StoreReport report_ MOTET_GUARDED_BY(mutex_);
 };
 

@@ -135,7 +135,17 @@ void TableUpkeep::add_creation(Jobs &jobs, const Layout &layout, std::function<S
                          ": it was dropped, and its rows are lost unless you restore them from a backup");
                  }
                  Status &status = dropped.status();
-                 return status.ok() || status.code() == Code::INVALID ? then(std::move(status)) : std::move(status);
+                 if (!status.ok() && status.code() != Code::INVALID) {
+                     return std::move(status);
+                 }
+                 const std::string refusal =
+                     status.ok()
+                         ? ""
+                         : asked.path + " does not run, because one of its tables cannot be used: " + status.message();
+                 if (queue_.set_refusal(asked.path, refusal) && !status.ok()) {
+                     system_.log().error(refusal);
+                 }
+                 return then(std::move(status));
              });
 }
 
@@ -146,24 +156,19 @@ void TableUpkeep::prepare_tables(Jobs &jobs, WriterQueue &queue) {
             prepare_tables(jobs, queue);
             return Status();
         });
+    } else if (const Nanos now = system_.clock().mono(); now >= recheck_at_) {
+        recheck_at_ = now + kSecond;
+        for (const auto &[path, text] : queue.refusals()) {
+            add_creation(jobs, *queue.find_layout(path), [](Status) { return Status(); });
+        }
     }
 }
 
 Status TableUpkeep::create_tables(Jobs &jobs, const Layout &layout, const std::function<Status(bool)> &then) {
     if (layout.tables.empty()) {
-        conflicts_.erase(layout.path);
         return then(true);
     }
-    add_creation(jobs, layout, [this, path = layout.path, then](Status created) {
-        if (created.ok()) {
-            conflicts_.erase(path);
-        } else if (const std::string text =
-                       path + " does not run, because one of its tables cannot be used: " + created.message();
-                   std::exchange(conflicts_[path], text) != text) {
-            system_.log().error(text);
-        }
-        return then(created.ok());
-    });
+    add_creation(jobs, layout, [then](Status created) { return then(created.ok()); });
     return {};
 }
 
@@ -309,8 +314,8 @@ Problem TableUpkeep::problem() const {
     const auto about = [](const store::ActorId &actor, const std::string &text) {
         return Problem{ProblemKind::store, text, id_in_console(actor)};
     };
-    if (!conflicts_.empty()) {
-        return about({conflicts_.begin()->first, ""}, conflicts_.begin()->second);
+    if (const auto refusals = queue_.refusals(); !refusals.empty()) {
+        return about({refusals.begin()->first, ""}, refusals.begin()->second);
     }
     for (const auto &[actor, clearing] : clears_) {
         if (!clearing.stuck.why.empty()) {

@@ -18,10 +18,10 @@ namespace motet::durable {
 
 class TableUpkeep {
   public:
-    explicit TableUpkeep(System &system) : system_(system) {}
+    TableUpkeep(System &system, WriterQueue &queue) : system_(system), queue_(queue) {}
 
-    // Creates the tables of the paths that this node has just begun to host, even if it never gets a partition. Only a
-    // claim reports that they cannot be created.
+    // Creates the tables of the paths that this node has just begun to host, even if it never gets a partition. For the
+    // same reason it checks refused tables again each second.
     void prepare_tables(Jobs &jobs, WriterQueue &queue);
 
     // Precedes each claim, so that a restored or dropped table comes back. `then` gets false if the path must not be
@@ -101,7 +101,8 @@ class TableUpkeep {
     std::string form_of(const Layout &layout) const;
 
     System &system_;
-    std::map<std::string, std::string> conflicts_;  // by path: why one of its tables cannot be used
+    WriterQueue &queue_;
+    Nanos recheck_at_ = 0;
     bool needs_list_ = false;
     std::map<store::ActorId, Clearing> clears_;
     std::map<std::string, Fill> fills_;  // by path

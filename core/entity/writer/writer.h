@@ -79,7 +79,7 @@ class Writer {
 
     Partitions partitions_{queue_};
     Readers readers_{queue_.faults()};
-    TableUpkeep upkeep_{system_};
+    TableUpkeep upkeep_{system_, queue_};
     Fence fence_{system_, link_.store.commits(), link_.report, partitions_, upkeep_};
     Round round_{partitions_.all(), jobs_, fence_.last(), fence_.repairs()};
     PathWatch paths_{system_, link_.store.commits(), link_.report.name};

@@ -124,7 +124,8 @@ class Cluster:
         """Waits until this node is up and may act (see `quorum_lease`), and the tables of the rows that it hosts exist.
 
         If the node is up but may not act yet, the call waits for that too, but at most 2 s longer. Raises
-        motet.TimeoutError after timeout seconds, or the reason if the cluster refused the node.
+        motet.TimeoutError after timeout seconds, or the reason if the cluster refused the node or a table cannot be
+        used.
         """
         deadline = asyncio.get_running_loop().time() + timeout
         while True:

@@ -68,8 +68,9 @@ public final class Cluster {
      * call waits for that too, but at most 2 s longer. It also waits until the tables of the rows that this node
      * hosts exist. Do not call it in a handler.
      *
-     * <p>Fails with a {@link MotetException.Timeout} after this time, and at once if the cluster refuses the node or
-     * its system closes. An interrupt ends the wait with a {@link java.util.concurrent.CancellationException}.
+     * <p>Fails with a {@link MotetException.Timeout} after this time, and at once if the cluster refuses the node, a
+     * table cannot be used, or the system closes. An interrupt ends the wait with a
+     * {@link java.util.concurrent.CancellationException}.
      */
     public void waitUp(Duration timeout) {
         if (!Wait.until(this::isUp, timeout)) {
