@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -39,6 +40,7 @@ struct Inspection {
     std::string system;  // to which the store belongs
     std::vector<DueOfPath> paths = {};
     std::optional<OldestSnapshot> snapshot = {};
+    std::map<std::string, std::string> faulty_tables = {};  // by name: why create_tables() would refuse it
 };
 
 }  // namespace motet::store

@@ -208,6 +208,15 @@ class Incidents:
             await shop("ada").say(str(number))
         await self.gone()
 
+    async def test_an_unsafe_addition_to_a_table_of_a_running_class(self):
+        await self.shops()
+        table = f"{self.schema}rows_shops_lines"
+        await self.session("CREATE TABLE users (name text PRIMARY KEY)")
+        await self.session(f"ALTER TABLE {table} ADD author text REFERENCES users ON DELETE CASCADE")
+        await self.find("store", "no longer safe to use: rows_shops_lines: its foreign key", "/user/shops")
+        await self.session(f"ALTER TABLE {table} DROP author")
+        await self.gone()
+
     async def test_a_constraint_stops_the_filling_of_a_table(self):
         system, shop = await self.shops(publish_state=True)
         await self.session(f"CREATE UNIQUE INDEX one ON {self.schema}rows_shops ((value->>'visits'))")

@@ -44,6 +44,23 @@ Result<Inspected> inspect_and_load(store::StoreQueries &store, const InspectionQ
     return all;
 }
 
+// Only a claim checks the tables, so a class goes on beside an addition that is made later. A path that a claim has
+// refused is a problem already.
+void judge_tables(const WriterQueue &queue, const std::map<std::string, std::string> &faults, StoreReport &report) {
+    for (const std::shared_ptr<const Layout> &layout : queue.layouts()) {
+        for (const store::TableRef &table : layout->tables) {
+            if (faults.contains(table->name) && layout->can_run && !queue.refusals().contains(layout->path)) {
+                report.findings.push_back({ProblemKind::store,
+                                           layout->path +
+                                               " cannot start again or move to another node, because one of its tables "
+                                               "is no longer safe to use: " +
+                                               faults.at(table->name),
+                                           id_in_console({layout->path, ""})});
+            }
+        }
+    }
+}
+
 }  // namespace
 
 bool Surveyor::is_due(const Pace &pace, Nanos longer_if_idle) const {
@@ -164,6 +181,7 @@ void Surveyor::inspect(Pass pass, std::vector<std::string> paths, Nanos begin) {
         pass.report.findings.clear();
         judge_paths(query.paths, found.value().inspection.paths, pass.report);
         judge_snapshot(found.value().inspection.snapshot, pass.report);
+        judge_tables(queue_, found.value().inspection.faulty_tables, pass.report);
         // One slow answer must not end the search for long, since it may only have waited for a lock.
         const Nanos pause = std::min(system_.clock().mono() - begin, kSecond) * kPauseForItsTime;
         inspection_ = {begin + 10 * kSecond, begin + pause};

@@ -62,6 +62,11 @@ Status pg_inspect(PostgresConnection &connection, std::span<const std::string> p
     for (size_t i = 0; status.ok() && i < readable.size(); ++i) {
         status = connection.run(readable[i], {}, on_holder);
     }
+    if (status.ok()) {
+        status = connection.run(postgres_sql::faulty_tables, {}, [&](const PgRow &row) {
+            found.faulty_tables[row.bytes("name")] = printable(row.view("fault"));
+        });
+    }
     if (!status.ok() || paths.empty()) {
         return status;
     }

@@ -141,7 +141,9 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
     }
 
     Result<Inspection> inspect(std::span<const std::string> paths, Millis now) override {
-        return file_.finish(sqlite_inspect(file_, paths, now));
+        Inspection found = sqlite_inspect(file_, paths, now);
+        found.faulty_tables = rows_.faulty_tables();
+        return file_.finish(std::move(found));
     }
 
     Result<std::vector<Holder>> find_blockers() override { return sqlite_blockers(file_.path()); }

@@ -71,6 +71,17 @@ Status SqliteRows::check_table(const Table &table) {
                                                    (row.flag("needs_definition") ? sqlite_definition_of(table) : ""));
 }
 
+std::map<std::string, std::string> SqliteRows::faulty_tables() {
+    std::map<std::string, std::string> faults;
+    for (auto rows = file_.query(sqlite_sql::public_tables); rows.next();) {
+        const Table table{"", "", rows.bytes("name"), kind_named(rows.bytes("kind"))};
+        if (const Status fault = check_table(table); !fault.ok()) {
+            faults[table.name] = fault.message();
+        }
+    }
+    return faults;
+}
+
 Status SqliteRows::create_table(const Table &table) {
     if (has_table(table)) {
         return check_table(table);

@@ -16,6 +16,7 @@ class SqliteRows {
     bool has_table(const Table &table);
     std::vector<FormerTable> former_tables(const std::string &path);
     Status check_table(const Table &table);
+    std::map<std::string, std::string> faulty_tables();  // see Inspection
     Status create_table(const Table &table);
 
     Status write(const RowChanges &changes, Millis now);

@@ -418,6 +418,22 @@ TEST_P(StoreTables, TableOfAMigrationIsAdoptedOnlyIfItFits) {
     must(store->queries().create_tables({&items, 1}));
 }
 
+TEST_P(StoreTables, InspectionFindsAnAdditionThatAClaimWouldRefuse) {
+    const auto faults = [&] { return must(store->queries().inspect({}, 0)).faulty_tables; };
+    sql("DROP TABLE rows_accounts");
+    EXPECT_TRUE(faults().empty());
+    sql("CREATE TABLE users (name text PRIMARY KEY);"
+        "ALTER TABLE rows_accounts_lines ADD author text REFERENCES users ON DELETE CASCADE");
+    PostgresConnection user(url, 300 * kSecond);
+    if (is_postgres) {
+        must(user.open());
+        must(user.run_script("BEGIN; LOCK motet.rows_accounts_lines, motet.rows_accounts_team_members"));
+    }
+    const Status refusal = store->queries().create_tables({&lines, 1});
+    EXPECT_TRUE(fails(refusal, "behind their entity"));
+    EXPECT_EQ(faults(), (std::map<std::string, std::string>{{lines->name, refusal.message()}}));
+}
+
 TEST_P(StoreTables, DroppedTableIsInvalidUntilItIsCreatedAgain) {
     fill("a", Clear::kMaxCleared + 1);
     write({.clears = {{kPath, "a", lines->name}}, .rows = {publish("a", "x")}, .published = {{kPath, 0, "form"}}});

@@ -14,6 +14,9 @@ SELECT oldest.* FROM unnest(:paths::text[]) WITH ORDINALITY wanted(its_path, pla
     ORDER BY since LIMIT 1) oldest ON true
 ORDER BY place;
 
+-- name: faulty_tables()
+SELECT its_name AS name, fault FROM motet.faulty_tables();
+
 -- name: system_and_rights()
 -- An administrator can revoke the views below, and an error would cost the node its connection.
 SELECT system,

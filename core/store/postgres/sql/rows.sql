@@ -99,6 +99,24 @@ EXCEPTION WHEN insufficient_privilege THEN
     RAISE '%: %', t.name, SQLERRM USING ERRCODE = 'MT003';
 END $$;
 
+-- Returns the tables that no longer pass that check. It waits for no lock, because it reads only the catalog.
+CREATE FUNCTION motet.faulty_tables() RETURNS TABLE (its_name text, fault text) LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+    t motet.row_table;
+BEGIN
+    FOR t IN SELECT name, path, collection, kind FROM motet.row_tables WHERE motet.has_table(name) ORDER BY name LOOP
+        BEGIN
+            PERFORM motet.check_table(t);
+        EXCEPTION WHEN SQLSTATE 'MT003' THEN
+            its_name := t.name;
+            fault := SQLERRM;
+            RETURN NEXT;
+        WHEN undefined_table THEN  -- it was dropped just now
+        END;
+    END LOOP;
+END $$;
+
 CREATE FUNCTION motet.create_table(t motet.row_table) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     other motet.row_tables;
