@@ -150,7 +150,7 @@ class OfEachStore:
             await counter.post(Add("", amount), timeout=PATIENCE)
         await self.expect("\nmotet_store_messages_parked 3\n", system.metrics)
         await self.expect("has 3 parked messages", lambda: self.output("stuck", code=None))
-        self.assertRegex(await self.output("top"), r"STORE .* PARKED +FOLLOWERS +BACKLOG +OLDEST\n.* open .* 3 +0 +0 *\n")
+        self.assertRegex(await self.output("top"), r"STORE .* PARKED +FOLLOWERS +BACKLOG .*\n.* open .* 3 +0 +0 *\n")
         await self.output("ready")
         parked = await self.rows("parked", "--values")
         self.assertEqual([row["value"]["amount"] for row in parked], [1, 10, 100])

@@ -1,6 +1,6 @@
 // FollowerCounts has the number of followers of each key that this node hosts. The writer keeps it up to date, and the
 // console and the metrics read it without waiting for the writer. Any thread can use it.
-// Knows: keys and numbers. Must never know: what is followed, or by whom.
+// Knows: keys and numbers. Must never know: what is followed, or its followers.
 #pragma once
 
 #include <map>

@@ -54,7 +54,7 @@ class SetAside {
         Line *line = nullptr;                 // that of the first step
         std::list<Waiter *>::iterator place;  // in one of its lists
         bool has_failed = false;              // this and all below: about that step alone
-        int32_t errors = 0;                   // without those that blame nobody
+        int32_t errors = 0;                   // without those that blame no step
         Nanos first_error = 0;
         Nanos retry_at = 0;
     };

@@ -30,12 +30,12 @@ class JobsTest : public testing::Test {
     Texts taken;
 };
 
-TEST_F(JobsTest, AnErrorOfTheStoreDropsTheLaterJobsOfItsRun) {
+TEST_F(JobsTest, AnErrorOfTheStoreFailsTheLaterJobsOfItsRun) {
     jobs.add(job("first", "follower"));
     jobs.add(job("bad"));
     jobs.add(job("last"));
     EXPECT_EQ(jobs.run_all(*connection).code(), Code::IO);
-    EXPECT_EQ(taken, (Texts{"first", "failed"}));
+    EXPECT_EQ(taken, (Texts{"first", "failed", "failed", "failed"}));
     EXPECT_TRUE(jobs.is_empty());
 }
 
