@@ -344,11 +344,10 @@ class TYPE: ...
 %nothread motet_step_reject_state;
 %nothread motet_step_save;
 %nothread motet_step_delete_state;
-%nothread motet_step_state_origin;
+%nothread motet_step_must_load;
+%nothread motet_step_must_save;
 %nothread motet_step_post;
 %nothread motet_step_post_call;
-%nothread motet_step_outcome_type;
-%nothread motet_step_outcome;
 %nothread motet_step_cancel_reminder;
 %nothread motet_step_message_id;
 %nothread motet_step_attempt;

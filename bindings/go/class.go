@@ -32,6 +32,34 @@ type method struct {
 	call, reply registration
 	// send is the type of the last parameter of a stream; nil for any other method.
 	send reflect.Type
+	// sent is the struct of the parameters without Outcome, which the engine fills; nil if there is no such field.
+	sent reflect.Type
+}
+
+// callWith returns the message of a call. That of a method with an outcome is untyped, so it never goes past the engine's check.
+func (m *method) callWith(parameters reflect.Value) any {
+	if m.sent == nil {
+		return wrapped(m.call.goType, parameters)
+	}
+	sent := reflect.New(m.sent).Elem()
+	for i := 0; i < sent.NumField(); i++ {
+		sent.Field(i).Set(parameters.FieldByName(m.sent.Field(i).Name))
+	}
+	return Message{Type: m.call.name, Value: sent.Interface()}
+}
+
+// withoutOutcome returns the type for method.sent.
+func withoutOutcome(parameters reflect.Type) reflect.Type {
+	if _, found := parameters.FieldByName("Outcome"); !found {
+		return nil
+	}
+	var others []reflect.StructField
+	for _, field := range reflect.VisibleFields(parameters) {
+		if field.IsExported() && !field.Anonymous && field.Name != "Outcome" {
+			others = append(others, reflect.StructField{Name: field.Name, Type: field.Type, Tag: field.Tag})
+		}
+	}
+	return reflect.StructOf(others)
 }
 
 func newClass(wanted registration) (*class, error) {
@@ -89,6 +117,7 @@ func (c *class) addMethod(found reflect.Method) error {
 		}
 	}
 	m.call, m.reply = wrapper(name, in[1], ",inline"), wrapper(name+".reply", result, "value")
+	m.sent = withoutOutcome(in[1])
 	if result == typeFor[None]() {
 		m.reply = wrapper(name+".reply", result, ",inline")
 	}

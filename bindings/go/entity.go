@@ -118,7 +118,7 @@ func (e *Entity[T]) props(create func() T) (Props, *layout) {
 		return props, nil
 	}
 	lists, maps := l.collections()
-	return props.with(property.Set{}.Put("durable.row-lists", lists).Put("durable.row-maps", maps)), l
+	return props.with(property.Set{}.Put("class", e.class.name).Put("durable.row-lists", lists).Put("durable.row-maps", maps)), l
 }
 
 // orZero replaces nil by a function that creates the zero struct.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"reflect"
-	"strings"
 
 	"motet.dev/motet/internal/raw"
 )
@@ -53,7 +52,7 @@ func (r EntityRef[T]) invoke(expression, parameters any) invocation {
 	if err != nil {
 		return invocation{err: err}
 	}
-	return invocation{target: r.ref, method: m, message: wrapped(m.call.goType, reflect.ValueOf(parameters))}
+	return invocation{target: r.ref, method: m, message: m.callWith(reflect.ValueOf(parameters))}
 }
 
 // Invocation is the call of a method with the result R, which Call returns. It can be used more than once.
@@ -149,9 +148,12 @@ func Done(call Callable) PostOption { return func(o *outcomes) { o.done = call }
 func Failed(call Callable) PostOption { return func(o *outcomes) { o.failed = call } }
 
 // PostCall stores the call of a method with this step. It takes effect once, in the order of this sender. Then either the call
-// of Done or that of Failed comes back as a post, and can read the Outcome:
+// of Done or that of Failed comes back as a post:
 //
 //	ctx.PostCall(credit, motet.Failed(motet.Call(Accounts.Self(ctx), (*Account).Deposit, sum)))
+//
+// If their parameters have a field Outcome, Motet fills it: with the result for Done, and with a Failure for Failed. No other
+// caller can run such a method. A type that cannot take the outcome is ErrTypeMismatch.
 //
 // Both must be calls of this entity, or the result is ErrInvalid. The targets and the other errors are those of Post. Each
 // error drops the step.
@@ -211,42 +213,11 @@ func (c *Context) ownMessage(use string, message any) (any, error) {
 	return call.message, call.err
 }
 
-// Outcome returns how the post or task has ended for which this method was named in Done or Failed: its result, or its refusal or
-// failure. R is the type of that result, or any. The result of a StreamTask is a slice of its items.
-//
-// It returns ErrTypeMismatch for a result of another type, and ErrInvalidState if the method was called in another way.
-func Outcome[R any](ctx *Context) (result R, err error) {
-	number := 0
-	if ctx.step != nil {
-		number = raw.Step_outcome_type(ctx.step.actor.handle, ctx.step.number)
-	}
-	if number <= 0 {
-		return result, &Error{Code: CodeInvalidState, Message: "there is no outcome: only the running call of Done or Failed has one"}
-	}
-	var stored uintptr
-	if err = takeError(raw.Step_outcome(ctx.step.actor.handle, ctx.step.number, &stored)); err != nil {
-		return result, err
-	}
-	var reply any
-	var isPage bool
-	takeBytes(stored, func(data []byte) {
-		if strings.HasSuffix(ctx.System().typeName(number), ".page") {
-			result, isPage, err = itemsIn[R](ctx.System(), data)
-		} else {
-			reply, err = ctx.System().decode(number, noSender{}, data)
-		}
-	})
-	if isPage || err != nil {
-		return result, err
-	}
-	if failure, ok := reply.(*Error); ok {
-		return result, failure
-	}
-	if reply == any(Posted{}) || reply != nil && wrappedName(reflect.TypeOf(reply)) != "" {
-		if result, ok := unwrapped[R](reply); ok {
-			return result, nil
-		}
-	}
-	return result, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf(
-		"the outcome is a %s, which has no result of type %s", ctx.System().typeName(number), typeFor[R]())}
+// Failure is the outcome that the call of Failed gets: the refusal of the method, or the error that has ended its attempts.
+type Failure struct {
+	Code  Code   `msgpack:"code"`
+	Error string `msgpack:"error"`
 }
+
+// Err returns the failure as an *Error, in which errors.Is and errors.As find a Refusal.
+func (f Failure) Err() error { return &Error{Code: f.Code, Message: f.Error} }

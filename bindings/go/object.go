@@ -21,8 +21,8 @@ type object struct {
 	// initial are the encoded fields of a new instance, and saved those after the last method that has succeeded. Both are own
 	// encodings: the stored bytes of another release can differ although the values are equal, and then a read would write.
 	initial, saved []byte
-	// origin is the step that has made the state in saved: see motet_step_state_origin. It is negative before the first load.
-	origin int64
+	// isLoaded is false until the stored state has been read, and after a read has failed.
+	isLoaded bool
 	// dirty is true from the start of a method until its changes are saved.
 	dirty bool
 	// stateless is true for a worker, whose fields are neither saved nor restored.
@@ -42,7 +42,7 @@ func (o *object) Receive(ctx *Context, message any) error {
 	m := o.class.byCall[reflect.TypeOf(message)]
 	if m == nil {
 		receiver, ok := o.instance.(Actor)
-		if !ok || o.isUnknownCall(message) {
+		if !ok || isCall(message) {
 			return ErrUnhandled
 		}
 		return o.run(ctx, func() error { return receiver.Receive(ctx, message) }, nil)
@@ -60,7 +60,7 @@ func (o *object) Receive(ctx *Context, message any) error {
 		result = results[0]
 		return errorIn(results[1])
 	}, func() error {
-		if !ctx.wantsReply() {
+		if !ctx.direct && ctx.envelope.message != nil { // of a timer
 			return nil
 		}
 		return ctx.Reply(wrapped(m.reply.goType, result))
@@ -84,17 +84,10 @@ func errorIn(result reflect.Value) error {
 	return err
 }
 
-// isUnknownCall recognizes a method that only a newer caller has. A Receive that ignores it would let that caller wait.
-func (o *object) isUnknownCall(message any) bool {
-	if untyped, ok := message.(Message); ok {
-		return strings.HasPrefix(untyped.Type, o.class.name+".")
-	}
-	return wrappedName(reflect.TypeOf(message)) != ""
-}
-
-// wantsReply returns false for a timer, and for a tell without a sender.
-func (c *Context) wantsReply() bool {
-	return c.call != nil || c.Attempt() != 0 || c.sender != nil || c.envelope.message == nil && c.senderHandle() != 0
+// isCall recognizes a direct call, which has not passed the engine's check.
+func isCall(message any) bool {
+	name := wrappedName(reflect.TypeOf(message))
+	return name != "" && !strings.HasSuffix(name, ".reply")
 }
 
 // stream runs a method that sends items. It uses the fields, so the actor handles nothing else meanwhile.
@@ -165,7 +158,7 @@ func (o *object) start(ctx *Context) (err error) {
 	if err != nil {
 		return o.unfit(err)
 	}
-	o.layout, o.saved, o.origin = l, append([]byte(nil), o.initial...), -1
+	o.layout, o.saved, o.isLoaded = l, append([]byte(nil), o.initial...), false
 	return nil
 }
 
@@ -206,10 +199,8 @@ func (o *object) run(ctx *Context, code, answer func() error) error {
 
 // load undoes what an earlier method has changed in vain. The engine can also drop a step after its method has succeeded.
 func (o *object) load(ctx *Context) error {
-	if step := ctx.step; step != nil {
-		if origin := raw.Step_state_origin(step.actor.handle, step.number); origin != o.origin || origin < 0 {
-			return o.loadStored(ctx, origin)
-		}
+	if step := ctx.step; step != nil && (raw.Step_must_load(step.actor.handle, step.number) != 0 || !o.isLoaded) {
+		return o.loadStored(ctx)
 	}
 	if !o.dirty {
 		return nil
@@ -224,9 +215,9 @@ func (o *object) load(ctx *Context) error {
 	return o.decode(ctx, o.saved)
 }
 
-func (o *object) loadStored(ctx *Context, origin int64) (err error) {
+func (o *object) loadStored(ctx *Context) (err error) {
 	actor, step := ctx.step.actor.handle, ctx.step.number
-	o.origin = -1
+	o.isLoaded = false
 	if number := raw.Step_state_type(actor, step); number == 0 {
 		err = o.decode(ctx, o.initial)
 	} else {
@@ -239,9 +230,7 @@ func (o *object) loadStored(ctx *Context, origin int64) (err error) {
 	if err == nil {
 		o.saved, err = o.layout.fields.Append(o.saved[:0], o.fields)
 	}
-	if err == nil {
-		o.origin = origin
-	}
+	o.isLoaded = err == nil
 	return err
 }
 
@@ -268,9 +257,9 @@ func (o *object) save(ctx *Context, answer func() error) error {
 		return err
 	}
 	defer data.free()
-	changed, origin := !bytes.Equal(data.Bytes(), o.saved), o.origin
-	if step := ctx.step; step != nil && (changed || step.wroteRows && raw.Step_state_type(step.actor.handle, step.number) == 0) {
-		origin, err = step.number, takeError(raw.Step_save(step.actor.handle, step.number, o.number, data.Bytes()))
+	changed := !bytes.Equal(data.Bytes(), o.saved)
+	if step := ctx.step; step != nil && (changed || raw.Step_must_save(step.actor.handle, step.number) != 0) {
+		err = takeError(raw.Step_save(step.actor.handle, step.number, o.number, data.Bytes()))
 	}
 	if err == nil && answer != nil {
 		err = answer()
@@ -281,7 +270,7 @@ func (o *object) save(ctx *Context, answer func() error) error {
 	if changed {
 		o.saved = append(o.saved[:0], data.Bytes()...)
 	}
-	o.origin, o.dirty = origin, false
+	o.dirty = false
 	return nil
 }
 
@@ -291,7 +280,7 @@ func (o *object) reset(ctx *Context) error {
 		return nil
 	}
 	if ctx.step != nil {
-		o.saved, o.origin, ctx.step.wroteRows = append(o.saved[:0], o.initial...), ctx.step.number, false
+		o.saved = append(o.saved[:0], o.initial...)
 	}
 	return o.decode(ctx, o.initial)
 }

@@ -178,7 +178,6 @@ func (c collection[ID, V]) write(ctx *Context, name string, value V, call func(a
 			return &Error{Code: CodeInvalid, Message: fmt.Sprintf("a row of %s cannot be encoded: %v", c.table.name, err)}
 		}
 		defer data.free()
-		ctx.step.wroteRows = true
 		return takeError(call(actor, step, number, data.Bytes()))
 	})
 }

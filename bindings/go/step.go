@@ -26,8 +26,6 @@ type durableStep struct {
 	producer *producer
 	// hasFields is true if the fields of an object are the state.
 	hasFields bool
-	// wroteRows is true if the entity needs a stored state, because only that makes StoredKeys list its key.
-	wroteRows bool
 }
 
 // beginStep makes the handler of a context a step.

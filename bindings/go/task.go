@@ -3,7 +3,6 @@ package motet
 import (
 	"bytes"
 	"context"
-	"reflect"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -49,7 +48,7 @@ func (o TaskOptions) applyToTask(plan *taskPlan) { plan.TaskOptions = o }
 func (o PostOption) applyToTask(plan *taskPlan)  { o(&plan.outcomes) }
 
 // StartTask starts slow work when this step is committed, and returns its id. The entity goes on answering meanwhile. The task runs
-// at least once. Then either the call of Done or that of Failed comes back, and can read the Outcome:
+// at least once. Then either the call of Done or that of Failed comes back, with its Outcome as for PostCall:
 //
 //	id, err := ctx.StartTask("charge", motet.Task(Cards, (*Card).Charge, sum), motet.Done(paid), motet.Failed(unpaid))
 //
@@ -116,26 +115,6 @@ func FollowProgress[Item, T any](ctx context.Context, target EntityRef[T], name 
 		}
 		return decodeAs[Row[int64, Item]](s, data)
 	})
-}
-
-// itemsIn decodes the page that is the outcome of a StreamTask. It returns false unless R is a slice, or any.
-func itemsIn[R any](s *System, page []byte) (result R, ok bool, err error) {
-	slice := typeFor[R]()
-	if slice == typeFor[any]() {
-		slice = typeFor[[]any]()
-	} else if slice.Kind() != reflect.Slice {
-		return result, false, nil
-	}
-	box := func(content reflect.Type) reflect.Type { return wrapper("", content, "value").goType }
-	decoded := reflect.New(box(reflect.SliceOf(box(slice.Elem()))))
-	if err = s.decodeMessagePack(page, decoded, nil); err != nil {
-		return result, true, err
-	}
-	rows, items := decoded.Elem().Field(0), reflect.Zero(slice)
-	for i := 0; i < rows.Len(); i++ {
-		items = reflect.Append(items, rows.Index(i).Field(0))
-	}
-	return items.Interface().(R), true, nil
 }
 
 // TaskID returns the id of the task that the handler runs, or whose outcome it gets; "" for any other message. All attempts have

@@ -51,11 +51,17 @@ motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step, motet_by
     return error != nullptr || *out != nullptr ? error : make_error(Code::NOT_FOUND, "the actor has no state");
 }
 
-int64_t motet_step_state_origin(const motet_ref_t *actor, int64_t step) {
-    return guard_or(int64_t{MOTET_E_NO_MEMORY}, [&]() -> int64_t {
+int32_t motet_step_must_load(const motet_ref_t *actor, int64_t step) {
+    return guard_or(int32_t{1}, [&]() -> int32_t {
         const std::optional<StepRef> own = to_step(actor, step);
-        const motet::Result<int64_t> origin = own ? own->state_origin() : not_durable(actor);
-        return origin.ok() ? origin.value() : to_number(origin.status().code());
+        return own && own->must_load();
+    });
+}
+
+int32_t motet_step_must_save(const motet_ref_t *actor, int64_t step) {
+    return guard_or(int32_t{1}, [&]() -> int32_t {
+        const std::optional<StepRef> own = to_step(actor, step);
+        return own && own->must_save();
     });
 }
 
@@ -98,26 +104,6 @@ motet_error_t *motet_step_post_call(const motet_ref_t *actor, int64_t step, cons
         return is_trace(trace, trace_size)
                    ? own.post(*to_ref(target), type, to_bytes(data, size), to_trace(trace, trace_size), callbacks)
                    : bad_trace(trace_size);
-    });
-}
-
-motet_type_t motet_step_outcome_type(const motet_ref_t *actor, int64_t step) {
-    return guard_or(motet_type_t{0}, [&] {
-        const std::optional<StepRef> own = to_step(actor, step);
-        const auto outcome = own ? own->outcome(false) : std::nullopt;
-        return outcome ? motet::durable::learn_type(outcome->type) : 0;
-    });
-}
-
-motet_error_t *motet_step_outcome(const motet_ref_t *actor, int64_t step, motet_bytes_t **out) {
-    return guard({{"actor", actor}, cleared(out)}, [&]() -> Status {
-        const std::optional<StepRef> own = to_step(actor, step);
-        auto outcome = own ? own->outcome() : std::nullopt;
-        if (!outcome) {
-            return {Code::NOT_FOUND, "this step handles no outcome of a call"};
-        }
-        *out = new motet_bytes{std::move(outcome->data)};
-        return {};
     });
 }
 

@@ -187,10 +187,15 @@ class ModelMaker {
         record.is_plain = is_plain;
     }
 
+    static bool is_outcome(const Json &parameter) { return folded(parameter["name"].get<std::string>()) == "outcome"; }
+
     void add_method(const Json &call, const Json *reply) {
         const std::string type = call["name"], hosted_as = before_last_dot(type), spelled = call["method"];
         const std::string name =
             folded(after_last_dot(spelled)) == after_last_dot(type) ? after_last_dot(spelled) : after_last_dot(type);
+        if (const Json *parameters = fields_of(call); parameters && std::ranges::any_of(*parameters, is_outcome)) {
+            return;  // only the engine calls it
+        }
         if (const char *obstacle = obstacle_to_method(call, reply, name)) {
             return model_.left_out.push_back(type + " has no method, because " + obstacle + '.');
         }

@@ -35,6 +35,14 @@ HAS_ROLE = """
     }
 """
 
+IS_REFUSAL = """
+
+    // Returns whether a method has refused with this class of MOTET_REFUSAL.
+    template <class Refused> [[nodiscard]] bool is_refusal() const {
+        return code == Code::refusal && Refusal(error).name() == Refused().name();
+    }
+"""
+
 
 def comment(meaning, fields):
     text = wrap(meaning, "// ")
@@ -51,7 +59,7 @@ def struct(name, meaning, fields, with_sender=False):
         return f"{comment(meaning, fields)}\nstruct {name} {{}};\n"
     lines = [f"    {TYPES[field.type][0]} {field.name}{TYPES[field.type][1]};" for field in fields]
     keys = [field.name for field in fields if field.type not in types.OUTSIDE]
-    body = "\n".join(lines) + (HAS_ROLE if "roles" in keys else "")
+    body = "\n".join(lines) + (HAS_ROLE if "roles" in keys else IS_REFUSAL if name == "Failure" else "")
     for macro in ("MOTET_FIELDS", "MOTET_DEFAULTS") if keys else ():  # a sender may leave out any field
         body += f"\n    {macro}({', '.join(keys)})"
     if keys and (others := [field.name for field in fields if field.name not in keys]):

@@ -52,6 +52,13 @@ HAS_ROLE = """ {
     }
 }"""
 
+IS_REFUSAL = """
+
+    /** Returns whether a method has refused with a class of this simple name. */
+    public boolean isRefusal(Class<? extends Refusal> refusal) {
+        return code == Code.REFUSAL && error.split(": ", 2)[0].equals(refusal.getSimpleName());
+    }"""
+
 
 def component(name):
     return lower_first(camel(name))
@@ -118,11 +125,12 @@ def shorter_constructor(message):
     else:
         return " {}"
     parameters = ", ".join(f"{TYPES[field.type]} {component(field.name)}" for field in given)
+    more = IS_REFUSAL if message.name == "Failure" else ""
     return f""" {{
     /** {meaning} */
     public {message.name}({parameters}) {{
         this({", ".join(values)});
-    }}
+    }}{more}
 }}"""
 
 

@@ -241,7 +241,7 @@ def features():
             False,
         ),
     ]
-    if unused := set(left) - {"dispatcher", "replicated-map"}:  # each binding has its own form of these two
+    if unused := set(left) - {"class", "dispatcher", "replicated-map"}:  # each binding has its own form of these
         raise ValueError(f"no feature has the properties {sorted(unused)}")
     return found
 

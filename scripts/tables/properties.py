@@ -8,7 +8,7 @@ from tables.types import arguments
 
 #: The headings in motet/actor.h, and the first parts of the keys below them.
 GROUPS = {
-    "Execution:": ("dispatcher", "mailbox", "stash-capacity", "batch-size"),
+    "Execution:": ("dispatcher", "class", "mailbox", "stash-capacity", "batch-size"),
     "Supervision determines what happens when the actor fails:": ("supervision",),
     "Placement:": ("remote", "singleton", "partitions"),
     "State:": ("durable", "tasks"),

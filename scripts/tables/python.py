@@ -56,6 +56,12 @@ HAS_ROLE = '''
         return role in self.roles
 '''
 
+IS_REFUSAL = '''
+    def is_refusal(self, refusal: type[Refusal] = Refusal) -> bool:
+        """Returns whether the method has refused, with this class or one derived from it."""
+        return isinstance(make_error(self.code, self.error), refusal)
+'''
+
 
 def docstring(text):
     text = text if text.endswith(".") else text + "."
@@ -84,6 +90,7 @@ def dataclass(name, base, meaning, fields):
         needed = [field for field in fields[:1] if field.type in NEEDED]
     attributes = "".join(attribute(field, field in needed) for field in fields)
     attributes += HAS_ROLE if any(field.name == "roles" for field in fields) else ""
+    attributes += IS_REFUSAL if name == "Failure" else ""
     heading = f"class {name}({base}):" if base else f"class {name}:"
     return f"@dataclass(frozen=True, slots=True)\n{heading}\n{docstring(meaning)}\n" + (
         f"\n{attributes}" if attributes else ""
@@ -142,6 +149,7 @@ def imports(code, namespace):
     standard = {"dataclasses": used("dataclass", "field"), "enum": used("StrEnum"), "typing": used("Any")}
     own = {
         "motet._base.codes": used("Code"),
+        "motet._base.errors": used("Refusal", "make_error"),
         "motet._refs.refs": used("ActorRef"),
         "motet.signals": used("Signal") if namespace else [],
     }

@@ -41,31 +41,23 @@ static int32_t calling(motet_context_t *context, const motet_message_t *message,
     const world_t *world = state;
     const motet_ref_t *self = motet_context_self(context);
     const motet_type_t type = motet_message_type(message);
-    motet_bytes_t *outcome = NULL;
     if (type == world->other) {
-        const bool is_done = motet_message_size(message) == strlen("done");
-        CHECK_CODE(is_done ? world->word : MOTET_TYPE_FAILURE, motet_step_outcome_type(self, NOW));
-        CHECK_OK(motet_step_outcome(self, NOW, &outcome));
-        CHECK(motet_bytes_size(outcome) > 0);
-        motet_bytes_free(outcome);
         check_state(self, "yes");
-        CHECK(motet_step_state_origin(self, NOW) > 0 && motet_step_state_origin(self, NOW) < motet_step_number(self));
         return motet_context_forward(context, motet_probe_ref(world->probe));
     }
     if (type != world->word) {
         return MOTET_E_UNHANDLED;
     }
-    CHECK_CODE(0, motet_step_outcome_type(self, NOW));
-    CHECK_ERROR(MOTET_E_NOT_FOUND, "no outcome", motet_step_outcome(self, NOW, &outcome));
     const size_t size = motet_message_size(message);
     for (int i = 0; size == 0 && i < 2; ++i) {
-        CHECK_CODE(0, motet_step_state_origin(self, NOW));
+        CHECK_CODE(i == 0, motet_step_must_load(self, NOW));
+        CHECK_CODE(0, motet_step_must_save(self, NOW));
         CHECK_OK(motet_step_post_call(self, NOW, self, world->word, TEXT(i == 0 ? "yes" : "no"), world->other,
                                       TEXT("done"), world->other, TEXT("failed"), NULL, 0));
     }
     if (size > 0) {
         CHECK_OK(motet_step_save(self, NOW, world->word, motet_message_data(message), size));
-        CHECK_CODE(motet_step_number(self), motet_step_state_origin(self, NOW));
+        CHECK_CODE(1, motet_step_must_load(self, NOW)); /* a Word is not the state of a class */
     }
     return size == strlen("no") ? motet_context_fail(context, MOTET_E_REFUSAL, "No: never")
                                 : motet_context_reply(context, world->word, TEXT("fine"));

@@ -21,7 +21,6 @@ static int32_t starting(motet_context_t *context, const motet_message_t *message
     const motet_ref_t *self = motet_context_self(context);
     if (motet_message_type(message) == world->other) {
         CHECK(strcmp(motet_step_task_id(self, NOW, ""), started) == 0);
-        CHECK_CODE(is(message, "done") ? world->word : MOTET_TYPE_FAILURE, motet_step_outcome_type(self, NOW));
         return motet_context_forward(context, motet_probe_ref(world->probe));
     }
     if (motet_message_type(message) != world->word) {

@@ -78,11 +78,12 @@ class Till(motet.Entity, name="tills"):
     notes: list[str] = []
 
     async def note(self, text: str) -> None: ...
+    async def added(self, outcome: int) -> None: ...
 
     async def plan(self) -> str:
         self.notes.append("state")
         self.context.remind("next", self.note("reminder"), on_start=True)
-        self.context.post(self.context.entity(Order, "ada").add(7), done=self.note("outcome"))
+        self.context.post(self.context.entity(Order, "ada").add(7), done=self.added(motet.OUTCOME))
         return "planned"
 
 
@@ -99,7 +100,10 @@ class Register(motet.Entity, name="registers", was="tills"):
     notes: list[str] = []  # noqa: RUF012
 
     async def note(self, text: str) -> None:
-        self.notes.append(f"{text} {self.context.outcome}" if text == "outcome" else text)
+        self.notes.append(text)
+
+    async def added(self, outcome: int) -> None:
+        self.notes.append(f"outcome {outcome}")
 
     async def plan(self) -> str:
         return "planned again"

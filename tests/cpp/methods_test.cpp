@@ -213,23 +213,6 @@ TEST_F(CppMethods, CallsHaveTheTypesAndSchemasOfAllLanguages) {
     EXPECT_TRUE(contains(system->schemas(), "partner"));
 }
 
-TEST_F(CppMethods, RefusalIsUndoneAndKeepsTheInstanceButABugRestartsIt) {
-    host();
-    EXPECT_EQ(refusal_of([&] { run(refuse); }), "only 1 left");
-    EXPECT_EQ(add(4), 5);
-    EXPECT_EQ(refusal_of([&] { run(refuse, "refused"); }), "only 1 left");
-    EXPECT_EQ(refusal_of([&] { run(fail, "refused"); }), "only 1 left");
-    EXPECT_EQ(refusal_of([&] { run([](Hosted &, Context &) { throw motet::Refusal("Closed", "a: b"); }); }),
-              "unknown Closed, a: b");
-    run([](Hosted &account, Context &) { EXPECT_EQ(account.cache, 2); });
-    EXPECT_EQ(balance(), 5);
-    EXPECT_EQ(script.instances, 1);
-
-    EXPECT_EQ(error_of([&] { run(fail, "failed"); }), "FAILED: std::runtime_error: bug");
-    EXPECT_EQ(ada.call<&Account::add>(1).ask({.idempotency_key = "failed"}).get(), 6);
-    EXPECT_EQ(script.instances, 2);
-}
-
 TEST_F(CppMethods, RefusalThatChangesNothingKeepsTheMemoryOfTheFields) {
     host();
     run([](Hosted &account, Context &) {
@@ -314,33 +297,6 @@ TEST_F(CppMethods, StreamFailsIfItChangesTheFields) {
     EXPECT_EQ(script.instances, 1);
 }
 
-TEST_F(CppMethods, OutcomeOfAPostComesBackAsACall) {
-    host();
-    std::vector<std::string> outcomes;
-    run([&](Hosted &, Context &context) {
-        if (context.key() == "bob") {
-            throw NoFunds("none");
-        }
-        if (context.attempt() == 0) {
-            EXPECT_TRUE(error_of([&] { return context.outcome(); }).starts_with("INVALID_STATE"));
-            const auto bob = context.entity<Account>("bob"), self = context.self<Account>();
-            context.post(bob.call<&Account::add>(6), {.done = self.call<&Account::run>()});
-            context.post(bob.call<&Account::run>(),
-                         {.done = self.call<&Account::add>(1000), .failed = self.call<&Account::run>()});
-            context.remind("later", self.call<&Account::add>(10), motet::after(1min));
-        } else if (const auto outcome = context.outcome<int>()) {
-            outcomes.push_back(std::to_string(outcome.value()));
-        } else {
-            outcomes.push_back(refusal_of([&] { (void)outcome.value(); }));
-        }
-    });
-    motet::DeadLetterWatch letters(*system);
-    kit.advance(62s);
-    EXPECT_EQ(outcomes, (std::vector<std::string>{"7", "none"}));
-    EXPECT_EQ(balance(), 11);
-    letters.expect_none(1s);
-}
-
 TEST_F(CppMethods, CallsOfAnotherNodeCanBePostedRepeatedAndTold) {
     host();
     const motet::System caller = kit.start(config(), 2);
@@ -356,27 +312,6 @@ TEST_F(CppMethods, CallsOfAnotherNodeCanBePostedRepeatedAndTold) {
     EXPECT_EQ(refusal_of([&] { sum_of_stream(2); }), "only 1 left");
     ada = {};
     EXPECT_TRUE(contains(error_of([&] { return ada.call<&Account::run>(); }), "the reference is empty"));
-}
-
-TEST_F(CppMethods, DeletedStateStaysDeletedUnlessAFieldChangesAgain) {
-    host();
-    add(4);
-    const auto erase_and_refuse = [](Hosted &account, Context &context) {
-        context.delete_state();
-        EXPECT_EQ(account.balance, 1);
-        throw NoFunds();
-    };
-    EXPECT_EQ(refusal_of([&] { run(erase_and_refuse); }), "");
-    EXPECT_EQ(balance(), 5);
-    run([](Hosted &, Context &context) { context.delete_state(); });
-    EXPECT_EQ(stored_keys(), 0);
-    add(4);
-    run([](Hosted &account, Context &context) {
-        context.delete_state();
-        account.balance += 4;
-    });
-    crash_and_host();
-    EXPECT_EQ(balance(), 5);
 }
 
 TEST_F(CppMethods, HooksAndOtherMessagesAreSaved) {

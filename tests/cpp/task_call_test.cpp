@@ -53,16 +53,16 @@ struct Provider : motet::Entity {
 
 struct Order : motet::Entity {
     motet::Coroutine<> run() { return journal.run(context()); }
-    void charged() { note(std::to_string(context().outcome<int>().value())); }
-    void failed() { note(context().outcome().error().name()); }
-    void spoken() { journal.outcomes = context().outcome<motet::Stream<std::string>>().value(); }
+    void charged(int outcome) { note(std::to_string(outcome)); }
+    void failed(const motet::Failure &outcome) { note(motet::Error(outcome.code, "").name()); }
+    void spoken(Texts outcome) { journal.outcomes = std::move(outcome); }
 
     static void note(const std::string &outcome) {
         journal.outcomes.push_back(outcome);
         journal.ids.push_back(context().task_id());
     }
 
-    MOTET_METHODS(Order, "orders", (run), (charged), (failed), (spoken))
+    MOTET_METHODS(Order, "orders", (run), (charged, outcome), (failed, outcome), (spoken, outcome))
 };
 
 class CppTaskCall : public testing::Test {

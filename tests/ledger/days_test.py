@@ -98,10 +98,10 @@ class Journal(motet.Entity, name="journals"):
 
     async def write(self, number: int, seconds: float) -> None:
         self.lines.append(number)
-        self.context.start(str(number), motet.task(Clerk).check(number, seconds), done=self.checked())
+        self.context.start(str(number), motet.task(Clerk).check(number, seconds), done=self.checked(motet.OUTCOME))
 
-    async def checked(self) -> None:
-        self.lines.append(self.context.outcome)
+    async def checked(self, outcome: int) -> None:
+        self.lines.append(outcome)
 
 
 async def host(settings, note_run):

@@ -15,6 +15,7 @@
 #include "core/local/actor/entity_ref.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
+#include "core/local/message/fields.h"
 #include "core/local/message/post.h"
 #include "core/node/modules.h"
 #include "core/store/memory/memory_store.h"
@@ -55,6 +56,12 @@ struct Turn {
     bool replies_later = false;
 
     StepRef step() { return StepRef(actor); }
+    // Returns the bytes of the entry that the engine has added to a callback.
+    Bytes outcome() const {
+        const MapEntry first = entries_of_map(context.envelope()->payload()).value().front();
+        EXPECT_EQ(first.name, "outcome");
+        return first.whole.subspan(sizeof "outcome");
+    }
     Ref ref(const char *path) { return context.system().resolve(path).value(); }
     std::string state() {
         const auto state = step().state().value();

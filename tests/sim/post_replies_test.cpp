@@ -233,8 +233,8 @@ Notes::Script call_with_callbacks(int &runs) {
                       StepRef::Callbacks{{note_type(), done}, {note_type(), failed}})
                 .code();
         }
-        if (const auto outcome = turn.step().outcome()) {
-            const Bytes data = durable::view_of(outcome->data);
+        if (turn.text == "done" || turn.text == "failed") {
+            const Bytes data = turn.outcome();
             turn.append(turn.text + " " +
                         (turn.text == "done" ? Note::read(data).text : decode_failure(data).message()) + ";");
             return Code::OK;

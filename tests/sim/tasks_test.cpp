@@ -119,7 +119,7 @@ class Tasks {
                 return on_failure;
             }
             if (!on_step) {
-                turn.append(turn.text + ":" + describe(step.outcome().value()) + " ");
+                turn.append(turn.text + ":" + describe_outcome(turn) + " ");
             }
         } else if (turn.text == "slow") {
             turn.take(kSecond);
@@ -130,12 +130,12 @@ class Tasks {
         return Code::OK;
     }
 
-    static std::string describe(const store::State &outcome) {
-        const Bytes data = durable::view_of(outcome.data);
-        if (outcome.type == "test.DurableNote.page") {
-            return describe_page(data);
+    static std::string describe_outcome(const Turn &turn) {
+        if (const auto items = decode_field<std::vector<std::string>>(turn.context.envelope()->payload(), "outcome")) {
+            int number = 0;
+            return joined(*items, ",", [&number](const std::string &item) { return std::to_string(++number) + item; });
         }
-        return outcome.type == "motet.Failure" ? code_name(decode_failure(data).code()) : Note::read(data).text;
+        return turn.text[0] == '!' ? code_name(decode_failure(turn.outcome()).code()) : Note::read(turn.outcome()).text;
     }
 };
 

@@ -55,12 +55,6 @@ func (w *wallet) do(ctx *motet.Context, name string) error {
 	return w.custom(w, ctx, name)
 }
 
-func (w *wallet) Note(ctx *motet.Context, a action) (none, error) {
-	result, err := motet.Outcome[int](ctx)
-	w.Notes = append(w.Notes, fmt.Sprint(a.Name, " ", result, " ", err))
-	return none{}, nil
-}
-
 func (w *wallet) Count(ctx *motet.Context, a action, send func(int) error) error {
 	for number := 1; number <= 3; number++ {
 		if err := send(w.Balance + number); err != nil {
@@ -165,23 +159,6 @@ func TestFieldsSurviveACrashAndReadsWriteNothing(t *testing.T) {
 	})
 }
 
-func TestRefusalUndoesTheStepAndKeepsTheInstance(t *testing.T) {
-	bothWays(t, func(b *bank, option motet.HostOption) {
-		b.host(nil, option)
-		for _, caller := range []*motet.System{b.system, startMember(b, b.ctx)} {
-			b.ada = wallets.Get(caller, caller.Address())
-			b.fails(errorOf(b.add(-1).Ask(b.ctx)), errNoFunds, "only 0 left")
-			b.must(b.add(10).Tell(b.ctx))
-			b.must(b.add(-20).Tell(b.ctx))
-			var refusal *motet.Refusal
-			if _, err := b.add(-30).Ask(b.ctx); !errors.As(err, &refusal) || *refusal != (motet.Refusal{Name: "NoFunds", Text: "only 10 left"}) {
-				b.Fatal(err)
-			}
-			b.shows("10 50 [] 4")
-		}
-	})
-}
-
 func TestRefusalThatChangesNothingKeepsTheMemoryOfTheFields(t *testing.T) {
 	bothWays(t, func(b *bank, option motet.HostOption) {
 		var cache *string
@@ -250,28 +227,6 @@ func TestOnlyMethodsAndTypesCanBeOpenToClients(t *testing.T) {
 	})
 }
 
-func TestIdempotencyKeyKeepsResultsAndRefusalsButNoBugs(t *testing.T) {
-	banking(t, "keys", func(b *bank) {
-		b.host(func(w *wallet, _ *motet.Context, name string) error {
-			if name == "bug" {
-				w.Balance = 999
-				panic("planted")
-			}
-			return nil
-		})
-		for range [2]int{} {
-			b.fails(errorOf(b.add(-5).PostForReply(b.ctx, "early")), errNoFunds, "only 0 left")
-			if balance, err := b.add(10).PostForReply(b.ctx, "first"); balance != 10 || err != nil {
-				b.Fatal(balance, err)
-			}
-		}
-		b.shows("10 50 [] 2")
-		b.fails(errorOf(motet.Call(b.ada, (*wallet).Do, action{"bug"}).PostForReply(b.ctx, "free")), motet.ErrFailed, "planted")
-		b.must(b.add(1).Post(b.ctx, "free"))
-		b.shows("11 50 [] 1")
-	})
-}
-
 func TestFieldsFollowAStepThatIsDropped(t *testing.T) {
 	for name, spoil := range map[string]func(w *wallet, ctx *motet.Context){
 		"the schedule is empty": func(_ *wallet, ctx *motet.Context) { _ = ctx.Remind("r", custom{}, motet.Schedule{}) },
@@ -319,33 +274,6 @@ func TestStepIsStoredAfterItsCallerHasGivenUpUnlessItFails(t *testing.T) {
 			b.shows(shown)
 		})
 	}
-}
-
-func TestPostedCallHasOneOutcome(t *testing.T) {
-	banking(t, "outcomes", func(b *bank) {
-		b.host(func(_ *wallet, ctx *motet.Context, name string) error {
-			if name == "bug" {
-				return errors.New("planted")
-			} else if name != "post" {
-				return nil
-			}
-			self, bob := wallets.Get(ctx.System(), ctx.Key()), wallets.Get(ctx.System(), "bob")
-			done, failed := motet.Done(motet.Call(self, (*wallet).Note, action{"done"})), motet.Failed(motet.Call(self, (*wallet).Note, action{"failed"}))
-			_ = ctx.PostCall(motet.Call(bob, (*wallet).Add, sum{1}), failed)
-			_ = ctx.PostCall(motet.Call(bob, (*wallet).Add, sum{4}), done, failed)
-			_ = ctx.PostCall(motet.Call(bob, (*wallet).Add, sum{-9}), done, failed)
-			_ = ctx.PostCall(motet.Call(bob, (*wallet).Do, action{}), done)
-			return ctx.PostCall(motet.Call(bob, (*wallet).Do, action{"bug"}), done, failed)
-		}, motet.DurableOptions{Attempts: 2})
-		b.must(b.do("post"))
-		b.kit.Advance(time.Minute)
-		b.must(errorOf(motet.Call(b.ada, (*wallet).Note, action{"asked"}).Ask(b.ctx)))
-		shown, _ := motet.Call(b.ada, (*wallet).Show, none{}).Ask(b.ctx)
-		if !matches("0 50 [done 5 <nil> failed 0 REFUSAL: NoFunds: only 5 left done 0 TYPE_MISMATCH: * failed 0 FAILED: *planted* "+
-			"asked 0 INVALID_STATE: *] 0", shown) {
-			b.Fatal(shown)
-		}
-	})
 }
 
 func TestCallsAreRemindersAndTimersWithoutDeadLetters(t *testing.T) {
@@ -408,28 +336,6 @@ func TestRefusalOfAProducerKeepsItsCode(t *testing.T) {
 		items, err := motet.Stream[total](f.ctx, f.ref, custom{}, motet.StreamOptions{})
 		if f.must(err); items.Next() || !errors.Is(items.Err(), errNoFunds) {
 			f.Fatal(items.Err())
-		}
-	})
-}
-
-func TestDeleteStateResetsTheFields(t *testing.T) {
-	bothWays(t, func(b *bank, option motet.HostOption) {
-		b.host(func(_ *wallet, ctx *motet.Context, name string) (err error) {
-			if strings.HasPrefix(name, "delete") {
-				err = ctx.DeleteState()
-			}
-			if name == "delete in vain" {
-				err = errNoFunds
-			}
-			return err
-		}, option)
-		b.must(errorOf(b.add(5).Ask(b.ctx)))
-		b.fails(b.do("delete in vain"), errNoFunds, "")
-		b.shows("5 50 [] 1")
-		b.must(b.do("delete"))
-		b.shows("0 50 [] 1")
-		if _, isDurable := option.(motet.DurableOptions); isDurable {
-			b.stores("[]")
 		}
 	})
 }

@@ -43,12 +43,18 @@ func (k *cook) Recite(ctx *motet.Context, text action, send func(string) error) 
 	return nil
 }
 
-func (r *room) Ended(ctx *motet.Context, how action) (none, error) {
-	result, err := motet.Outcome[any](ctx)
-	if _, isList := result.([]any); isList {
-		result, err = motet.Outcome[[]string](ctx)
-	}
-	r.club.outcomes = append(r.club.outcomes, fmt.Sprint(ctx.TaskID(), " ", how.Name, " ", result, " ", err))
+type (
+	cooked struct{ Outcome any }
+	burned struct{ Outcome motet.Failure }
+)
+
+func (r *room) Cooked(ctx *motet.Context, result cooked) (none, error) {
+	r.club.outcomes = append(r.club.outcomes, fmt.Sprint(ctx.TaskID(), " done ", result.Outcome))
+	return none{}, nil
+}
+
+func (r *room) Burned(ctx *motet.Context, reason burned) (none, error) {
+	r.club.outcomes = append(r.club.outcomes, fmt.Sprint(ctx.TaskID(), " failed ", reason.Outcome.Err()))
 	return none{}, nil
 }
 
@@ -64,8 +70,8 @@ func (c *club) order(task motet.TaskCall, options motet.TaskOptions) (id string)
 	c.Helper()
 	c.outcomes = nil
 	c.step(func(_ *room, ctx *motet.Context) {
-		ended := func(how string) motet.Callable { return motet.Call(rooms.Self(ctx), (*room).Ended, action{how}) }
-		id, _ = ctx.StartTask("meal", task, motet.Done(ended("done")), motet.Failed(ended("failed")), options)
+		done, failed := motet.Call(rooms.Self(ctx), (*room).Cooked, cooked{}), motet.Call(rooms.Self(ctx), (*room).Burned, burned{})
+		id, _ = ctx.StartTask("meal", task, motet.Done(done), motet.Failed(failed), options)
 	})
 	if c.kit.Advance(20 * time.Second); id == "" {
 		c.Fatal("the task has no id")
@@ -89,21 +95,21 @@ func TestTaskWaitsForItsServerAndHasOneOutcome(t *testing.T) {
 		c.is("[]")(c.outcomes)
 		log := c.serve(startMember(c, c.ctx))
 		c.kit.Advance(20 * time.Second)
-		c.endedAs(soup + " done cooked soup <nil>")
+		c.endedAs(soup + " done cooked soup")
 
 		refused := c.order(dish("refuse"), motet.TaskOptions{})
-		c.endedAs(refused + " failed <nil> REFUSAL: NoFunds")
+		c.endedAs(refused + " failed REFUSAL: NoFunds")
 		failed := c.order(dish("bug"), motet.TaskOptions{Attempts: 2})
-		c.endedAs(failed + " failed <nil> FAILED: *planted*")
+		c.endedAs(failed + " failed FAILED: *planted*")
 		c.is(failed)(c.order(dish("tea"), motet.TaskOptions{RetryOf: failed, Delay: 30 * time.Second}))
 		c.is("[]")(c.outcomes)
 		c.kit.Advance(20 * time.Second)
-		c.endedAs(failed + " done cooked tea <nil>")
+		c.endedAs(failed + " done cooked tea")
 		c.is(fmt.Sprintf("[%s#1 soup %s#1 refuse %s#1 bug %[3]s#2 bug %[3]s#1 tea]", soup, refused, failed))(*log)
 
-		c.endedAs(c.order(poem("one two"), motet.TaskOptions{}) + " done [one two] <nil>")
-		c.endedAs(c.order(poem(""), motet.TaskOptions{}) + " done [] <nil>")
-		c.endedAs(c.order(poem("wait"), motet.TaskOptions{Timeout: 5 * time.Second}) + " failed <nil> TIMEOUT: *")
+		c.endedAs(c.order(poem("one two"), motet.TaskOptions{}) + " done [one two]")
+		c.endedAs(c.order(poem(""), motet.TaskOptions{}) + " done []")
+		c.endedAs(c.order(poem("wait"), motet.TaskOptions{Timeout: 5 * time.Second}) + " failed TIMEOUT: *")
 	})
 }
 
@@ -115,7 +121,7 @@ func TestCancelEndsTheContextOfATaskAndKeepsItsProgress(t *testing.T) {
 		c.is("[{1 one} {2 two}]")(take(words, 2))
 		c.step(func(_ *room, ctx *motet.Context) {
 			ctx.CancelTask("meal")
-			c.is("[one two] <nil>")(motet.Progress[string](ctx, "meal"))
+			c.is("[one two]")(motet.Progress[string](ctx, "meal"))
 		})
 		c.is("[{0 }]")(take(words, 1))
 		c.kit.Advance(time.Minute)

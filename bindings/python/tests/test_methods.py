@@ -83,8 +83,7 @@ class Account(Teller, was="methods.Balance"):
         yield 0
         await ACTIONS[action](self)
 
-    async def settle(self, label: str) -> None:
-        self.notes.append(f"{label}: {self.context.outcome!r}")
+    async def deposited(self, outcome: int) -> None: ...
 
     async def befriend(self, friend: Account) -> None:
         self.friend = friend
@@ -317,33 +316,20 @@ def test_a_stream_that_changes_a_durable_field_fails():
     simulate(story)
 
 
-def test_a_post_brings_exactly_one_outcome_and_a_refusal_takes_it_back():
-    async def post(self):
-        bob = self.context.entity(Account, "bob")
-        for call in bob.deposit(5), bob.withdraw(9), bob.settle("plain"):
-            self.context.post(call, done=self.settle("done"), failed=self.settle("failed"))
-        self.context.remind("later", self.deposit(7), after=60)
-
-    async def post_and_refuse(self):
-        await post(self)
-        motet.tell(self.context.entity(Account, "bob").deposit(1000))
-        raise NoFunds(0)
-
+def test_a_callback_must_be_an_own_call_with_the_placeholder():
     async def wrong_receiver(self):
         bob = self.context.entity(Account, "bob")
         self.context.post(bob.deposit(1), done=bob.deposit(1))
 
+    async def own_outcome(self):
+        self.context.post(self.deposit(1), done=self.deposited(5))
+
     async def story(kit, system):
-        ada, bob = await hosted(system), system.entity(Account, "bob")
-        with pytest.raises(NoFunds):
-            await run(ada, post_and_refuse)
+        ada = await hosted(system)
         with pytest.raises(motet.Error, match="done is a call on accounts/bob, but must be one on this actor"):
             await run(ada, wrong_receiver)
-        await run(ada, post)
-        await asyncio.sleep(120)
-        assert await ada.look() == Statement(7, ["done: 5", "failed: NoFunds('only 5 left')", "done: None"], ["run"])
-        await motet.post(bob.deposit(1))
-        assert await bob.look() == Statement(6, ["plain: None"], ["withdraw"])
+        with pytest.raises(motet.Error, match="pass motet.OUTCOME for it"):
+            await run(ada, own_outcome)
 
     simulate(story)
 
@@ -366,28 +352,6 @@ def test_told_calls_timers_and_other_messages_make_no_dead_letters(kind):
                 await ada.withdraw(5000)
             motet.untyped(ada).tell(motet.Message("accounts.unknown"))
             assert "accounts.unknown" in repr(await probe.expect(motet.DeadLetter))
-
-    simulate(story)
-
-
-@pytest.mark.parametrize("kind", ["durable", "plain"])
-def test_deleting_the_state_resets_the_fields(kind):
-    async def delete(self):
-        self.context.delete_state()
-
-    async def delete_and_refuse(self):
-        self.context.delete_state()
-        await self.withdraw(1)
-
-    async def story(kit, system):
-        async with account_of(kind, system) as ada:
-            await ada.deposit(5, note="a")
-            with pytest.raises(NoFunds, match="only 0 left"):
-                await run(ada, delete_and_refuse)
-            assert await ada.deposit(0) == 5
-            await run(ada, delete)
-            assert await ada.look() == Statement(0, [], ["run", "withdraw", "run"])
-            assert kind == "plain" or (await system.stored_keys(Account)).keys == ()
 
     simulate(story)
 

@@ -62,13 +62,14 @@ class Order(motet.Entity, name="orders"):
     async def begin(
         self, name: str, task: str, timeout: float | None = None, delay: float = 0, retry_of: str | None = None
     ) -> str:
-        work, end = motet.task(Provider).work(task), self.ended(name)
+        work = motet.task(Provider).work(task)
+        done, failed = self.worked(name, motet.OUTCOME), self.failed(name, motet.OUTCOME)
         return self.context.start(
-            name, work, done=end, failed=end, timeout=timeout, attempts=2, delay=delay, retry_of=retry_of
+            name, work, done=done, failed=failed, timeout=timeout, attempts=2, delay=delay, retry_of=retry_of
         )
 
     async def ask(self, text: str) -> None:
-        self.context.start("answer", motet.task(Provider).generate(text), done=self.ended("answer"))
+        self.context.start("answer", motet.task(Provider).generate(text), done=self.answered(motet.OUTCOME))
 
     async def stop(self, name: str) -> list[Word]:
         self.context.cancel(name)
@@ -76,14 +77,20 @@ class Order(motet.Entity, name="orders"):
         assert await self.context.progress(name) == [{"text": word.text} for word in words]
         return words
 
-    async def ended(self, name: str) -> None:
-        outcomes[name] = self.context.task_id, self.context.outcome
+    async def worked(self, name: str, outcome: str) -> None:
+        outcomes[name] = self.context.task_id, outcome
+
+    async def answered(self, outcome: list[Word]) -> None:
+        outcomes["answer"] = self.context.task_id, outcome
+
+    async def failed(self, name: str, outcome: motet.Failure) -> None:
+        outcomes[name] = self.context.task_id, outcome
 
     async def misuse(self) -> None:
         assert self.context.task_id is None
         with pytest.raises(TypeError, match="pass it to self.context.start"):
             await motet.task(Provider).work("")
-        self.context.start("own", self.ended("own"))
+        self.context.start("own", self.stop("own"))
 
 
 @pytest.fixture(autouse=True)
@@ -119,7 +126,7 @@ def test_a_task_brings_its_result_or_refusal_after_one_attempt():
         assert await outcome_of("charge") == (first, first)
         second = await order.begin("charge", "refuse")
         id, refusal = await outcome_of("charge")
-        assert (id, type(refusal), refusal.text) == (second, Declined, "no")
+        assert (id, refusal.is_refusal(Declined), refusal.error) == (second, True, "Declined: no")
         assert log == [(first, 1), (second, 1)] and first != second
 
     simulate(story)
@@ -129,7 +136,7 @@ def test_the_attempts_and_the_retry_of_a_failed_task_keep_its_id():
     async def story(order, log):
         id = await order.begin("charge", "fail")
         failed, error = await outcome_of("charge")
-        assert failed == id and isinstance(error, motet.FailedError) and "down" in error.message
+        assert failed == id and error.code is Code.FAILED and "down" in error.error
         assert await order.begin("charge", "", retry_of=id) == id
         assert await outcome_of("charge") == (id, id)
         assert log == [(id, 1), (id, 2), (id, 1)]
@@ -234,5 +241,5 @@ async def test_a_task_that_kills_its_worker_process_fails_alone(tmp_path):
         worker = motet.worker_process(motet.Props.of_type("Provider"), command, directory=folder, max_in_flight=4)
         system.serve(worker, limit=4, name="providers")
         results = {name: (await outcome_of(name))[1] for name in names}
-        assert isinstance(results.pop("bad"), motet.Error)
+        assert isinstance(results.pop("bad"), motet.Failure)
         assert results == {name: ids[name] for name in "abc"}

@@ -113,6 +113,9 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   dispatcher (default)  the threads that run the handler. blocking: for handlers that wait. pinned: a thread of its
  *                         own. Accepted: default, blocking, pinned or a dispatcher from the configuration (internal is
  *                         the engine's)
+ *   class                 the class whose methods the actor runs. The engine then gives it only the calls that are
+ *                         declared for this class (docs/methods.md). Each language sets it for its classes. Accepted:
+ *                         the name of a class with methods, such as accounts
  *   mailbox               the name of a mailbox from the configuration (actor.mailbox.<name>), which has its limits and
  *                         priorities. Accepted: any text
  *   mailbox.capacity      how many messages can wait, instead of the configured number. Accepted: 1 to 1000000000

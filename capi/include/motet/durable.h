@@ -57,11 +57,15 @@ MOTET_API motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t s
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step,
                                                                      MOTET_OWNED motet_bytes_t **out);
 
-/* Returns the number of the step whose save or deletion has made the state; 0 if that is as it was loaded. It is
- * negative after the end of the step. A step can be dropped after its handler has returned. So an object that keeps the
- * state in its fields compares this with the step in which it has saved last, and reads the state again if they differ.
- * Since 0.1. */
-MOTET_API int64_t motet_step_state_origin(const motet_ref_t *actor, int64_t step);
+/* For an object that keeps the state in its fields, and has the property `class`. Call it once before each method or
+ * hook. It returns 1 if the fields must be read from the state: at first, after a deletion, and after a step that has
+ * saved them was dropped, which can happen when its handler has long returned. It expects that read to follow, so the
+ * object must remember a read that has failed. Since 0.1. */
+MOTET_API int32_t motet_step_must_load(const motet_ref_t *actor, int64_t step);
+
+/* Returns 1 if such an object must save its fields although they have not changed. That is so if the step has the first
+ * rows of an actor without a state, because only a key with a state is listed. Since 0.1. */
+MOTET_API int32_t motet_step_must_save(const motet_ref_t *actor, int64_t step);
 
 /* Notes that the program cannot decode the state. The actor then cannot overwrite or delete it, until it has restarted.
  * Returns TYPE_MISMATCH with the actor, the type and the reason, for the failure of the handler. Since 0.1. */
@@ -102,7 +106,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_post(const motet_
  * two calls of its own methods as a post: done after a success, and failed if the call was refused, parked or
  * discarded. After failed, the call can never run. The type 0 stands for none; a failure is then logged.
  *
- * Errors: those of motet_step_post(), and TOO_LARGE if done or failed has more than 16 KiB. Since 0.1.
+ * The engine adds the entry "outcome" to the map of that call, unless its schema has no such parameter. For done, it is
+ * the result. For failed, it is a map with "code" and "error", as in a motet.Failure.
+ *
+ * Errors: those of motet_step_post(), TOO_LARGE if done or failed has more than 16 KiB, and TYPE_MISMATCH if its
+ * outcome is declared with another type. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_step_post_call(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type,
@@ -110,15 +118,6 @@ motet_step_post_call(const motet_ref_t *actor, int64_t step, const motet_ref_t *
                      MOTET_NULLABLE const uint8_t *done, size_t done_size, motet_type_t failed_type,
                      MOTET_NULLABLE const uint8_t *failed, size_t failed_size, MOTET_NULLABLE const uint8_t *trace,
                      size_t trace_size);
-
-/* Returns the type of the outcome, if the step handles the done or failed of such a call; otherwise 0. That is the type
- * of the reply, MOTET_TYPE_POSTED if there was none, or MOTET_TYPE_FAILURE. Since 0.1. */
-MOTET_API motet_type_t motet_step_outcome_type(const motet_ref_t *actor, int64_t step);
-
-/* Returns the payload of that outcome. Free it with motet_bytes_free(). Errors: NOT_FOUND (there is none, which does
- * not drop the step). Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_outcome(const motet_ref_t *actor, int64_t step,
-                                                                       MOTET_OWNED motet_bytes_t **out);
 
 /* Stores a message that the actor gets later, also if all nodes were down at that time. It replaces a reminder with the
  * same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time stays as it was. The schedules:

@@ -203,11 +203,12 @@ bool DurableActor::has_message() const {
 
 // Continuations come first, because their step is still open. Stored messages and the mailbox then take turns, so that
 // neither starves the other. A stream that waits for all steps to be stored goes before stored messages, which would
-// keep adding steps. A stored message whose type this process cannot name fails a step of its own, so that it is parked
-// in the end and blocks no others.
+// keep adding steps. A stored message that cannot run fails a step of its own, so that it is parked in the end and
+// blocks no others.
 Inbox::Popped DurableActor::take_own(bool yields) {
     Envelope *message = nullptr;
     bool is_reminder = false;
+    bool is_outcome = false;
     {
         const std::lock_guard lock(open_.mutex);
         if (!ticks_.empty()) {
@@ -218,17 +219,23 @@ Inbox::Popped DurableActor::take_own(bool yields) {
         }
         store::Message &first = stored_.front();
         is_reminder = first.due != store::kPost;
+        is_outcome = Origin::kind_of(first) == Origin::Kind::outcome;
         message = make_envelope(first, &Contracts::of(cell_.system()));
         next_ = std::make_unique<store::Message>(std::move(first));
         stored_.pop_front();
     }
     taken_.fetch_add(1, std::memory_order_relaxed);
-    if (message->type() != 0) {
-        return {.envelope = message, .is_reminder = is_reminder};
+    const MethodRules *rules = method_rules_of(cell_);
+    const Status refusal = message->type() == 0 ? Status(Code::FAILED, "this process cannot use the name of its type")
+                           : rules              ? rules->check(cell_.props().class_type, *message, is_outcome)
+                                                : Status();
+    if (refusal.ok()) {
+        return {.envelope = message, .is_reminder = is_reminder, .is_admitted = true};
     }
+    cell_.system().monitor().note_error(cell_, *message, refusal.code(), refusal.message());
     begin(OwnedEnvelope(message).get());
-    end(Code::FAILED, "this process cannot use the name of its type");
-    return {};
+    end(refusal.code(), refusal.message());
+    return {.again = true};
 }
 
 Inbox::Popped DurableActor::take(Cell &) {
@@ -240,7 +247,7 @@ Inbox::Popped DurableActor::take(Cell &) {
     // Before a move, the stored messages stay for the next host.
     const bool has_turn = inbox.skips_messages() || ((is_mailbox_next_ || has_stream_) && has_mail(cell_));
     is_mailbox_next_ = false;
-    if (const Inbox::Popped own = take_own(has_turn); own.envelope) {
+    if (const Inbox::Popped own = take_own(has_turn); own.envelope || own.again) {
         return own;
     }
     Envelope *message = inbox.set_aside().empty() ? cell_.locked_mailbox()->pop() : inbox.pop().envelope;

@@ -50,7 +50,7 @@ void KnownState::apply(const Step &step) {
 void OpenStep::loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters) {
     MOTET_ASSERT(phase_ == Phase::loading && output.unconfirmed().empty());  // invariant 1 of DurableActor
     phase_ = Phase::loaded;
-    state_ = {std::move(state), 0, nullptr, std::move(counters), std::move(state_.rejection)};
+    state_ = {std::move(state), 0, -1, nullptr, std::move(counters), std::move(state_.rejection)};
 }
 
 void OpenStep::unload() {
@@ -68,6 +68,7 @@ void OpenStep::begin(HeldSteps &held, Status failure) {
         phase_ = Phase::started;
         state_.was_read = state_.was_read && state_.rejection.ok();
         state_.rejection = {};
+        state_.origin_of_fields = -1;
     }
     history_.begin(step.starts_instance);
     step.number = history_.last();

@@ -14,6 +14,7 @@ struct KeptFields;
 struct KnownState {
     std::shared_ptr<const store::State> value;   // nullptr: it has none
     StepNumber origin = 0;                       // the step that has saved it; 0: it was loaded
+    StepNumber origin_of_fields = -1;            // that of the state in the fields of the instance; negative: none
     std::shared_ptr<const KeptFields> kept;      // each save gets them; nullptr: none
     std::unique_ptr<store::Counter[]> counters;  // of its lists
     Status rejection;                            // why the instance cannot read it

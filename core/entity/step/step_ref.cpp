@@ -64,13 +64,23 @@ Status StepRef::survey_fields(OpenStep::Access &open) const {
     return check_readable(open);
 }
 
-Result<StepNumber> StepRef::state_origin() const {
+// A step can be dropped long after its handler has saved the fields. The state then has an earlier origin again.
+bool StepRef::must_load() const {
     const OpenStep::Access open(actor_.open_step(), number_);
-    if (Status running = open.check_running(); !running.ok()) {
-        return running;
+    if (!open.check_running().ok()) {
+        return true;
     }
     const Step *step = open.step();
-    return step && step->save ? step->number : open.state().origin;
+    const StepNumber origin = step && step->save ? step->number : open.state().origin;
+    return std::exchange(open.state().origin_of_fields, origin) != origin;
+}
+
+// Only a key with a state is listed, so the first row needs one even if all fields have their initial values.
+bool StepRef::must_save() const {
+    const OpenStep::Access open(actor_.open_step(), number_);
+    const Step *step = open.step();
+    return step && step->rows && !step->save.value_or(open.state().value) &&
+           std::ranges::any_of(step->rows->changes, [](const auto &change) { return change.second != nullptr; });
 }
 
 Result<std::shared_ptr<const store::State>> StepRef::state() const {
@@ -178,6 +188,7 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
     }
     if (step.ok()) {
         step.value()->save = std::move(next);
+        open.state().origin_of_fields = type == actor_.open_step().cell.props().class_type ? step.value()->number : -1;
     }
     return std::move(step.status());
 }
@@ -254,6 +265,11 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
             }
         }
     }
+    if (Status fits =
+            Contracts::of(system()).methods().check_call(row.value().type, false, origin.done.type, origin.failed.type);
+        !fits.ok()) {
+        return fits;
+    }
     row.value().origin = origin.encode();
     row.value().sender = actor_.id;
     const OpenStep::Access open(actor_.open_step(), number_);
@@ -287,6 +303,9 @@ Status StepRef::remind(std::string_view name, std::string_view schedule, TypeId 
     if (!row.ok()) {
         return std::move(row.status());
     }
+    if (Status callable = Contracts::of(system()).methods().check_call(row.value().type); !callable.ok()) {
+        return callable;
+    }
     row.value().due = first.value().due;
     row.value().schedule = first.value().repeats ? schedule : "";
     return change_reminder(name, {first.value().repeats ? Change::renew : Change::replace, std::move(row.value())});
@@ -300,16 +319,6 @@ int32_t StepRef::attempt() const {
     const OpenStep::Access open(actor_.open_step(), number_);
     const Step *step = open.step();
     return step && step->handled ? step->handled->attempts + 1 : 0;
-}
-
-std::optional<store::State> StepRef::outcome(bool with_data) const {
-    const OpenStep::Access open(actor_.open_step(), number_);
-    const Step *step = open.step();
-    if (!step || !step->handled || Origin::kind_of(*step->handled) != Origin::Kind::outcome) {
-        return std::nullopt;
-    }
-    return store::State{Contracts::of(system()).present_name(step->handled->type), 0,
-                        with_data ? step->handled->data : ""};
 }
 
 const char *StepRef::message_id() const {

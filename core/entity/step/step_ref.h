@@ -25,7 +25,8 @@ class StepRef {
     System &system() const { return actor_.open_step().cell.system(); }
 
     Result<std::shared_ptr<const store::State>> state() const;  // nullptr: it has none
-    Result<StepNumber> state_origin() const;
+    bool must_load() const;
+    bool must_save() const;
     Status reject_state(std::string_view reason) const;
     Status save(std::optional<TypeId> type, Bytes payload) const;  // no type: deletes state and reminders
 
@@ -40,8 +41,6 @@ class StepRef {
     // callbacks: none if the reply itself is to come back.
     Status post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace,
                 const std::optional<Callbacks> &callbacks = std::nullopt) const;
-    // Of the call or task for which this step is the callback. Without the data, it has only the type.
-    std::optional<store::State> outcome(bool with_data = true) const;
 
     Status remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload) const;
     Status cancel_reminder(std::string_view name) const;

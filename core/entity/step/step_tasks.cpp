@@ -5,6 +5,7 @@
 #include "core/base/text.h"
 #include "core/entity/step/step_ref.h"
 #include "core/entity/step/stored_message.h"
+#include "core/features/contract/contracts.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
@@ -139,6 +140,11 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
         if (Status fits = set_callback(*stored, given); !fits.ok()) {
             return fits;
         }
+    }
+    if (Status fits = Contracts::of(system()).methods().check_call(call.value().type, start.is_stream, terms.done.type,
+                                                                   terms.failed.type);
+        !fits.ok()) {
+        return fits;
     }
     task.kind = start.kind;
     task.serial = actor_.open_step().queue.next_serial(system().secret_number());

@@ -104,6 +104,9 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     Result<store::Message> row = make_post(layout, key, learn_type(fields->type), fields->payload, post.trace());
     Status fits =
         row.ok() ? Contracts::of(system).check(row.value().type, view_of(row.value().data)) : std::move(row.status());
+    if (fits.ok()) {
+        fits = Contracts::of(system).methods().check_call(row.value().type);
+    }
     if (!fits.ok()) {
         return fits;
     }
@@ -136,7 +139,11 @@ Envelope *make_envelope(const store::Message &message, const Contracts *contract
     };
     if (Origin::kind_of(message) == Origin::Kind::outcome) {
         const Origin origin = Origin::of(message);
-        return make(origin.done.type, origin.done.data);
+        const Origin::Callback &call = origin.done;
+        return make(call.type, contracts
+                                   ? contracts->methods().with_outcome(contracts->present_name(call.type), call.data,
+                                                                       message.type, view_of(message.data))
+                                   : call.data);
     }
     return make(message.type, message.data);
 }

@@ -53,7 +53,7 @@ std::string stored_trace(const TraceContext &trace);
 TypeId learn_type(std::string_view name);
 
 // Returns the message of a row, without a sender. Its type is 0 if this process can learn no further names.
-// contracts: unless nullptr, they give the type its present name.
+// contracts: unless nullptr, they give the type its present name, and a callback its outcome.
 Envelope *make_envelope(const store::Message &message, const Contracts *contracts = nullptr);
 
 }  // namespace motet::durable

@@ -6,6 +6,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/system.h"
+#include "core/local/message/fields.h"
 
 namespace motet::durable {
 
@@ -21,6 +22,10 @@ class ServingActor final : public Behavior {
             on_stop_();
         }
         if (is_signal(envelope.type())) {
+            return Code::OK;
+        }
+        if (!find_folded_field(envelope.payload(), "$task").is(Field::Kind::absent)) {
+            context.drop(Code::UNTRUSTED, "only the attempt of a task has the field $task; start one from an entity");
             return Code::OK;
         }
         const std::vector<Ptr<Cell>> children = context.self().children().all();

@@ -77,6 +77,7 @@ Contracts::Contracts(System &system)
 Status Contracts::open(System &system) {
     const auto contracts = make_counted<Contracts>(system);
     system.extensions().add(contracts);
+    system.extensions().set_methods(&contracts->methods_);
     for (const std::string &schema : system.config().schemas()) {
         if (Status declared = contracts->declare(schema); !declared.ok()) {
             return declared;
@@ -180,6 +181,7 @@ Status Contracts::declare(std::string_view schema) {
             return std::move(added.status());
         }
     }
+    methods_.forget();
     publish();
     wake();
     return {};

@@ -12,6 +12,7 @@
 
 #include "core/cluster/driver/cluster.h"
 #include "core/features/contract/exchange.h"
+#include "core/features/contract/methods.h"
 #include "core/local/actor/extensions.h"
 
 namespace motet {
@@ -50,6 +51,8 @@ class Contracts final : public Extension {
     // wallets has the former name accounts. Any other name stays.
     std::string present_name(const std::string &type) const;
 
+    const contract::Methods &methods() const { return methods_; }
+
     // See ClusterHooks::vet.
     void vet(const Member &joiner, std::function<void(Status)> answer);
 
@@ -71,6 +74,7 @@ class Contracts final : public Extension {
     System &system_;
     const contract::Mode mode_;
     std::atomic<bool> is_ready_{true};
+    contract::Methods methods_{*this};
 
     mutable std::mutex mutex_;
     contract::Exchange exchange_ MOTET_GUARDED_BY(mutex_);

@@ -96,6 +96,15 @@ class CanonicalWriter {
 
 std::string canonical_form(const Schema &schema) { return CanonicalWriter(schema).write(); }
 
+const Field *Schema::outcome() const {
+    if (!is_method || type.kind != Kind::record) {
+        return nullptr;
+    }
+    const std::vector<Field> &parameters = records[type.record].fields;
+    const auto found = std::ranges::find_if(parameters, &Field::is_outcome);
+    return found == parameters.end() ? nullptr : &*found;
+}
+
 std::string Schema::fingerprint() const {
     char digits[17];
     std::snprintf(digits, sizeof digits, "%016" PRIx64, stable_hash(canonical));

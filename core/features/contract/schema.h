@@ -45,7 +45,8 @@ struct Field {
     std::vector<std::string> was;  // folded and sorted
     Type type;
     bool required = true;
-    std::string preset;  // the default in a form that can be compared; empty: none, or the program computes it
+    bool is_outcome = false;  // the parameter of a method that the engine fills, so no writer sends it
+    std::string preset;       // the default in a form that can be compared; empty: none, or the program computes it
 };
 
 struct Record {
@@ -72,6 +73,9 @@ struct Schema {
 
     // Returns the JSON of each schema in a file, as Catalog::json() writes it. Errors: INVALID.
     static Result<std::vector<std::string>> split_file(std::string_view text);
+
+    // Returns the parameter `outcome` of a method; nullptr if it has none.
+    const Field *outcome() const;
 
     // Returns a hash of the canonical form, as 16 hexadecimal digits.
     std::string fingerprint() const;

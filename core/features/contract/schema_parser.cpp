@@ -159,6 +159,7 @@ class SchemaParser {
         place_ = schema_.name;
         schema_.type = type(required(root, "type"), 1);
         check_fallbacks();
+        mark_outcome();
         schema_.json = root.dump();
         check_size(schema_.json);
         schema_.canonical = canonical_form(schema_);
@@ -382,6 +383,15 @@ class SchemaParser {
             }
         }
         return made;
+    }
+
+    void mark_outcome() {
+        if (schema_.is_method && schema_.type.kind == Kind::record) {
+            for (Field &parameter : schema_.records[schema_.type.record].fields) {
+                parameter.is_outcome = parameter.key == "outcome";
+                parameter.required = parameter.required && !parameter.is_outcome;
+            }
+        }
     }
 
     void check_fallbacks() const {

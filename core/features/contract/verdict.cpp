@@ -244,7 +244,9 @@ class PayloadComparison {
     void compare_fields(const Record &written, const Record &read, const std::string &place) {
         std::map<std::string_view, const Field *> unknown;  // to the reader
         for (const Field &field : written.fields) {
-            unknown[field.key] = &field;
+            if (!field.is_outcome) {
+                unknown[field.key] = &field;
+            }
         }
         spend(unknown.size());
         const auto take = [&](std::string_view key) -> const Field * {
@@ -254,6 +256,9 @@ class PayloadComparison {
         };
         std::vector<const Field *> missing;
         for (const Field &field : read.fields) {
+            if (field.is_outcome) {
+                continue;
+            }
             const Field *present = take(field.key);
             bool found = present != nullptr;
             for (const std::string &key : field.was) {

@@ -1,5 +1,6 @@
 #include "core/local/actor/context.h"
 
+#include "core/local/actor/next_message.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 
@@ -8,7 +9,13 @@ namespace motet {
 constinit thread_local const TraceContext *CurrentTrace::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
 constinit thread_local OutputGate *CurrentGate::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
 
+// A method always gives its result, also if its call was told without a sender. That loses nothing.
 static Code drop_answer(const ActorRef &self, TypeId type, Bytes payload, const TraceContext &trace) {
+    const Cell *cell = Cell::from(const_cast<ActorRef *>(&self));
+    if (const MethodRules *rules = cell ? method_rules_of(*cell) : nullptr;
+        rules && rules->is_result(cell->props().class_type, type)) {
+        return Code::OK;
+    }
     Envelope *envelope = Envelope::make(type, payload, &self, trace);
     return envelope ? self.system().dead_letters().take(envelope, Code::STOPPED, "no receiver") : Code::NO_MEMORY;
 }

@@ -19,6 +19,7 @@
 namespace motet {
 
 class EntityProvider;
+class MethodRules;
 class System;
 struct OpenCall;
 
@@ -76,6 +77,10 @@ class Extensions {
     EntityProvider *entities() const { return entities_.load(std::memory_order_acquire); }
     void set_entities(EntityProvider *provider) { entities_.store(provider, std::memory_order_release); }
 
+    // The rules for actors of a class with methods, or nullptr. They are set before the first such actor is spawned.
+    const MethodRules *methods() const { return methods_; }
+    void set_methods(const MethodRules *rules) { methods_ = rules; }
+
     bool are_ready() const;
 
     // Returns the first hindrance of an extension; empty: none has one.
@@ -108,6 +113,7 @@ class Extensions {
     }
 
     std::atomic<EntityProvider *> entities_{nullptr};
+    const MethodRules *methods_ = nullptr;
     mutable std::mutex mutex_;
     std::vector<Ptr<Extension>> all_ MOTET_GUARDED_BY(mutex_);
 };

@@ -122,17 +122,49 @@ HandlerObserver *handler_observer_of(const Cell &cell) {
     return cold ? cold->handler_observer.get() : nullptr;
 }
 
+// A proxy can have a copy of the props, but its node may run another release than the actor behind it.
+const MethodRules *method_rules_of(const Cell &cell) {
+    const Props &props = cell.props();
+    return props.class_type != 0 && props.has_program_handlers() && !props.is_proxy
+               ? cell.system().extensions().methods()
+               : nullptr;
+}
+
+// The observer must see a skipped message too: a pool gives the actor its next message only after the last one ended.
+static void show_skipped(Cell &cell, const Envelope &message) {
+    if (HandlerObserver *observer = handler_observer_of(cell)) {
+        observer->begins(message);
+        observer->ended(message, Code::UNHANDLED);
+    }
+}
+
+// An actor gets the result of its own method if it has told itself the call, as a timer does. Nobody waits for that.
+static bool admit_call(Cell &cell, const MethodRules &rules, Envelope *message) {
+    const TypeId of_class = cell.props().class_type;
+    const Status refusal = rules.check(of_class, *message, false);
+    if (refusal.ok() && !(message->sender() == &cell && rules.is_result(of_class, message->type()))) {
+        return true;
+    }
+    show_skipped(cell, *message);
+    if (refusal.ok()) {
+        message->destroy();
+    } else {
+        cell.system().dead_letters().take(message, refusal.code(), cell, 0, refusal.message());
+    }
+    return false;
+}
+
 // An ask whose caller has given up is skipped, so that an overloaded actor spends its time on those that still count.
-// The observer must see the skipped message too: a pool gives the actor its next message only after the last one ended.
 bool admit(Cell &cell, Envelope *message) {
+    if (const MethodRules *rules = method_rules_of(cell);
+        rules && !rules->always_runs(cell.props().class_type, message->type()) && !admit_call(cell, *rules, message)) {
+        return false;
+    }
     const Code refusal = message->question ? begin_ask(cell, message->sender(), message->type()) : Code::OK;
     if (refusal == Code::OK) [[likely]] {
         return true;
     }
-    if (HandlerObserver *observer = handler_observer_of(cell)) {
-        observer->begins(*message);
-        observer->ended(*message, Code::UNHANDLED);
-    }
+    show_skipped(cell, *message);
     skip_ask(cell, message, refusal);
     return false;
 }
@@ -231,7 +263,7 @@ Envelope *take_next_message(Cell &cell) {
                 return nullptr;
             }
             message = receive_builtin(cell, message);
-        } else if (!admit(cell, message)) {
+        } else if (!popped.is_admitted && !admit(cell, message)) {
             message = nullptr;
         }
         if (message || open_checkout(cell)) {  // a checkout must look at the next message before it takes it

@@ -5,6 +5,7 @@
 #include "core/local/message/message.h"
 #include "core/local/message/type_table.h"
 
+#include "core/local/actor/method_rules.h"
 #include <functional>
 
 namespace motet {
@@ -21,6 +22,9 @@ Envelope *take_next_message(Cell &cell);
 // Takes a further message for a batch of this type; see LockedMailbox::pop_for_batch(). Returns nullptr if there is
 // none, or if the actor takes no batches.
 Envelope *take_for_batch(Cell &cell, TypeId type);
+
+// Returns the rules for the calls of an actor; nullptr unless it runs a class with methods.
+const MethodRules *method_rules_of(const Cell &cell);
 
 // Returns whether a message that has left the mailbox is begun. If not, it has become a dead letter.
 // The language of a polled actor decides again, just before the handler.

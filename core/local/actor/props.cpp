@@ -22,8 +22,8 @@ static auto values_of(const Props &props) {
     const Supervision &supervision = props.supervision;
     return std::tie(props.dispatcher, props.mailbox, props.mailbox_capacity, props.mailbox_overflow, props.changed,
                     props.stash_capacity, props.batch_size, props.type, props.arguments, props.polled_props,
-                    props.stops_last, supervision.directive, supervision.by_code, supervision.all_for_one,
-                    supervision.max_retries, supervision.within, supervision.backoff);
+                    props.stops_last, props.class_type, supervision.directive, supervision.by_code,
+                    supervision.all_for_one, supervision.max_retries, supervision.within, supervision.backoff);
 }
 
 void Behavior::pass_on(Cell &self, Envelope *message) { handle_message(self, message); }

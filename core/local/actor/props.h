@@ -95,6 +95,7 @@ class Routing {
 struct PropsFields {
     // Begins a new cache line, because the reference count changes often.
     alignas(64) BehaviorFactory make_behavior;  // none for an actor of a polled dispatcher
+    TypeId class_type = 0;                      // the name of its class, if that has methods; see MethodRules
     std::function<std::unique_ptr<HandlerObserver>(Cell &)> make_handler_observer;  // optional
     std::function<std::unique_ptr<Routing>()> make_routing;  // none: it handles its messages itself
     // Both are optional. All actors of these props share input_gate. make_gates creates gates for one actor instead,

@@ -168,11 +168,17 @@ bool entity_takes_message(Cell &cell) {
     return cell.allows_handlers();
 }
 
+bool always_runs(const Cell &cell, TypeId type) {
+    const MethodRules *rules = method_rules_of(cell);
+    return !rules || rules->always_runs(cell.props().class_type, type);
+}
+
 // The usual case: a message of a user is at the front of the mailbox, and nothing comes before it.
 inline Envelope *usual_message(Cell &cell) {
     Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
     const bool is_usual = front && !is_builtin(front->type()) && can_run_handler(cell) &&
                           !exclusive_continuations(cell) && (!cell.state().is_entity() || entity_takes_message(cell)) &&
+                          (cell.props().class_type == 0 || always_runs(cell, front->type())) &&
                           (!front->question || begin_ask(cell, front->sender(), front->type()) == Code::OK);
     return is_usual ? front : nullptr;
 }

@@ -22,11 +22,13 @@ class Chat(motet.Entity, name="chats"):
         await self.stop()
         self.lines.append({"role": "user", "content": text, "status": "whole"})
         answer = motet.task(Model).generate([row.value for row in await self.lines.last(20)])
-        self.context.start("answer", answer, done=self.answered(), failed=self.stop(), attempts=3)
+        self.context.start(
+            "answer", answer, done=self.answered(motet.OUTCOME), failed=self.stop(), attempts=3
+        )
         self.answering = True
 
-    async def answered(self) -> None:
-        self._end(self.context.outcome, "whole")
+    async def answered(self, outcome: list[str]) -> None:
+        self._end(outcome, "whole")
 
     async def stop(self) -> None:
         if self.answering:

@@ -99,19 +99,24 @@ func (o *Order) Place(ctx *motet.Context, p Purchase) (motet.None, error) {
 	}
 	o.Purchase = p
 	self := Orders.Self(ctx)
-	reserved, canceled := motet.Call(self, (*Order).Reserved, none), motet.Call(self, (*Order).Canceled, none)
+	reserved, canceled := motet.Call(self, (*Order).Reserved, Price{}), motet.Call(self, (*Order).Canceled, Reason{})
 	if err := o.take(ctx, o.Count, motet.Done(reserved), motet.Failed(canceled)); err != nil {
 		return none, err
 	}
 	return o.become(ctx, "placed", o.Product)
 }
 
-func (o *Order) Reserved(ctx *motet.Context, _ motet.None) (_ motet.None, err error) {
-	if o.Cents, err = motet.Outcome[int64](ctx); err != nil {
-		return none, err
-	}
+// Motet fills a parameter named Outcome with the result of a post or task, or with its failure.
+type (
+	Price   struct{ Outcome int64 }
+	Receipt struct{ Outcome string }
+	Reason  struct{ Outcome motet.Failure }
+)
+
+func (o *Order) Reserved(ctx *motet.Context, price Price) (motet.None, error) {
+	o.Cents = price.Outcome
 	self := Orders.Self(ctx)
-	paid, canceled := motet.Call(self, (*Order).Paid, none), motet.Call(self, (*Order).Canceled, none)
+	paid, canceled := motet.Call(self, (*Order).Paid, Receipt{}), motet.Call(self, (*Order).Canceled, Reason{})
 	charge := motet.Task(Payments, (*Payment).Charge, Charge{o.Card, o.Cents})
 	if _, err := ctx.StartTask("charge", charge, motet.Done(paid), motet.Failed(canceled)); err != nil {
 		return none, err
@@ -119,22 +124,17 @@ func (o *Order) Reserved(ctx *motet.Context, _ motet.None) (_ motet.None, err er
 	return o.become(ctx, "reserved", o.Cents)
 }
 
-func (o *Order) Paid(ctx *motet.Context, _ motet.None) (motet.None, error) {
-	receipt, err := motet.Outcome[string](ctx)
-	if err != nil {
-		return none, err
-	}
-	return o.become(ctx, "paid", receipt)
+func (o *Order) Paid(ctx *motet.Context, receipt Receipt) (motet.None, error) {
+	return o.become(ctx, "paid", receipt.Outcome)
 }
 
-func (o *Order) Canceled(ctx *motet.Context, _ motet.None) (motet.None, error) {
+func (o *Order) Canceled(ctx *motet.Context, reason Reason) (motet.None, error) {
 	if o.Status == "reserved" {
 		if err := o.take(ctx, -o.Count); err != nil {
 			return none, err
 		}
 	}
-	_, reason := motet.Outcome[any](ctx)
-	return o.become(ctx, "canceled", reason)
+	return o.become(ctx, "canceled", reason.Outcome.Err())
 }
 
 // Payment stands in for a provider, which would get ctx.TaskID() as its idempotency key.

@@ -45,7 +45,7 @@ public class Main {
 
         void pay(Cart cart);
 
-        void release(Cart cart);
+        void release(Cart cart, Failure outcome);
 
         void end(String result);
     }
@@ -62,12 +62,13 @@ public class Main {
 
         public void pay(Cart cart) {
             history.append("reserved");
-            Task charge = Task.of(Payments.class, payments -> payments.charge(cart.card, cart.cents));
-            context().start("charge", charge.withAttempts(3), self -> self.end("paid"), self -> self.release(cart));
+            Task charge = Task.of(Payments.class, payments -> payments.charge(cart.card, cart.cents))
+                    .withAttempts(3);
+            context().start("charge", charge, self -> self.end("paid"), self -> self.release(cart, outcome()));
         }
 
-        public void release(Cart cart) {
-            history.append(context().outcome().failure() instanceof Declined ? "declined" : "given up");
+        public void release(Cart cart, Failure outcome) {
+            history.append(outcome.isRefusal(Declined.class) ? "declined" : "given up");
             var release = context().post(context().entity(Stock.class, cart.item), stock -> stock.adjust(cart.count));
             release.done(self -> self.end("canceled"));
         }

@@ -16,7 +16,7 @@ public class Main {
     interface Signup {
         void register();
 
-        void mailed();
+        void mailed(String outcome);
 
         void gaveUp();
 
@@ -29,11 +29,11 @@ public class Main {
         public void register() {
             status = "mailing";
             Task welcome = Task.of(Mailer.class, mailer -> mailer.send(context().key()));
-            context().start("welcome", welcome, Signup::mailed, Signup::gaveUp);
+            context().start("welcome", welcome, self -> self.mailed(outcome()), Signup::gaveUp);
         }
 
-        public void mailed() {
-            status = context().outcome().value(String.class);
+        public void mailed(String outcome) {
+            status = outcome;
         }
 
         public void gaveUp() {

@@ -19,11 +19,11 @@ struct Signup : motet::Entity {
                         {.done = self.call<&Signup::mailed>(), .failed = self.call<&Signup::gave_up>()});
     }
 
-    void mailed() { status = context().outcome<std::string>().value(); }
+    void mailed(const std::string &outcome) { status = outcome; }
     void gave_up() { status = "failed"; }
     std::string get_status() const { return status; }
 
-    MOTET_METHODS(Signup, "signups", (register_), (mailed), (gave_up), (get_status))
+    MOTET_METHODS(Signup, "signups", (register_), (mailed, outcome), (gave_up), (get_status))
 };
 
 int main() {

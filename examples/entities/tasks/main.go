@@ -24,13 +24,15 @@ func (s *Signup) Register(ctx *motet.Context, none motet.None) (motet.None, erro
 	s.Status = "mailing"
 	self := Signups.Self(ctx)
 	_, err := ctx.StartTask("welcome", motet.Task(Mailers, (*Mailer).Send, Mail{ctx.Key()}),
-		motet.Done(motet.Call(self, (*Signup).Mailed, none)), motet.Failed(motet.Call(self, (*Signup).GaveUp, none)))
+		motet.Done(motet.Call(self, (*Signup).Mailed, Receipt{})), motet.Failed(motet.Call(self, (*Signup).GaveUp, none)))
 	return none, err
 }
 
-func (s *Signup) Mailed(ctx *motet.Context, none motet.None) (_ motet.None, err error) {
-	s.Status, err = motet.Outcome[string](ctx)
-	return none, err
+type Receipt struct{ Outcome string }
+
+func (s *Signup) Mailed(_ *motet.Context, receipt Receipt) (motet.None, error) {
+	s.Status = receipt.Outcome
+	return motet.None{}, nil
 }
 
 func (s *Signup) GaveUp(_ *motet.Context, none motet.None) (motet.None, error) {

@@ -14,10 +14,10 @@ class Signup(motet.Entity, name="signups"):
     async def register(self) -> None:
         self.status = "mailing"
         mail = motet.task(Mailer).send(self.context.key)
-        self.context.start("welcome", mail, done=self.mailed(), failed=self.gave_up())
+        self.context.start("welcome", mail, done=self.mailed(motet.OUTCOME), failed=self.gave_up())
 
-    async def mailed(self) -> None:
-        self.status = self.context.outcome
+    async def mailed(self, outcome: str) -> None:
+        self.status = outcome
 
     async def gave_up(self) -> None:
         self.status = "failed"

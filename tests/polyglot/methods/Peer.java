@@ -50,9 +50,9 @@ public class Peer {
 
         void pull(String source, long amount);
 
-        void pulled(long amount);
+        void pulled(long amount, Long outcome);
 
-        void notPulled(long amount);
+        void notPulled(long amount, Failure outcome);
 
         void later(long amount);
 
@@ -60,7 +60,7 @@ public class Peer {
 
         void convert(long amount);
 
-        void converted();
+        void converted(Long outcome);
     }
 
     static class WalletEntity extends Entity<Wallet> implements Wallet {
@@ -100,18 +100,17 @@ public class Peer {
         public void pull(String source, long amount) {
             context()
                     .post(context().entity(Wallet.class, source), other -> other.withdraw(amount))
-                    .done(self -> self.pulled(amount))
-                    .failed(self -> self.notPulled(amount));
+                    .done(self -> self.pulled(amount, outcome()))
+                    .failed(self -> self.notPulled(amount, outcome()));
         }
 
-        public void pulled(long amount) {
+        public void pulled(long amount, Long outcome) {
             balance += amount;
-            notes.add("pulled " + amount + ", " + context().outcome().value(Long.class) + " left");
+            notes.add("pulled " + amount + ", " + outcome + " left");
         }
 
-        public void notPulled(long amount) {
-            Refusal refusal = (Refusal) context().outcome().failure();
-            notes.add("not pulled " + amount + ": " + refusal.name() + ": " + refusal.getMessage());
+        public void notPulled(long amount, Failure outcome) {
+            notes.add("not pulled " + amount + ": " + (outcome.isRefusal(NoFunds.class) ? outcome.error() : outcome));
         }
 
         public void later(long amount) {
@@ -123,11 +122,12 @@ public class Peer {
         }
 
         public void convert(long amount) {
-            context().start("convert", Task.of(Rates.class, rates -> rates.double_(amount)), Wallet::converted, null);
+            Task doubling = Task.of(Rates.class, rates -> rates.double_(amount));
+            context().start("convert", doubling, self -> self.converted(outcome()), null);
         }
 
-        public void converted() {
-            record(context().outcome().value(Long.class));
+        public void converted(Long outcome) {
+            record(outcome);
         }
     }
 

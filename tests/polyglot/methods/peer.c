@@ -204,20 +204,8 @@ static int32_t pull(wallet_t *wallet) {
     return MOTET_OK;
 }
 
-static motet_bytes_t *outcome_of(const wallet_t *wallet, motet_type_t expected) {
-    motet_bytes_t *outcome = NULL;
-    program_check(motet_step_outcome(wallet->self, MOTET_STEP_CURRENT, &outcome));
-    if (motet_step_outcome_type(wallet->self, MOTET_STEP_CURRENT) != expected) {
-        fprintf(stderr, "the outcome is not a %s\n", motet_system_type_name(node, expected));
-        exit(1);
-    }
-    return outcome;
-}
-
 static int32_t pulled(wallet_t *wallet) {
-    motet_bytes_t *reply = outcome_of(wallet, type_of("withdraw", ".reply"));
-    const int64_t left = field(motet_bytes_data(reply), motet_bytes_size(reply), "value").via.i64;
-    motet_bytes_free(reply);
+    const int64_t left = field_of(wallet->call, "outcome").via.i64;
     snprintf(wallet->notes[wallet->note_count++], TEXT_SIZE, "pulled %" PRId64 ", %" PRId64 " left", amount_of(wallet),
              left);
     add(wallet, amount_of(wallet));
@@ -225,11 +213,9 @@ static int32_t pulled(wallet_t *wallet) {
 }
 
 static int32_t not_pulled(wallet_t *wallet) {
-    motet_bytes_t *failure = outcome_of(wallet, MOTET_TYPE_FAILURE);
-    const msgpack_object_str text = field(motet_bytes_data(failure), motet_bytes_size(failure), "error").via.str;
+    const msgpack_object_str text = field_in(field_of(wallet->call, "outcome"), "error").via.str;
     snprintf(wallet->notes[wallet->note_count++], TEXT_SIZE, "not pulled %" PRId64 ": %.*s", amount_of(wallet),
              (int)text.size, text.ptr);
-    motet_bytes_free(failure);
     save(wallet);
     return MOTET_OK;
 }
@@ -270,9 +256,7 @@ static int32_t convert(wallet_t *wallet) {
 }
 
 static int32_t converted(wallet_t *wallet) {
-    motet_bytes_t *reply = outcome_of(wallet, motet_system_type(node, "rates.double.reply"));
-    add_entry(wallet, field(motet_bytes_data(reply), motet_bytes_size(reply), "value").via.i64);
-    motet_bytes_free(reply);
+    add_entry(wallet, field_of(wallet->call, "outcome").via.i64);
     return MOTET_OK;
 }
 
@@ -300,12 +284,12 @@ static const struct method {
     {"crash", NUMBER("amount"), "", crash},
     {"count", NUMBER("up_to"), NUMBER("value"), count},
     {"pull", FIELD("source", "\"text\"") "," NUMBER("amount"), "", pull},
-    {"pulled", NUMBER("amount"), "", pulled},
-    {"notpulled", NUMBER("amount"), "", not_pulled},
+    {"pulled", NUMBER("amount") "," NUMBER("outcome"), "", pulled},
+    {"notpulled", NUMBER("amount") "," FIELD("outcome", "\"any\""), "", not_pulled},
     {"later", NUMBER("amount"), "", later},
     {"record", NUMBER("amount"), NUMBER("value"), record_entry},
     {"convert", NUMBER("amount"), "", convert},
-    {"converted", "", "", converted},
+    {"converted", NUMBER("outcome"), "", converted},
     {NULL, NULL, NULL, NULL},
 };
 

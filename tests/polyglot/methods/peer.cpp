@@ -65,14 +65,14 @@ struct Wallet : motet::Entity {
                        {.done = self.call<&Wallet::pulled>(amount), .failed = self.call<&Wallet::not_pulled>(amount)});
     }
 
-    void pulled(std::int64_t amount) {
+    void pulled(std::int64_t amount, std::int64_t outcome) {
         balance += amount;
-        const std::int64_t left = context().outcome<std::int64_t>().value();
-        notes.push_back("pulled " + std::to_string(amount) + ", " + std::to_string(left) + " left");
+        notes.push_back("pulled " + std::to_string(amount) + ", " + std::to_string(outcome) + " left");
     }
 
-    void not_pulled(std::int64_t amount) {
-        notes.push_back("not pulled " + std::to_string(amount) + ": " + context().outcome().error().what());
+    void not_pulled(std::int64_t amount, const motet::Failure &outcome) {
+        notes.push_back("not pulled " + std::to_string(amount) + ": " +
+                        (outcome.is_refusal<NoFunds>() ? outcome.error : ""));
     }
 
     void later(std::int64_t amount) {
@@ -86,11 +86,11 @@ struct Wallet : motet::Entity {
                         {.done = context().self<Wallet>().call<&Wallet::converted>()});
     }
 
-    void converted() { record(context().outcome<std::int64_t>().value()); }
+    void converted(std::int64_t outcome) { record(outcome); }
 
     MOTET_METHODS(Wallet, "wallets", (deposit, amount), (withdraw, amount), (get_balance), (get_notes), (crash, amount),
-                  (count, up_to), (pull, source, amount), (pulled, amount), (not_pulled, amount), (later, amount),
-                  (record, amount), (convert, amount), (converted))
+                  (count, up_to), (pull, source, amount), (pulled, amount, outcome), (not_pulled, amount, outcome),
+                  (later, amount), (record, amount), (convert, amount), (converted, outcome))
 };
 
 namespace {

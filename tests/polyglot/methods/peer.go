@@ -72,22 +72,31 @@ func (w *Wallet) Count(_ *motet.Context, limit Limit, send func(int64) error) er
 func (w *Wallet) Pull(ctx *motet.Context, from Source) (none, error) {
 	self, sum := wallets.Self(ctx), Sum{from.Amount}
 	return none{}, ctx.PostCall(motet.Call(wallets.Get(ctx.System(), from.Source), (*Wallet).Withdraw, sum),
-		motet.Done(motet.Call(self, (*Wallet).Pulled, sum)), motet.Failed(motet.Call(self, (*Wallet).NotPulled, sum)))
+		motet.Done(motet.Call(self, (*Wallet).Pulled, Pulled{Amount: sum.Amount})),
+		motet.Failed(motet.Call(self, (*Wallet).NotPulled, NotPulled{Amount: sum.Amount})))
 }
 
-func (w *Wallet) Pulled(ctx *motet.Context, s Sum) (none, error) {
-	left, err := motet.Outcome[int64](ctx)
-	w.Balance += s.Amount
-	w.Notes = append(w.Notes, fmt.Sprintf("pulled %d, %d left", s.Amount, left))
-	return none{}, err
-}
-
-func (w *Wallet) NotPulled(ctx *motet.Context, s Sum) (none, error) {
-	var refusal *motet.Refusal
-	if _, err := motet.Outcome[int64](ctx); !errors.As(err, &refusal) {
-		return none{}, fmt.Errorf("the outcome is not a refusal: %v", err)
+type (
+	Pulled    struct{ Amount, Outcome int64 }
+	NotPulled struct {
+		Amount  int64
+		Outcome motet.Failure
 	}
-	w.Notes = append(w.Notes, fmt.Sprintf("not pulled %d: %s: %s", s.Amount, refusal.Name, refusal.Text))
+	Converted struct{ Outcome int64 }
+)
+
+func (w *Wallet) Pulled(_ *motet.Context, p Pulled) (none, error) {
+	w.Balance += p.Amount
+	w.Notes = append(w.Notes, fmt.Sprintf("pulled %d, %d left", p.Amount, p.Outcome))
+	return none{}, nil
+}
+
+func (w *Wallet) NotPulled(_ *motet.Context, p NotPulled) (none, error) {
+	var refusal *motet.Refusal
+	if !errors.As(p.Outcome.Err(), &refusal) {
+		return none{}, fmt.Errorf("the outcome is not a refusal: %v", p.Outcome)
+	}
+	w.Notes = append(w.Notes, fmt.Sprintf("not pulled %d: %s: %s", p.Amount, refusal.Name, refusal.Text))
 	return none{}, nil
 }
 
@@ -100,15 +109,12 @@ func (w *Wallet) Record(ctx *motet.Context, s Sum) (int64, error) {
 }
 
 func (w *Wallet) Convert(ctx *motet.Context, s Sum) (none, error) {
-	_, err := ctx.StartTask("convert", motet.Task(rates, (*Rates).Double, s), motet.Done(motet.Call(wallets.Self(ctx), (*Wallet).Converted, none{})))
+	_, err := ctx.StartTask("convert", motet.Task(rates, (*Rates).Double, s), motet.Done(motet.Call(wallets.Self(ctx), (*Wallet).Converted, Converted{})))
 	return none{}, err
 }
 
-func (w *Wallet) Converted(ctx *motet.Context, _ none) (none, error) {
-	amount, err := motet.Outcome[int64](ctx)
-	if err == nil {
-		_, err = w.Record(ctx, Sum{amount})
-	}
+func (w *Wallet) Converted(ctx *motet.Context, c Converted) (none, error) {
+	_, err := w.Record(ctx, Sum{c.Outcome})
 	return none{}, err
 }
 

@@ -60,15 +60,15 @@ class Wallet(motet.Entity, name="wallets"):
 
     async def pull(self, source: str, amount: Int64) -> None:
         other = self.context.entity(Wallet, source)
-        self.context.post(other.withdraw(amount), done=self.pulled(amount), failed=self.not_pulled(amount))
+        done, failed = self.pulled(amount, motet.OUTCOME), self.not_pulled(amount, motet.OUTCOME)
+        self.context.post(other.withdraw(amount), done=done, failed=failed)
 
-    async def pulled(self, amount: Int64) -> None:
+    async def pulled(self, amount: Int64, outcome: Int64) -> None:
         self.balance += amount
-        self.notes.append(f"pulled {amount}, {self.context.outcome} left")
+        self.notes.append(f"pulled {amount}, {outcome} left")
 
-    async def not_pulled(self, amount: Int64) -> None:
-        refusal = self.context.outcome
-        self.notes.append(f"not pulled {amount}: {refusal.name}: {refusal.text}")
+    async def not_pulled(self, amount: Int64, outcome: motet.Failure) -> None:
+        self.notes.append(f"not pulled {amount}: {outcome.error if outcome.is_refusal(NoFunds) else outcome}")
 
     async def later(self, amount: Int64) -> None:
         self.context.remind("later", self.deposit(amount), after=0.001)
@@ -77,10 +77,10 @@ class Wallet(motet.Entity, name="wallets"):
         return self.history.append(Entry(amount, MADE_AT))
 
     async def convert(self, amount: Int64) -> None:
-        self.context.start("convert", motet.task(Rates).double(amount), done=self.converted())
+        self.context.start("convert", motet.task(Rates).double(amount), done=self.converted(motet.OUTCOME))
 
-    async def converted(self) -> None:
-        await self.record(self.context.outcome)
+    async def converted(self, outcome: Int64) -> None:
+        await self.record(outcome)
 
 
 def ask(call, key=None):

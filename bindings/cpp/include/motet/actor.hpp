@@ -113,6 +113,9 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
             return construct<Class>(
                 context, static_cast<std::conditional_t<lends, const Arguments &, Passed<Arguments>>>(kept)...);
         });
+        if constexpr (is_entity<Class>) {
+            props.set("class", std::string(Class::motet_name));
+        }
         if constexpr (has_rows<Class>) {
             RowsOf<Class>::describe(props);
         }

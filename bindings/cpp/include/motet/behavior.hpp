@@ -105,13 +105,6 @@ template <class M, class Values> void reply_to(Context &, const Batch<M> &batch,
     }
 }
 
-// Sends the result of a method, unless its call was told. A stored call has no sender either, but has an attempt.
-template <class M> void reply_to_call(Context &context, motet_context_t *raw, const ReplyTo<M> &reply) {
-    if (motet_message_sender(motet_context_message(raw)) != nullptr || context.attempt() != 0) {
-        reply_with(context, reply);
-    }
-}
-
 // The time in which a handler runs without waiting. Only a motet::Entity has anything to do before and after it.
 template <bool has_fields> class Turn {
   public:
@@ -145,19 +138,18 @@ inline constexpr bool may_change<Arguments<Class, index>> = !MethodAt<Class, ind
 
 // Gets the result of a handler, saves the fields, and replies. The reply comes last, because the save can still fail.
 template <class M, class ThisTurn, class GetResult>
-void end_handler(Context &context, [[maybe_unused]] motet_context_t *raw, [[maybe_unused]] const M &message,
-                 ThisTurn &turn, GetResult get_result) {
+void end_handler(Context &context, [[maybe_unused]] const M &message, ThisTurn &turn, GetResult get_result) {
     if constexpr (std::is_void_v<decltype(get_result())>) {
         get_result();
         turn.finish(may_change<M>);
         if constexpr (is_call<M>) {
-            reply_to_call<M>(context, raw, {});
+            reply_with(context, ReplyTo<M>{});
         }
     } else {
         auto result = get_result();
         turn.finish(may_change<M>);
         if constexpr (is_call<M>) {
-            reply_to_call<M>(context, raw, {{std::move(result)}});
+            reply_with(context, ReplyTo<M>{{std::move(result)}});
         } else {
             reply_to(context, message, result);
         }
@@ -248,7 +240,7 @@ template <class Object, class M> class HandlingOf final : public Handling {
                 task_.result([&] { turn.finish(may_change<M>); }, is_call<M>);
             } else {
                 Context last(context);
-                end_handler(last, context, message_, turn, [&] { return task_.result(); });
+                end_handler(last, message_, turn, [&] { return task_.result(); });
             }
         });
     }
@@ -302,6 +294,16 @@ template <class T> T read_entry([[maybe_unused]] motet_context_t *context, const
     }
 }
 
+// Two classes of one program can have the same name, as the releases in a test do. The engine then takes the methods of
+// both for those of each.
+template <class Class> bool is_call_of_namesake([[maybe_unused]] std::string_view type) {
+    if constexpr (is_entity<Class>) {
+        return type.substr(0, type.rfind('.')) == Class::motet_name && type != Class::motet_name;
+    } else {
+        return false;
+    }
+}
+
 // An instance of an actor: the object, and the numbers of the message types that it handles.
 template <class Class, class List> class Instance;
 template <class Class, class... M> class Instance<Class, Messages<M...>> {
@@ -343,7 +345,7 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
     bool try_one(motet_type_t handled, motet_type_t type, Context &context, const Message &message,
                  const std::shared_ptr<void> &keep) {
         if constexpr (std::is_same_v<T, Message>) {
-            if (type < MOTET_TYPE_FIRST_USER) {
+            if (type < MOTET_TYPE_FIRST_USER || is_call_of_namesake<Class>(message.type_name())) {
                 return false;
             }
             static_assert(std::convertible_to<decltype(object_.receive(context, message)), bool>,
@@ -389,7 +391,7 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
             T entry = read_entry<T>(raw, message);
             run_handler(raw, entry, [&] {
                 Turn<is_entity<Class>> turn(fields_, context, raw);
-                end_handler(context, raw, entry, turn, [&] { return call_handler(object_, context, entry); });
+                end_handler(context, entry, turn, [&] { return call_handler(object_, context, entry); });
             });
         }
         return true;

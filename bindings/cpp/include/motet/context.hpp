@@ -280,7 +280,8 @@ class Context {
     //     context().post(bank.call<&Bank::charge>(10), {.done = self.call<&Order::ship>(),
     //                                                   .failed = self.call<&Order::cancel>()});
     //
-    // Throws Code::invalid if done or failed is a call of another actor.
+    // Throws Code::invalid if done or failed is a call of another actor, and Code::type_mismatch if its parameter
+    // `outcome` has a type that cannot take the outcome.
     template <class = void> void post(const detail::PostedCall &posted, const PostOptions &options = {}) {
         const auto &[done, failed] = options;
         expect_own(done, "done");
@@ -290,31 +291,6 @@ class Context {
                                            posted.type, posted.data(), posted.payload.size(), done.type, done.data(),
                                            done.payload.size(), failed.type, failed.data(), failed.payload.size(),
                                            current.data(), current.size()));
-    }
-
-    // How the posted call or the task has ended, in a method that was given as its done or failed. Result: the type of
-    // its result, which can be left out to ignore that. For a task that yields items it is motet::Stream<Item>, and the
-    // value is a std::vector of them. Throws Code::invalid_state in any other step, and Code::type_mismatch if the
-    // result has another type.
-    template <class Result = std::monostate>
-    [[nodiscard]] Outcome<typename detail::Collected<Result>::type> outcome() const {
-        const motet_type_t type = motet_step_outcome_type(motet_context_self(context_), MOTET_STEP_CURRENT);
-        if (type <= 0) {
-            throw Error(Code::invalid_state, "outcome() works only in a method that runs as done or failed");
-        }
-        const std::string payload = detail::made_text([&](motet_bytes_t **out) {
-            return motet_step_outcome(motet_context_self(context_), MOTET_STEP_CURRENT, out);
-        });
-        motet_system_t *own = motet_context_system(context_);
-        if (type == MOTET_TYPE_FAILURE) {
-            const auto failure = detail::decode_message<Failure>(own, detail::as_bytes(payload));
-            return Error(failure.code, failure.error);
-        }
-        if constexpr (detail::is_stream<Result>) {
-            return detail::items_in<typename detail::InReply<Result>::type>(own, detail::as_bytes(payload));
-        } else {
-            return detail::decode<detail::Returned<Result>>(own, detail::as_bytes(payload), "the outcome").value;
-        }
     }
 
     // Starts a task when this step is committed (motet/task_call.hpp), and returns its id. It replaces a task with the

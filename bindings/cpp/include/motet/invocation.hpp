@@ -91,7 +91,10 @@ inline constexpr bool fits_parameter = std::is_convertible_v<Given, Wanted> &&
 
 template <class M, std::size_t at, class... Given> constexpr bool check_argument() {
     using Wanted = typename M::template Value<at>;
-    if constexpr (at < sizeof...(Given)) {
+    if constexpr (static_cast<int>(at) == outcome_at<M>) {
+        static_assert(at >= sizeof...(Given), "Motet fills the parameter named outcome; leave it out");
+        return at >= sizeof...(Given);
+    } else if constexpr (at < sizeof...(Given)) {
         constexpr bool fits = fits_parameter<std::tuple_element_t<at, std::tuple<Given...>>, Wanted>;
         static_assert(fits, "an argument does not have the type of its parameter");
         return fits;
@@ -133,6 +136,20 @@ template <class M> auto read_result(const Message &reply) {
         return std::optional<decltype(read.value)>(std::move(read.value));
     } else {
         return std::remove_const_t<decltype(read.value)>(std::move(read.value));
+    }
+}
+
+template <class M> EncodedCall encode_call(const Ref &target, const M &message) {
+    const char *name = message_name<M>::value;
+    if (!target) {
+        throw Error(Code::invalid, std::string(name) + ": the reference is empty");
+    }
+    const motet_type_t type = check_number(type_of<M>(motet_ref_system(target.get())), name);
+    const auto keep = [&](Bytes bytes) { return EncodedCall{target, type, name, std::string(as_text(bytes))}; };
+    if constexpr (outcome_at<M> >= 0) {
+        return encode(WithoutOutcome<M>{&message}, name, keep);
+    } else {
+        return encode_message(message, keep);
     }
 }
 
@@ -225,7 +242,8 @@ class PostedCall : public EncodedCall {
 }  // namespace detail
 
 // The options of Context::post(): calls of the sender's own methods. Exactly one of the two is posted back, if it is
-// given, and can read Context::outcome().
+// given. If its last parameter is named `outcome`, the call leaves that out, and Motet fills it: with the result for
+// done, and with a motet::Failure for failed. No other caller can run such a method.
 struct PostOptions {
     detail::PostedCall done = {};    // after the method has succeeded
     detail::PostedCall failed = {};  // after a refusal, or when the post is parked. Without it, the failure is logged
@@ -248,10 +266,7 @@ template <class Class> class RefTo : public Ref {
             using M = detail::Arguments<Class, detail::MethodsOf<Class>::template find<method>()>;
             M message;
             message.assign(std::index_sequence_for<Argument...>(), std::forward<Argument>(arguments)...);
-            detail::request(*this, message, [&](motet_type_t type, Bytes bytes) -> motet_error_t * {
-                made.call_ = {*this, type, message_name<M>::value, std::string(detail::as_text(bytes))};
-                return nullptr;
-            });
+            made.call_ = detail::encode_call(*this, message);
             made.read_ = &detail::read_result<M>;
         }
         return made;

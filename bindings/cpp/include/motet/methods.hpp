@@ -193,8 +193,8 @@ template <class Class, std::size_t index> struct Arguments {
         }
     }
 
-    template <std::size_t... at> static constexpr std::array<Field, size> describe_all(std::index_sequence<at...>) {
-        return {describe<at>()...};
+    template <std::size_t... at> static constexpr auto describe_first(std::index_sequence<at...>) {
+        return std::array<Field, sizeof...(at)>{describe<at>()...};
     }
     template <std::size_t... at> static Values defaults(std::index_sequence<at...>) {
         return Values(default_of<at>()...);
@@ -220,8 +220,27 @@ template <class Class, std::size_t index> struct Arguments {
 
 template <class Class, std::size_t index>
 inline constexpr auto fields_of<Arguments<Class, index>> =
-    Arguments<Class, index>::describe_all(std::make_index_sequence<Arguments<Class, index>::size>());
+    Arguments<Class, index>::describe_first(std::make_index_sequence<Arguments<Class, index>::size>());
 template <class Class, std::size_t index> inline constexpr Form form_of<Arguments<Class, index>> = Form::record;
+
+// The position of the parameter that the engine fills; negative if there is none.
+template <class M> inline constexpr int outcome_at = position_in(M::motet_field_names, "outcome");
+
+// A call without its outcome, which is its last parameter.
+template <class M> struct WithoutOutcome {
+    const M *call;
+
+    static constexpr std::string_view motet_record = M::motet_record;
+    static constexpr std::string_view motet_field_names{};
+    template <class Use> auto motet_use_fields(Use &&use) const {
+        return [&]<std::size_t... at>(std::index_sequence<at...>) { return use(std::get<at>(call->values)...); }
+        (std::make_index_sequence<M::size - 1>());
+    }
+};
+
+template <class M>
+inline constexpr auto fields_of<WithoutOutcome<M>> = M::describe_first(std::make_index_sequence<M::size - 1>());
+template <class M> inline constexpr Form form_of<WithoutOutcome<M>> = Form::record;
 
 template <class M> inline constexpr bool is_call = false;
 template <class Class, std::size_t index> inline constexpr bool is_call<Arguments<Class, index>> = true;
@@ -295,6 +314,8 @@ inline constexpr FormerNames former_states<Class> = Class::motet_state_was;
 template <class Class, std::size_t index> void declare_method() {
     using M = Arguments<Class, index>;
     static_assert(names_differ(fields_of<M>), "two names of parameters differ only in case, _ or -; rename one");
+    static_assert(outcome_at<M> < 0 || outcome_at<M> + 1 == static_cast<int>(M::size),
+                  "Motet fills a parameter named outcome, so it must be the last one");
     static const Declaration call(&schema_of<M>), reply(&schema_of<ReplyTo<M>>);
 }
 

@@ -122,7 +122,6 @@ template <class Value, class Id> class Collection {
             const Returned<Value> row{std::move(value)};
             check(encode(row, name(), [&](Bytes bytes) { return store(self(), bytes); }));
         });
-        context.fields_->note_added_row();
     }
 
     motet_type_t type_ = 0;

@@ -125,6 +125,12 @@ struct ActorIdentity {
 struct Failure {
     Code code = Code::failed;
     std::string error;
+
+    // Returns whether a method has refused with this class of MOTET_REFUSAL.
+    template <class Refused> [[nodiscard]] bool is_refusal() const {
+        return code == Code::refusal && Refusal(error).name() == Refused().name();
+    }
+
     MOTET_FIELDS(code, error)
     MOTET_DEFAULTS(code, error)
 };

@@ -28,14 +28,11 @@ class StoredFields {
 
     // handler: tells coroutines apart. Throws Unreadable if the stored state does not fit the class.
     void enter(motet_context_t *context, const void *handler) {
-        has_added_rows_ = has_added_rows_ && paused_ == handler;
         if (paused_ == handler) {
             // No other handler has run since.
         } else if (is_durable_) {
-            // The engine can drop a step after its handler has finished.
-            const std::int64_t origin = motet_step_state_origin(motet_context_self(context), MOTET_STEP_CURRENT);
-            if (origin < 0 || origin != origin_) {
-                reload(context, origin);
+            if (motet_step_must_load(motet_context_self(context), MOTET_STEP_CURRENT) != 0 || !is_loaded_) {
+                reload(context);
             } else if (is_open_) {
                 restore(context, kept_);
                 encode(kept_);  // a container without an order can now have another one
@@ -55,21 +52,17 @@ class StoredFields {
         const bool was_erased = std::exchange(was_erased_, false);
         const motet_ref_t *actor = motet_context_self(context);
         const bool has_changed = (may_have_changed || was_erased) && encode(kept_);
-        if (is_durable_ &&
-            (has_changed || (has_added_rows_ && motet_step_state_type(actor, MOTET_STEP_CURRENT) == 0))) {
-            origin_ = -1;  // the engine does not have kept_ yet
+        if (is_durable_ && (has_changed || motet_step_must_save(actor, MOTET_STEP_CURRENT) != 0)) {
+            is_loaded_ = false;  // the engine does not have kept_ yet
             if (motet_message_type(motet_context_message(context)) == MOTET_TYPE_PRE_RESTART) {
                 return;  // that step can only read
             }
             const Bytes bytes = as_bytes(kept_);
             check(motet_step_save(actor, MOTET_STEP_CURRENT, type_, bytes.data(), bytes.size()));
-            origin_ = motet_step_number(actor);
+            is_loaded_ = true;
         }
         is_open_ = false;
     }
-
-    // An entity with rows gets a stored state even if no field has changed, so that its key is listed.
-    void note_added_row() { has_added_rows_ = true; }
 
     // Gives the fields their initial values, and deletes the stored state.
     void erase(motet_context_t *context) {
@@ -79,10 +72,8 @@ class StoredFields {
         }
         restore(context, initial_);
         was_erased_ = true;
-        has_added_rows_ = false;
         if (is_durable_) {
             encode(kept_);  // so that finish() does not save them again
-            origin_ = motet_step_number(actor);
         }
     }
 
@@ -105,8 +96,8 @@ class StoredFields {
     // Decodes the state that the engine has, if there is one.
     virtual void load(motet_context_t *context) = 0;
 
-    void reload(motet_context_t *context, std::int64_t origin) {
-        origin_ = -1;
+    void reload(motet_context_t *context) {
+        is_loaded_ = false;
         restore(context, initial_);
         try {
             load(context);
@@ -117,7 +108,7 @@ class StoredFields {
             throw;
         }
         encode(kept_);
-        origin_ = origin;
+        is_loaded_ = true;
     }
 
     // Leaves equal fields alone, because a cache or a paused stream may point into one of them.
@@ -133,13 +124,12 @@ class StoredFields {
 
     std::string initial_;           // the fields as the constructor has left them
     std::string kept_;              // the fields as the last finished handler has left them
-    std::int64_t origin_ = -1;      // the step that has saved them, as for motet_step_state_origin()
     const void *paused_ = nullptr;  // the coroutine that has run last, if it waits
     bool is_durable_;
     motet_type_t type_;
     bool is_open_ = false;     // the fields may differ from kept_
     bool was_erased_ = false;  // even a const method can do that
-    bool has_added_rows_ = false;
+    bool is_loaded_ = false;   // kept_ has what the engine has
 };
 
 template <class Class> class StoredFieldsOf final : public StoredFields {

@@ -24,7 +24,8 @@
 namespace motet {
 
 // The options of Context::start(). done and failed are calls of the starter's own methods. Exactly one of the two runs,
-// if it is given, and can read Context::outcome() and Context::task_id().
+// if it is given, with its outcome as for PostOptions, and can read Context::task_id(). The outcome of a task that
+// yields is a std::vector of its items.
 struct StartOptions {
     detail::PostedCall done = {};    // after the method has succeeded
     detail::PostedCall failed = {};  // after a refusal, the last attempt, or the timeout
@@ -52,10 +53,6 @@ class [[nodiscard]] TaskCall {
 namespace detail {
 
 template <class Member, class Class> Class *class_of(Member Class::*);
-
-// The outcome of a task whose method gives its caller this result.
-template <class Result> struct Collected { using type = Result; };
-template <class Item> struct Collected<Stream<Item>> { using type = std::vector<Item>; };
 
 // The two entries that the engine puts before the arguments of a task. They stay empty for any other message.
 class TaskHead : private Scanner {

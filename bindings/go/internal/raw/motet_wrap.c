@@ -1826,16 +1826,31 @@ motet_error_t *_wrap_step_state_raw(motet_ref_t *_swig_go_0, long long _swig_go_
 }
 
 
-long long _wrap_step_state_origin_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
+intgo _wrap_step_must_load_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int64_t arg2 ;
-  int64_t result;
-  long long _swig_go_result;
+  int32_t result;
+  intgo _swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
   
-  result = (int64_t)motet_step_state_origin((struct motet_ref const *)arg1,arg2);
+  result = (int32_t)motet_step_must_load((struct motet_ref const *)arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_step_must_save_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  result = (int32_t)motet_step_must_save((struct motet_ref const *)arg1,arg2);
   _swig_go_result = result; 
   return _swig_go_result;
 }
@@ -1974,38 +1989,6 @@ motet_error_t *_wrap_step_post_call_raw(motet_ref_t *_swig_go_0, long long _swig
   
   
   result = (motet_error_t *)motet_step_post_call((struct motet_ref const *)arg1,arg2,(struct motet_ref const *)arg3,arg4,(unsigned char const *)arg5,arg6,arg7,(unsigned char const *)arg8,arg9,arg10,(unsigned char const *)arg11,arg12,(unsigned char const *)arg13,arg14);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
-intgo _wrap_step_outcome_type_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  int64_t arg2 ;
-  motet_type_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (motet_type_t)motet_step_outcome_type((struct motet_ref const *)arg1,arg2);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_step_outcome_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_bytes_t **_swig_go_2) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  int64_t arg2 ;
-  motet_bytes_t **arg3 = (motet_bytes_t **) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  arg3 = *(motet_bytes_t ***)&_swig_go_2; 
-  
-  result = (motet_error_t *)motet_step_outcome((struct motet_ref const *)arg1,arg2,arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   return _swig_go_result;
 }

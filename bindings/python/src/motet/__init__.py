@@ -44,6 +44,7 @@ from motet._features.keys import create_keys
 from motet._features.shutdown import Shutdown, ShutdownReason, ShutdownTask
 from motet._features.trace import Span, TraceBridge, current_traceparent
 from motet._handlers.results import UNHANDLED
+from motet._messages.methods import OUTCOME
 from motet._messages.arrays import Array
 from motet._messages.codecs import Codec, register_codec
 from motet._messages.fields import (
@@ -124,6 +125,7 @@ __all__ = [
     "UInt32",
     "UInt64",
     "UInt8",
+    "OUTCOME",
     "UNHANDLED",
     "blocking",
     "call",

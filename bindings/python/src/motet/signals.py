@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from motet._base.codes import Code
+from motet._base.errors import Refusal, make_error
 from motet._refs.refs import ActorRef
 
 __all__ = [
@@ -119,6 +120,10 @@ class Failure(Signal):
     code: Code
     #: A description.
     error: str = ""
+
+    def is_refusal(self, refusal: type[Refusal] = Refusal) -> bool:
+        """Returns whether the method has refused, with this class or one derived from it."""
+        return isinstance(make_error(self.code, self.error), refusal)
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,5 +1,6 @@
 #include "core/local/actor/spawn/properties.h"
 
+#include "core/local/message/type_table.h"
 #include <algorithm>
 #include <optional>
 
@@ -10,6 +11,15 @@ namespace {
 Status set_dispatcher(Props &props, const PropertyValue &value) {
     // An actor of a user could block the engine's actors on their dispatcher.
     return value.text() == "internal" ? value.refusal() : value.store(props, props.dispatcher);
+}
+
+Status set_class(Props &props, const PropertyValue &value) {
+    const Result<TypeId> type = value.text().empty() ? TypeId{0} : TypeTable::of_process().intern(value.text());
+    if (!type.ok()) {
+        return value.refusal();
+    }
+    props.class_type = type.value();
+    return {};
 }
 
 Status set_directive(Props &props, const PropertyValue &value) {

@@ -19,12 +19,10 @@ from motet._entities import tasks
 from motet._entities.step import Step, milliseconds, schedule
 from motet._handlers import calls
 from motet._messages import methods
-from motet._messages.messages import Message, type_named
-from motet._messages.pages import read_page
+from motet._messages.messages import Message
 from motet._refs.invocations import Invocation, handled, invocation_of, own_message
 from motet._refs.refs import ActorRef, R, outcome, refusal
 from motet._refs.scope import current
-from motet.signals import Failure
 
 _T = TypeVar("_T")
 _E = TypeVar("_E", bound="motet.Entity")
@@ -316,7 +314,8 @@ class Context(_native.ContextBase):
 
             self.context.post(bank.charge(10), done=self.paid(order), failed=self.cancel(order))
 
-        done, failed: calls of this actor's own methods. Exactly one of them is posted back, and can read `outcome`.
+        done, failed: calls of this actor's own methods. Exactly one of them is posted back. If it has a parameter
+        `outcome`, pass `motet.OUTCOME` for that: `done` then gets the result, and `failed` a `motet.Failure`.
         `failed` follows a refusal, or a post that was parked or discarded. Without it, the failure is logged.
 
         The reply to a message comes to this actor as a post, and a motet.store.PostFailed comes if it is parked.
@@ -338,10 +337,16 @@ class Context(_native.ContextBase):
 
     def _ends(self, done: _Call | None, failed: _Call | None) -> tuple[Any, ...]:
         """Returns the type and the payload of each of the two calls."""
-        encode = self._cell.node.codec.encode
-        on_done = (0, None) if done is None else encode(own_message(done, self._cell, "done"))
-        on_failed = (0, None) if failed is None else encode(own_message(failed, self._cell, "failed"))
-        return *on_done, *on_failed
+        return *self._callback(done, "done"), *self._callback(failed, "failed")
+
+    def _callback(self, call: _Call | None, use: str) -> tuple[int, bytes | None]:
+        if call is None:
+            return 0, None
+        codec, message, method = self._cell.node.codec, own_message(call, self._cell, use), invocation_of(call).method
+        if method.callback is None:
+            return codec.encode(message)
+        message = method.without_outcome(message)
+        return codec.encoder_of(method.callback)(message)
 
     def start(
         self,
@@ -362,7 +367,8 @@ class Context(_native.ContextBase):
         The task runs at least once, on a node that serves its class, while this entity goes on answering.
 
         name: 1 to 256 bytes.
-        done, failed: calls of this entity's own methods. Exactly one of them runs, and can read `outcome`.
+        done, failed: calls of this entity's own methods. Exactly one of them runs, with its `outcome` as for `post`.
+        That of a task that yields is the list of its items.
         timeout: the seconds from now until the task fails with Code.TIMEOUT, even if it has not begun. None: no limit.
         attempts: how often its method may fail. None: as in `motet.durable`. A refusal ends the task at once.
         delay: the seconds before its first attempt.
@@ -408,28 +414,6 @@ class Context(_native.ContextBase):
         if self._step is None:
             return tasks.attempt_in(self._encoded)[0]
         return self._step.call(_native.step_task_id, "") or None
-
-    @property
-    def outcome(self) -> Any:
-        """In the method that `post` or `start` has named as done, the result of the call. None in any other method.
-
-        The result of a task that yields is the list of its items. In the method that was named as failed, this is the
-        `motet.Refusal` or other motet.Error, which is not raised.
-        """
-        step = self._step
-        number = 0 if step is None else step.call(_native.step_outcome_type)
-        if step is None or number in (0, _native.TYPE_POSTED):
-            return None
-        node, data = self._cell.node, step.call(_native.step_outcome)
-        name = node.codec.name(number)
-        if name.endswith(".page"):
-            item = type_named(f"{name.removesuffix('.page')}.reply") or methods.item_type(Any)
-            return [row.value for row in node.asks.decode(number, None, data, lambda page: read_page(item, page))]
-        reply = node.asks.decode(number, None, data)
-        if isinstance(reply, Failure):
-            return make_error(reply.code, reply.error)
-        is_result = name.endswith(".reply")
-        return reply if not is_result else reply.value.get("value") if type(reply) is Message else reply.value
 
     def remind(
         self,

@@ -21,7 +21,6 @@ from motet._entities.entity import Entity
 from motet._handlers import calls
 from motet._handlers.results import UNHANDLED
 from motet._messages.messages import Message, is_registered, type_of
-from motet._messages.values import fold
 from motet._refs.invocations import Activity, Invocation, handled
 
 if TYPE_CHECKING:
@@ -29,9 +28,6 @@ if TYPE_CHECKING:
     from motet._entities.step import Step
     from motet._messages.methods import Method
     from motet.signals import PreRestart
-
-#: In place of an origin: the fields may differ from the state, because they are not loaded or a method has not ended.
-_UNKNOWN = -1
 
 
 class Instance(Actor):
@@ -48,8 +44,9 @@ class Instance(Actor):
         self._initial = self._codec.encode(self.entity)
         #: The own encoding of the state. The stored bytes can differ, if another release has written them.
         self._saved = self._initial
-        #: The result of motet_step_state_origin() for the state that the fields hold; 0 if it is not durable.
-        self._origin = _UNKNOWN if context._step is not None else 0
+        #: Whether the fields may differ from `_saved`, because a method has not reached its end.
+        self._may_differ = False
+        self._must_load = context._step is not None
         self._is_loaded = False
 
     def receive(self, context: Context, message: Any) -> Any:
@@ -59,22 +56,19 @@ class Instance(Actor):
         method, function, can_wait = found
         if method.is_stream:
             return self._stream(context, method, function, message)
-        origin = self._begin(context)
-        if origin is None:
+        if not self._begin(context):
             return None
         if can_wait:
-            return self._await(context, origin, method, function, message)
+            return self._await(context, method, function, message)
         try:
             function(self.entity, message).send(None)
         except StopIteration as end:
             result = end.value
         finally:
             self.activity.running = None
-        return self._end(context, origin, method, result)
+        return self._end(context, method, result)
 
-    async def _await(
-        self, context: Context, origin: int, method: Method, function: Callable[..., Any], message: Any
-    ) -> None:
+    async def _await(self, context: Context, method: Method, function: Callable[..., Any], message: Any) -> None:
         try:
             if context._step is None and tasks.is_attempt(context._encoded):
                 with calls.interruptible(context):
@@ -83,17 +77,12 @@ class Instance(Actor):
                 result = await function(self.entity, message)
         finally:
             self.activity.running = None
-        self._end(context, origin, method, result)
+        self._end(context, method, result)
 
     def _stream(self, context: Context, method: Method, function: Callable[..., Any], message: Any) -> Any:
-        if not _native.call_is_stream(context._call):
-            return iter(())  # the cell refuses a stream for any other message
-        origin = self._begin(context)
-        return None if origin is None else self._produce(context, origin, method, function, message)
+        return self._produce(context, method, function, message) if self._begin(context) else None
 
-    async def _produce(
-        self, context: Context, origin: int, method: Method, function: Callable[..., Any], message: Any
-    ) -> None:
+    async def _produce(self, context: Context, method: Method, function: Callable[..., Any], message: Any) -> None:
         """Unlike the producer of a plain handler, it never runs beside later messages, which share the fields."""
         activity = self.activity
 
@@ -111,7 +100,7 @@ class Instance(Actor):
         finally:
             activity.running = activity.forgotten = None  # a reader that leaves can keep it from using its calls
         if has_succeeded:
-            self._end(context, origin)
+            self._end(context)
 
     def _receive_other(self, context: Context, message: Any) -> Any:
         cls = type(message)
@@ -121,19 +110,17 @@ class Instance(Actor):
                 codec = context._cell.node.codec
                 _, data = context._encoded or codec.encode(message)
                 return self.receive(context, codec.typed_decoder(type_of(method.call))(data))
-        owner, _, member = name.rpartition(".")
-        if owner == self.entity._motet_interface().name and member == fold(member):
-            return UNHANDLED  # a method of a newer release, which `receive` must not swallow
+        if hasattr(cls, "_motet_sources") and not name.endswith(".reply"):
+            return UNHANDLED  # a direct call, which has not passed the engine's check
         return self._hook(context, "receive", message)
 
     def _hook(self, context: Context, name: str, *arguments: Any, saves: bool = True) -> Any:
         hook = getattr(type(self.entity), name)
         if hook is getattr(Entity, name):
             return UNHANDLED if arguments else None
-        origin = self._begin(context)
-        if origin is None:
+        if not self._begin(context):
             return None
-        finish = functools.partial(self._end_hook, context, origin if saves else None)
+        finish = functools.partial(self._end_hook, context, saves)
         result = None
         try:
             result = hook(self.entity, *arguments)
@@ -149,9 +136,9 @@ class Instance(Actor):
             self.activity.running = None
         return finish(result)
 
-    def _end_hook(self, context: Context, origin: int | None, result: Any) -> Any:
-        if origin is not None and result is not UNHANDLED:
-            self._end(context, origin, result=result)
+    def _end_hook(self, context: Context, saves: bool, result: Any) -> Any:
+        if saves and result is not UNHANDLED:
+            self._end(context, result=result)
         return result
 
     def pre_start(self, context: Context) -> Any:
@@ -163,20 +150,20 @@ class Instance(Actor):
     def pre_restart(self, context: Context, reason: PreRestart) -> Any:
         return self._hook(context, "post_stop", saves=False)
 
-    def _begin(self, context: Context) -> int | None:
-        """Makes the fields hold the state. Returns its origin; None if it cannot be read, which has failed the step."""
+    def _begin(self, context: Context) -> bool:
+        """Makes the fields hold the state. Returns False if that cannot be read, which has failed the step."""
         handled.set(running := (self, context))
         step = context._step
-        origin = 0 if step is None else _native.step_state_origin(step._cell, step._number)
-        if origin != self._origin or origin < 0:
-            self._origin = _UNKNOWN
-            if step is None:
-                self._codec.restore(self.entity, self._saved, only_changed=True)
-            elif not self._load(step):
-                return None
-        self._origin = _UNKNOWN
+        if step is not None and (_native.step_must_load(step._cell, step._number) or self._must_load):
+            self._must_load = True
+            if not self._load(step):
+                return False
+            self._must_load = False
+        elif self._may_differ:
+            self._codec.restore(self.entity, self._saved, only_changed=True)
+        self._may_differ = True
         self.activity.running, self.activity.forgotten = running, None
-        return origin
+        return True
 
     def _load(self, step: Step) -> bool:
         try:
@@ -196,33 +183,26 @@ class Instance(Actor):
         self._is_loaded = True
         return True
 
-    def _end(self, context: Context, origin: int, method: Method | None = None, result: Any = None) -> None:
+    def _end(self, context: Context, method: Method | None = None, result: Any = None) -> None:
         """Saves the fields if they have changed, and sends the result of a method."""
         if isinstance(result, Invocation) and not result.is_used:
             result.is_used, self.activity.forgotten = True, result.method.title
         if self.activity.forgotten is not None:
             self.activity.check_calls()
         data, step = self._codec.encode(self.entity), context._step
-        # Only a key with a state is listed, so the first row saves even the defaults.
-        if step is not None and (
-            data != self._saved or (step.has_written_rows and not step.call(_native.step_state_type))
-        ):
+        if step is not None and (data != self._saved or _native.step_must_save(step._cell, step._number)):
             try:
                 _native.step_save(step._cell, step._number, self._codec.number, data)
             except Error:  # the engine has dropped the step, and reports why
                 return
-            origin = step._number
-        # A timer names its own actor as the sender, and a post has none.
-        is_timer = context._encoded is None and not context._is_direct
-        if method is not None and not is_timer and (context._sender is not None or context.attempt):
+        if method is not None and (context._encoded is not None or context._is_direct):  # and not of a timer
             context.reply(method.reply(result) if method.has_result else method.reply())
-        self._saved, self._origin = data, origin
+        self._saved, self._may_differ = data, False
 
     def delete_state(self, context: Context) -> None:
-        """Resets the fields. The origin of the state has changed then, so the next method reads it again."""
+        """Resets the fields."""
         if context._step is not None:
             context._step.call(_native.step_delete_state)
-            context._step.has_written_rows = False
             self._saved = self._initial
         elif self.activity.running is not handled.get():
             raise make_error(Code.INVALID_STATE, "delete_state: the method of this context has ended")

@@ -184,10 +184,11 @@ class Description:
         self.reference = Reference._derive(cls, list(self.methods.values()), rows)
 
     def settings(self) -> dict[str, str]:
-        """Returns the properties that name its collections."""
+        """Returns the properties that name the class and its collections."""
         lists = ",".join(each.name for each in self.collections if each.is_list)
         maps = ",".join(each.name for each in self.collections if not each.is_list)
-        return {key: names for key, names in (("durable.row-lists", lists), ("durable.row-maps", maps)) if names}
+        settings = {"class": self.name, "durable.row-lists": lists, "durable.row-maps": maps}
+        return {key: text for key, text in settings.items() if text}
 
     def _collections(self, members: dict[str, Any], hints: dict[str, Any]) -> list[Collection]:
         collections = []

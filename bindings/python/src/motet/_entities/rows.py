@@ -51,9 +51,8 @@ class _Rows(Generic[_Id, _T]):
         return context._durable
 
     def _encoded(self, step: Step, value: _T) -> tuple[int, bytes]:
-        step.has_written_rows = True
         row = self._collection.row
-        return step.codec.for_rows(row)(row.cls(value))
+        return step.codec.encoder_of(row)(row.cls(value))
 
     def put(self, id: _Id, value: _T) -> None:
         """Adds or replaces a row, with the value as it is now. In a list, the number must have been appended."""

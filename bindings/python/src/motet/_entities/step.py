@@ -35,11 +35,10 @@ _T = TypeVar("_T")
 class Step:
     """It can be used from any thread."""
 
-    __slots__ = ("message_id", "attempt", "has_written_rows", "_cell", "_number")
+    __slots__ = ("message_id", "attempt", "_cell", "_number")
 
     def __init__(self, cell: Cell) -> None:
         self._cell = cell
-        self.has_written_rows = False
         self._number = _native.step_number(cell)
         self.attempt = self.call(_native.step_attempt)
         self.message_id = self.call(_native.step_message_id) if self.attempt else ""

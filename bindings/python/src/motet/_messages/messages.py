@@ -56,6 +56,8 @@ class MessageType:
     schema = ""
     #: Whether it may replace another schema in a running system, because its entity class was defined again.
     replaces = False
+    #: Whether only the engine may hand it to an actor, because that checks where it comes from.
+    is_guarded = False
     #: Whether it has raised an error. Like one at the registration, that stops only one start of a system.
     has_failed = False
 
@@ -80,7 +82,7 @@ class MessageType:
                 raise TypeError(
                     f"a class for {self.codec} has one field of {PLAIN[self.codec]}, whose value is the payload"
                 )
-            self.shapes = record.shape().get(self.cls) if self.codec == "msgpack" else None
+            self.shapes = record.shape().get(self.cls) if self.codec == "msgpack" and not self.is_guarded else None
             # The native codec would convert a large array, and only then find that it cannot place its elements.
             if self.codec == "msgpack" and record.parts() is not None and not hints.has_arrays:
                 self.layout = record.layout()

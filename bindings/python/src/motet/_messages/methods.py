@@ -28,6 +28,15 @@ _MUTABLE = (list, dict, set, bytearray, collections.deque)
 _STREAM = re.compile(r"""['"]?(ForwardRef\(')?[\w.]*Async(Iterator|Iterable|Generator)\b""")
 
 
+class _Outcome:
+    def __repr__(self) -> str:
+        return "motet.OUTCOME, which stands only for the parameter outcome of a done or failed"
+
+
+#: Stands for the parameter `outcome` in the `done` or `failed` of a post or task: `done=self.paid(motet.OUTCOME)`.
+OUTCOME: Any = _Outcome()
+
+
 class Field(NamedTuple):
     """A field of a call, a reply or a state."""
 
@@ -49,12 +58,16 @@ class Method:
         hints = own_annotations(inspect.unwrap(function))
         result = hints.get("return", Any)
         self.is_stream = is_stream(function)
-        self.has_result = result not in (None, type(None), "None")
+        self.has_result = _has_value(result)
         if self.is_stream:
             self.has_result, result = True, Annotated[result, Part.ITEM]
         parameters = [
             Field(each.name, hints.get(each.name, Any), source, self._declaration(each))
             for each in parameters_of(function)
+        ]
+        sent = [each for each in parameters if each.name != "outcome"]
+        parameters = [
+            each if each.name != "outcome" or _has_value(each.hint) else each._replace(hint=Any) for each in parameters
         ]
         value = Field("value", result, source, declaration(None if result is Any else dataclasses.MISSING))
         self.call = _record(owner, attribute, parameters)
@@ -63,9 +76,22 @@ class Method:
             self.reply.value = None
         extras = {"reply": f"{self.name}.reply", "method": self.title, "stream": self.is_stream}
         self.types = MessageType(self.call, self.name, extras=extras), MessageType(self.reply, f"{self.name}.reply")
+        #: The call without its parameter `outcome`, which the engine adds; None if it has no such parameter.
+        self.callback: MessageType | None = None
+        if len(sent) < len(parameters):
+            self.callback, self.types[0].is_guarded = MessageType(_record(owner, attribute, sent), self.name), True
         for known in self.types:
             check_names(known.name, ())
             _verify(known, self.title)
+
+    def without_outcome(self, call: Any) -> Any:
+        """Returns a call as an object of `callback`."""
+        assert self.callback is not None
+        if call.outcome is not OUTCOME:
+            raise TypeError(f"Motet fills the parameter outcome of {self.title}: pass motet.OUTCOME for it")
+        if not self.callback.schema:
+            self.callback.complete()
+        return self.callback.cls(**{name: value for name, value in vars(call).items() if name != "outcome"})
 
     def register(self) -> None:
         for known in self.types:
@@ -90,6 +116,10 @@ class Method:
                     Code.TYPE_MISMATCH, f"the reply to {self.name}: {self.name}.reply is expected, not {found}"
                 )
         return reply.value
+
+
+def _has_value(hint: Any) -> bool:
+    return hint not in (None, type(None), "None")
 
 
 def is_stream(function: Callable[..., Any]) -> bool:

@@ -74,7 +74,7 @@ class Codec:
         self._decoders: dict[int, Callable[[bytes], Any]] = {}
         self._stored: set[MessageType] = set()
         self._states: dict[MessageType, StateCodec] = {}
-        self._rows: dict[MessageType, Callable[[Any], tuple[int, bytes]]] = {}
+        self._unregistered: dict[MessageType, Callable[[Any], tuple[int, bytes]]] = {}
         self._local = threading.local()  # a packer must not be shared between threads
 
     def encode(self, message: Any) -> tuple[int, bytes]:
@@ -158,12 +158,12 @@ class Codec:
             found = self._states[known] = StateCodec(self, completed(known, declare=False), cls)
         return found
 
-    def for_rows(self, known: MessageType) -> Callable[[Any], tuple[int, bytes]]:
-        """Returns the function that encodes the rows of a collection, whose type has been declared."""
-        found = self._rows.get(known)
+    def encoder_of(self, known: MessageType) -> Callable[[Any], tuple[int, bytes]]:
+        """Returns the function that encodes a type that is declared but not registered, such as that of rows."""
+        found = self._unregistered.get(known)
         if found is None:
             number, encode = self.number(known.name), self._typed_encoder(known)
-            found = self._rows[known] = lambda row: (number, encode(row))
+            found = self._unregistered[known] = lambda value: (number, encode(value))
         return found
 
     def _wrapped(self, message: Any) -> dict[str, Any]:

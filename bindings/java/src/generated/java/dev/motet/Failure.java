@@ -13,4 +13,9 @@ public record Failure(Code code, String error) implements Signal {
     public Failure(String error) {
         this(Code.FAILED, error);
     }
+
+    /** Returns whether a method has refused with a class of this simple name. */
+    public boolean isRefusal(Class<? extends Refusal> refusal) {
+        return code == Code.REFUSAL && error.split(": ", 2)[0].equals(refusal.getSimpleName());
+    }
 }

@@ -31,6 +31,17 @@ public abstract class Entity<T> {
         return context;
     }
 
+    /**
+     * Stands for the parameter named {@code outcome} in the done or failed of a post or task: {@code self -> self.paid(outcome())}.
+     * Motet fills that parameter. For done, it gets the result, or the list of the items of a stream. For failed, it gets a {@link
+     * Failure}. No other caller can run a method with this parameter.
+     *
+     * @return null, so the parameter cannot have a primitive type
+     */
+    protected static <V> V outcome() {
+        return null;
+    }
+
     /** Called when the fields are loaded, before the first method; also after a restart. Its changes are saved. */
     protected void preStart() throws Exception {}
 

@@ -1,7 +1,6 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
-import java.lang.ref.Reference;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.Flow;
@@ -14,8 +13,6 @@ import java.util.stream.Stream;
  * its method has returned, and of which this class hears nothing.
  */
 final class EntityActor implements Actor {
-    private static final long UNKNOWN = Long.MIN_VALUE;
-
     private final EntityClass type;
     private final Entity<?> entity;
     private final byte[] initial;
@@ -28,9 +25,8 @@ final class EntityActor implements Actor {
     /** The encoding of the fields after the last method that has succeeded. It is never that of another release. */
     private byte[] saved;
 
-    private long origin = UNKNOWN; // What motet_step_state_origin() returns as long as the engine has that state.
+    private boolean mustLoad; // Whether the last attempt to read the state has failed.
     private boolean mayDiffer; // Whether code has run that has changed the fields without a save, or may have.
-    private boolean hasChangedRows; // In the present step.
     private boolean hasStarted;
     private boolean runsMethod; // Whether the code that has begun last is a method.
 
@@ -86,7 +82,8 @@ final class EntityActor implements Actor {
     @Override
     public void receive(Context given, Object message) throws Exception {
         Signature method = methods().calledBy(message);
-        if (method != null && method.isStream && !isAskedForStream(method)) {
+        if (method == null && Layout.of(message) != null && Layout.of(message).isCall) {
+            context.unhandled(); // A direct call, which has not passed the engine's check.
             return;
         }
         begin();
@@ -108,9 +105,7 @@ final class EntityActor implements Actor {
             } else {
                 Object result = method.invoke(entity, message);
                 save();
-                if (context.sender() != null || step != null && context.attempt() > 0) {
-                    context.reply(method.replyWith(result));
-                }
+                context.reply(method.replyWith(result));
             }
         } finally {
             if (context.slice().stream == null) {
@@ -118,20 +113,6 @@ final class EntityActor implements Actor {
                 asker = null;
             }
         }
-    }
-
-    /** If not, it ends the message. A method that ran without its stream would do only a part of its work. */
-    private boolean isAskedForStream(Signature method) {
-        ActorRef caller = context.current().asker();
-        boolean isStream = caller != null && Motet.call_is_stream(caller.handle()) != 0;
-        Reference.reachabilityFence(caller);
-        if (caller == null) {
-            context.unhandled();
-        } else if (!isStream) {
-            context.reply(new Failure(
-                    Code.INVALID_STATE, method.title + " replies with a stream, but was asked for one reply"));
-        }
-        return isStream;
     }
 
     /** The code of the items reads the fields, so the actor handles nothing else until the stream has ended. */
@@ -166,16 +147,14 @@ final class EntityActor implements Actor {
         Incoming message = context.current();
         runsMethod = false;
         attempt = Attempt.NONE;
-        hasChangedRows = false;
         asker = message.asker();
         step = message.step();
-        long present =
-                step == null ? UNKNOWN : Motet.step_state_origin(context.self().handle(), step.number());
-        if (step != null && (present != origin || present < 0)) {
+        if (step != null && (Motet.step_must_load(context.self().handle(), step.number()) != 0 || mustLoad)) {
+            mustLoad = true;
             if (!load(((Delivery) message).isLifecycleSignal())) {
                 return false;
             }
-            origin = present;
+            mustLoad = false;
         } else if (mayDiffer) {
             undoTo(saved);
         }
@@ -189,7 +168,6 @@ final class EntityActor implements Actor {
     private boolean load(boolean isHook) {
         long self = context.self().handle();
         int stored = Motet.step_state_type(self, step.number());
-        origin = UNKNOWN;
         if (stored == 0) {
             if (hasStarted) {
                 undoTo(initial);
@@ -242,13 +220,11 @@ final class EntityActor implements Actor {
         if (step != null) {
             step.releasePosts().forEach(PostedCall::send);
         }
-        // An entity with rows needs a state, because only then is its key listed.
         if (!Arrays.equals(present, saved)
-                || hasChangedRows && Motet.step_state_type(context.self().handle(), step.number()) == 0) {
+                || step != null && Motet.step_must_save(context.self().handle(), step.number()) != 0) {
             if (step != null) {
                 int number = context.system().types().number(methods().name);
                 Motet.step_save(context.self().handle(), step.number(), number, present);
-                origin = step.number();
             }
             saved = present;
         }
@@ -265,19 +241,13 @@ final class EntityActor implements Actor {
     void deleteState() {
         if (step != null) {
             context.deleteState();
-            hasChangedRows = false;
             saved = initial;
-            origin = UNKNOWN; // If the step is dropped, the engine has the old state again.
         }
         restore(initial);
     }
 
     Step inStep() {
         return context.inStep();
-    }
-
-    void noteRowChange() {
-        hasChangedRows = true;
     }
 
     boolean runsMethod() {

@@ -65,8 +65,8 @@ public final class EntityContext<T> {
 
     /**
      * Starts a task when this step is committed, and cancels an earlier one with its name. The task runs at least once, while this
-     * entity goes on answering. Then exactly one of the two calls runs as a later step, and can read {@link #outcome} and {@link
-     * #taskId}. An error here drops the step, even if the method catches it.
+     * entity goes on answering. Then exactly one of the two calls runs as a later step, with its {@link Entity#outcome} and the
+     * {@link #taskId}. An error here drops the step, even if the method catches it.
      *
      * @param name 1 to 256 bytes
      * @param done follows a success: {@code self -> self.answered()}; null for none
@@ -125,23 +125,6 @@ public final class EntityContext<T> {
     /** Deletes the stored state, the rows and the reminders, and gives the fields their initial values. Later changes make a new state. */
     public void deleteState() {
         owner.deleteState();
-    }
-
-    /**
-     * Returns the outcome of a {@link #post} or {@link #start task}, in the method that was named as its done or failed.
-     *
-     * @throws MotetException with {@link Code#INVALID_STATE} if the method was called in another way
-     */
-    public Outcome outcome() {
-        Step step = actor.inStep();
-        long self = actor.self().handle();
-        int type = Motet.step_outcome_type(self, step.number());
-        if (type <= 0) {
-            throw MotetException.of(
-                    Code.INVALID_STATE,
-                    "there is no outcome, because this method does not run as the done or failed of a post or task");
-        }
-        return new Outcome(actor.system(), type, Codecs.take(out -> Motet.step_outcome(self, step.number(), out)));
     }
 
     /** See {@link Context#messageId}. */

@@ -23,6 +23,9 @@ final class Layout extends Shape {
     final String schema;
     private final boolean isState;
 
+    /** Whether it has the parameters of a method. */
+    final boolean isCall;
+
     private static final class Values extends AbstractMap<String, Object> {
         private final Layout layout;
         private final Object[] array;
@@ -48,6 +51,7 @@ final class Layout extends Shape {
         this.name = name;
         this.source = source;
         this.isState = isState;
+        isCall = schemaKeys.containsKey("method");
         try {
             form = Forms.ofLayout(this, source);
             schema = Declarations.schemaOf(name, schemaKeys, form::schema);

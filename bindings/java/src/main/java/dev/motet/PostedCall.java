@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /**
  * A call that a method has posted. Use it at once, to say which methods of the sender get its outcome. Exactly one of the two
- * runs, as a later step, and can read {@link EntityContext#outcome}.
+ * runs, as a later step, with its {@link Entity#outcome}.
  *
  * @param <T> the interface of the sender
  */

@@ -40,7 +40,8 @@ public final class Props {
      * @throws MotetException with {@link Code#INVALID} if the interface does not follow the rules of {@link EntityName}
      */
     public static <T> Props of(Class<T> methods, Supplier<? extends Entity<T>> factory) {
-        return of(new EntityClass(Methods.of(methods), factory));
+        Methods described = Methods.of(methods);
+        return of(new EntityClass(described, factory)).with("class", described.name);
     }
 
     /**

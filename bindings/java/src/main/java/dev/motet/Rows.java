@@ -87,7 +87,6 @@ final class Rows<I, V> {
             step.abort(Handler.describe(failure));
             throw failure;
         }
-        owner.noteRowChange();
     }
 
     private Step step() {

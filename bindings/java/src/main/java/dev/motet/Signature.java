@@ -9,6 +9,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,8 @@ final class Signature {
     final Object placeholder;
 
     private final MethodHandle handle;
+    private final int outcome; // The position of the parameter that the engine fills; negative: none.
+    private final Layout sent; // The call without that parameter.
 
     /** Fails with INVALID if the method cannot be called with a message. */
     Signature(Class<?> owner, String entityName, Method method) {
@@ -45,6 +48,12 @@ final class Signature {
                 Arrays.stream(method.getParameters()).map(this::parameter).toList();
         Map<String, Object> keys = Map.of("reply", name + ".reply", "method", title, "stream", isStream);
         call = new Layout(name, source, parameters, keys, false);
+        outcome = parameters.stream().map(part -> Names.fold(part.name())).toList().indexOf("outcome");
+        sent = outcome < 0 ? call : new Layout(name, source, withoutOutcome(parameters), keys, false);
+        if (outcome >= 0 && method.getParameterTypes()[outcome].isPrimitive()) {
+            throw MotetException.of(
+                    Code.INVALID, title + ": its outcome cannot have a primitive type; use one such as Long");
+        }
         reply = new Layout(name + ".reply", source + ".reply", result(method), Map.of(), false);
         refusals = Arrays.stream(method.getExceptionTypes())
                 .filter(Refusal.class::isAssignableFrom)
@@ -97,7 +106,16 @@ final class Signature {
 
     /** arguments: null if there are none, as a proxy gives them. */
     Message callWith(Object[] arguments) {
+        if (outcome >= 0) {
+            return sent.make(withoutOutcome(Arrays.asList(arguments)).toArray());
+        }
         return call.make(arguments == null ? NONE : arguments);
+    }
+
+    private <V> List<V> withoutOutcome(List<V> values) {
+        List<V> others = new ArrayList<>(values);
+        others.remove(outcome);
+        return others;
     }
 
     Message replyWith(Object result) {

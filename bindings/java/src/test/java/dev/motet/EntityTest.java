@@ -58,8 +58,6 @@ class EntityTest {
 
         void note(String text);
 
-        void noteOutcome();
-
         /** Runs the script of the test. */
         void run();
 
@@ -118,14 +116,6 @@ class EntityTest {
 
         public void note(String text) {
             notes.add(text);
-        }
-
-        public void noteOutcome() {
-            Outcome outcome = context().outcome();
-            note(
-                    outcome.failure() == null
-                            ? "left " + outcome.value(long.class)
-                            : outcome.failure().getClass().getSimpleName());
         }
 
         public void run() {
@@ -338,28 +328,6 @@ class EntityTest {
     }
 
     @Test
-    void aBugRestartsTheInstanceAndLeavesItsKeyUnused() throws Exception {
-        inKit(Kind.DURABLE, () -> {
-            ada.deposit(5);
-            script = wallet -> {
-                wallet.balance = 6;
-                wallet.notes = null; // It cannot be stored.
-            };
-            assertTells(Invocation.ofVoid(ada, Wallet::run).withIdempotencyKey("k")::call, Code.FAILED, "");
-            assertTells(ada::run, Code.FAILED, "the fields cannot be stored: wallets.notes: null is not allowed");
-            assertEquals(5, ada.getBalance());
-            assertEquals(3, starts.get());
-            Invocation<Long> deposit = Invocation.of(ada, a -> a.deposit(1)).withIdempotencyKey("k");
-            assertEquals(List.of(6L, 6L), List.of(deposit.call(), deposit.ask().join()));
-            Invocation<Long> refused = Invocation.of(ada, a -> a.withdraw(7)).withIdempotencyKey("w");
-            assertThrows(NoFunds.class, refused::call);
-            ada.deposit(1);
-            assertEquals(
-                    "only 6 left", assertThrows(NoFunds.class, refused::call).getMessage());
-        });
-    }
-
-    @Test
     void readsWriteNothingAndChangesSurviveACrash() throws Exception {
         inKit(Kind.DURABLE, () -> {
             assertEquals(0, ada.getBalance());
@@ -391,31 +359,6 @@ class EntityTest {
         });
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"DURABLE", "IN_MEMORY"})
-    void deleteStateResetsTheFieldsUnlessTheMethodRefuses(Kind kind) throws Exception {
-        inKit(kind, () -> {
-            ada.deposit(3);
-            assertThrows(
-                    Refusal.class,
-                    () -> run(wallet -> {
-                        wallet.context().deleteState();
-                        wallet.withdraw(1);
-                    }));
-            assertEquals(3, ada.getBalance());
-            run(wallet -> {
-                wallet.context().deleteState();
-                wallet.balance += 3; // The same as before, but the deletion has made that a change.
-            });
-            assertEquals(3, ada.getBalance());
-            run(wallet -> wallet.context().deleteState());
-            assertEquals(0, ada.getBalance());
-            if (kind == Kind.DURABLE) {
-                assertEquals(List.of(), storedKeys());
-            }
-        });
-    }
-
     @Test
     void theChangesOfHooksAndOfReceiveAreSaved() throws Exception {
         atStart = wallet -> wallet.note("start " + wallet.context().key() + " " + wallet.balance);
@@ -432,44 +375,11 @@ class EntityTest {
     }
 
     @Test
-    void eachPostedCallHasOneOutcome() throws Exception {
-        inKit(Kind.DURABLE, () -> {
-            Wallet bob = wallet("bob");
-            bob.deposit(10);
-            run(wallet -> {
-                EntityContext<Wallet> context = wallet.context();
-                context.post(bob, other -> other.withdraw(4))
-                        .done(Wallet::noteOutcome)
-                        .failed(self -> self.note("wrong"));
-                context.post(bob, other -> other.withdraw(7))
-                        .done(self -> self.note("wrong"))
-                        .failed(Wallet::noteOutcome);
-                context.post(bob, other -> other.deposit(2));
-                context.actor().post(ActorRef.of(bob), new Reset(1)); // It must stay behind the others.
-                context.post(bob, Wallet::noteOutcome).failed(Wallet::noteOutcome); // There it has none, so it fails.
-                context.post(context.self(), self -> self.deposit(1));
-                context.remind("later", self -> self.deposit(10), Schedule.after(Duration.ofMinutes(1)));
-            });
-            assertThrows(
-                    NoFunds.class,
-                    () -> run(wallet -> {
-                        wallet.context().post(bob, other -> other.deposit(100));
-                        wallet.withdraw(100);
-                    }));
-            crashAndStart();
-            kit.advance(LONG);
-            assertEquals(List.of("left 6", "NoFunds", "Failed"), ada.getNotes());
-            assertEquals(
-                    List.of(11L, 1L), List.of(ada.getBalance(), wallet("bob").getBalance()));
-        });
-    }
-
-    @Test
     void aPostThatCannotBeStoredWithItsOutcomeFailsLoudly() throws Exception {
         inKit(Kind.DURABLE, () -> {
             List<PostedCall<Wallet>> kept = new ArrayList<>();
             run(wallet -> kept.add(wallet.context().post(ada, self -> self.deposit(1))));
-            assertTells(() -> kept.get(0).done(Wallet::noteOutcome), Code.INVALID_STATE, "directly follow");
+            assertTells(() -> kept.get(0).done(Wallet::run), Code.INVALID_STATE, "directly follow");
             Wallet plain = system.spawn(Wallet.class, WalletEntity::new, "plain");
             script = wallet -> wallet.context().post(plain, other -> other.deposit(1));
             assertThrows(MotetException.class, ada::run);

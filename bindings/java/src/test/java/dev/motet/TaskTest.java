@@ -79,9 +79,11 @@ class TaskTest {
         /** Runs the script of the test. */
         void run();
 
-        void done(boolean isStream);
+        void done(String outcome);
 
-        void failed();
+        void spoken(List<Word> outcome);
+
+        void failed(Failure outcome);
     }
 
     class JobEntity extends Entity<Job> implements Job {
@@ -91,14 +93,16 @@ class TaskTest {
             script.accept(context());
         }
 
-        public void done(boolean isStream) {
-            Outcome outcome = context().outcome();
-            outcomes.append(isStream ? outcome.items(Word.class).toString() : outcome.value(String.class));
+        public void done(String outcome) {
+            outcomes.append(outcome);
         }
 
-        public void failed() {
-            MotetException failure = context().outcome().failure();
-            outcomes.append(context().taskId() + " " + failure.getClass().getSimpleName());
+        public void spoken(List<Word> outcome) {
+            outcomes.append(outcome.toString());
+        }
+
+        public void failed(Failure outcome) {
+            outcomes.append(context().taskId() + " " + (outcome.isRefusal(Declined.class) ? "Declined" : outcome.code()));
         }
     }
 
@@ -141,7 +145,8 @@ class TaskTest {
 
     private String start(Task task, boolean isStream) {
         List<String> ids = new ArrayList<>();
-        run(context -> ids.add(context.start("work", task, self -> self.done(isStream), Job::failed)));
+        Consumer<Job> done = isStream ? self -> self.spoken(null) : self -> self.done(null);
+        run(context -> ids.add(context.start("work", task, done, self -> self.failed(null))));
         return ids.get(0);
     }
 
@@ -153,7 +158,7 @@ class TaskTest {
     void attemptsAndARetryKeepTheIdButANewStartDoesNot() throws Exception {
         inKit(() -> {
             String id = start(charge(9).withAttempts(2), false);
-            assertEquals(id + " Failed", outcomes.next());
+            assertEquals(id + " FAILED", outcomes.next());
             assertEquals(List.of(id + " 1", id + " 2"), calls);
             assertEquals(id, start(charge(0).asRetryOf(id), false));
             assertEquals(id + " 1", outcomes.next());
@@ -169,7 +174,7 @@ class TaskTest {
             String id = start(charge(-1), false);
             assertEquals(id + " Declined", outcomes.next());
             String late = start(charge(0).withDelay(LONG).withTimeout(Duration.ofSeconds(1)), false);
-            assertEquals(late + " Timeout", outcomes.next());
+            assertEquals(late + " TIMEOUT", outcomes.next());
             assertEquals(List.of(id + " 1"), calls);
             assertTells(() -> charge(0).withTimeout(Duration.ZERO), Code.INVALID, "1 ms or more");
             assertTells(() -> charge(0).withAttempts(0), Code.INVALID, "1 attempt or more");

@@ -1,0 +1,270 @@
+#include "core/features/contract/methods.h"
+
+#include <algorithm>
+
+#include <msgpack.hpp>
+
+#include "core/base/text.h"
+#include "core/features/contract/contracts.h"
+#include "core/features/contract/verdict.h"
+#include "core/local/actor/ask/call.h"
+#include "core/local/message/body.h"
+#include "core/local/message/fields.h"
+#include "core/local/message/type_table.h"
+
+namespace motet::contract {
+
+namespace {
+
+constexpr std::string_view kReply = ".reply";
+constexpr std::string_view kPage = ".page";
+constexpr std::string_view kNil = "\xc0";
+
+std::string_view text_of(Bytes bytes) { return {reinterpret_cast<const char *>(bytes.data()), bytes.size()}; }
+Bytes bytes_of(std::string_view text) { return {reinterpret_cast<const uint8_t *>(text.data()), text.size()}; }
+
+std::string_view name_of_type(TypeId type) {
+    const char *name = TypeTable::of_process().name(type);
+    return name ? name : "";
+}
+
+// Returns "deposit" for accounts.deposit; nothing unless the type is the class, a dot and one word.
+std::optional<std::string_view> member_of(std::string_view of_class, std::string_view type) {
+    const size_t dot = type.rfind('.');
+    return dot != type.npos && type.substr(0, dot) == of_class ? std::optional(type.substr(dot + 1)) : std::nullopt;
+}
+
+Status only_an_outcome(std::string_view type) {
+    return {Code::UNTRUSTED, std::string(type) + " has a parameter named outcome, which Motet fills, so it runs only "
+                                                 "as the done or failed of a post or task; rename that parameter if "
+                                                 "others are to call it"};
+}
+
+const Field *find_field(const Schema &schema, const Type &record, std::string_view key) {
+    if (record.kind != Kind::record) {
+        return nullptr;
+    }
+    const std::vector<Field> &fields = schema.records[record.record].fields;
+    const auto found = std::ranges::find(fields, key, &Field::key);
+    return found == fields.end() ? nullptr : &*found;
+}
+
+// Returns whether a type is a record that reads a map with only these keys.
+bool reads_map_of(const Schema &schema, const Type &type, std::initializer_list<std::string_view> keys) {
+    return type.kind == Kind::record && std::ranges::all_of(schema.records[type.record].fields, [&](const Field &each) {
+               return !each.required || std::ranges::find(keys, each.key) != keys.end();
+           });
+}
+
+// Returns a schema with the records of another one, for a part of its payload.
+Schema part_of(const Schema &whole, Type type) {
+    Schema part = whole;
+    part.name = "outcome";
+    part.type = std::move(type);
+    part.canonical = canonical_form(part);
+    return part;
+}
+
+Status unfit_outcome(const Schema &callback, const std::string &given, const std::string &why = "") {
+    return {Code::TYPE_MISMATCH, "the outcome of " + callback.name + " is declared as " +
+                                     describe(callback, callback.outcome()->type) + ", but " + given + why};
+}
+
+Status check_failed(const Schema &failed) {
+    const Type &declared = failed.outcome()->type;
+    const Type &type = declared.kind == Kind::optional ? declared.parts.front() : declared;
+    const bool fits =
+        type.kind == Kind::any || (find_field(failed, type, "error") && reads_map_of(failed, type, {"code", "error"}));
+    return fits ? Status() : unfit_outcome(failed, "a method that is named as failed gets a Failure");
+}
+
+// Returns the bytes of the entry "value" of a map, without its key.
+std::optional<std::string_view> value_in(Bytes map) {
+    for (const MapEntry &entry : entries_of_map(map).value_or(std::vector<MapEntry>())) {
+        if (equal_folded(entry.name, "value")) {
+            const std::string_view whole = text_of(entry.whole);
+            return whole.substr(static_cast<size_t>(entry.name.end() - whole.begin()));
+        }
+    }
+    return std::nullopt;
+}
+
+// Turns the page {"value": [{"id": 1, "value": X}, ...]} into the list of each X.
+std::string items_in(Bytes page) {
+    Scanner scanner(bytes_of(value_in(page).value_or(kNil)));
+    const uint32_t count = scanner.next().count;
+    std::string list(text_of(encode_value([count](BodyPacker &packer) { packer.pack_array(count); })));
+    for (uint32_t left = count; left > 0 && !scanner.failed(); --left) {
+        const char *start = scanner.position();
+        for (uint64_t values = 1; values > 0 && !scanner.failed();) {
+            values += scanner.next().inner() - 1;
+        }
+        list += value_in(bytes_of({start, scanner.position()})).value_or(kNil);
+    }
+    return list;
+}
+
+// wanted: nullptr if the callback is not declared.
+std::string outcome_of(std::string_view reply_type, Bytes reply, const Type *wanted) {
+    const std::string_view nothing = wanted && wanted->kind == Kind::record ? "\x80" : kNil;
+    if (reply_type.find('+') != reply_type.npos) {
+        return std::string(text_of(encode_value(reply)));
+    }
+    return reply_type.ends_with(kPage) ? items_in(reply)
+           : reply_type.ends_with(kReply) || reply_type == name_of_type(types::posted) || reply.empty()
+               ? std::string(value_in(reply).value_or(nothing))
+               : std::string(text_of(reply));
+}
+
+}  // namespace
+
+// The number of a type that another node has named can stand for another name later, so its role is not kept.
+Methods::Role Methods::role(TypeId of_class, TypeId type) const {
+    if (type < types::first_user) {
+        return Role::runs;
+    }
+    const uint64_t key = (uint64_t{static_cast<uint32_t>(of_class)} << 32 | static_cast<uint32_t>(type)) << 8;
+    std::atomic<uint64_t> &entry = roles_[static_cast<size_t>(type + 31 * (of_class & 0xffff)) % roles_.size()];
+    if (const uint64_t known = entry.load(std::memory_order_relaxed); known >> 8 == key >> 8) [[likely]] {
+        return static_cast<Role>(known & 0xff);
+    }
+    const std::lock_guard lock(mutex_);
+    const Role found = find_role(name_of_type(of_class), name_of_type(type));
+    if (type < TypeTable::kFirstLearned) {
+        entry.store(key | static_cast<uint8_t>(found), std::memory_order_relaxed);
+    }
+    return found;
+}
+
+// A call that this release does not know must never reach a handler for other messages, which could take it as done.
+// So a type without a schema counts as a call if it has the name of one.
+Methods::Role Methods::find_role(std::string_view of_class, std::string_view type) const {
+    const Schema *schema = contracts_.reader_of(type);
+    const std::optional<std::string_view> member = member_of(of_class, type);
+    if (schema && schema->is_method) {
+        return !member             ? Role::unknown
+               : schema->outcome() ? Role::callback
+               : schema->is_stream ? Role::stream
+                                   : Role::runs;
+    }
+    if (type.ends_with(kReply) && member_of(of_class, type.substr(0, type.size() - kReply.size()))) {
+        return Role::result;
+    }
+    if (schema || !member) {
+        return Role::runs;
+    }
+    const std::string word = folded(*member);
+    const Schema *meant = contracts_.reader_of(std::string(of_class) + '.' + word);
+    return word == *member || (meant && meant->is_method) ? Role::unknown : Role::runs;
+}
+
+Status Methods::unknown(std::string_view of_class, std::string_view type) const {
+    const std::string prefix = std::string(of_class) + '.';
+    std::vector<std::string> names;
+    const Catalog catalog = contracts_.catalog();
+    for (const std::shared_ptr<const Schema> &schema : catalog.schemas()) {
+        if (schema->is_method && !schema->outcome() && !catalog.is_replaced(*schema) &&
+            member_of(of_class, schema->name)) {
+            names.push_back(schema->name.substr(prefix.size()));
+        }
+    }
+    std::ranges::sort(names);
+    const std::string word = folded(member_of(of_class, type).value_or(""));
+    const bool is_misspelled = std::ranges::binary_search(names, word);
+    return {Code::UNHANDLED,
+            std::string(of_class) + " has no method " + printable(type) +
+                (is_misspelled   ? "; a call has its name in lower case without underscores: " + prefix + word
+                 : names.empty() ? "; it has none"
+                                 : "; its methods are " + listed(names))};
+}
+
+Status Methods::check(TypeId of_class, const Envelope &message, bool is_outcome) const {
+    const std::string_view type = name_of_type(message.type());
+    switch (role(of_class, message.type())) {
+    case Role::unknown:
+        return unknown(name_of_type(of_class), type);
+    case Role::callback:
+        return is_outcome ? Status() : only_an_outcome(type);
+    case Role::stream:  // without its stream, the method would do only a part of its work
+        return is_stream(message.sender())
+                   ? Status()
+                   : Status(Call::of(message.sender()) ? Code::INVALID_STATE : Code::UNHANDLED,
+                            std::string(type) + " replies with a stream, but was not asked for one");
+    case Role::runs:
+    case Role::result:
+        break;
+    }
+    return {};
+}
+
+Status Methods::check_done(const std::string &call, bool is_stream, const Schema &done) const {
+    const Schema *called = contracts_.reader_of(call);
+    const Schema *reply = called ? contracts_.reader_of(called->reply) : nullptr;
+    if (!reply) {
+        return {};
+    }
+    const Type &wanted = done.outcome()->type;
+    const Field *value = find_field(*reply, reply->type, "value");
+    if (called->is_method && !value) {
+        const bool fits = wanted.kind == Kind::any || wanted.kind == Kind::optional || reads_map_of(done, wanted, {});
+        return fits ? Status() : unfit_outcome(done, call + " has no result");
+    }
+    const Type result = called->is_method ? value->type : reply->type;
+    const Schema given = part_of(*reply, is_stream ? Type{Kind::list, {result}} : result);
+    const std::vector<Difference> differences = compare_payloads(given, part_of(done, wanted));
+    if (differences.empty() || differences.front().verdict != Verdict::incompatible) {
+        return {};
+    }
+    return unfit_outcome(done, call + " gives " + describe(given, given.type), " (" + differences.front().text + ')');
+}
+
+Status Methods::check_call(const std::string &call, bool is_stream, const std::string &done,
+                           const std::string &failed) const {
+    const auto with_parameter = [this](const std::string &type) {
+        const Schema *schema = type.empty() ? nullptr : contracts_.reader_of(type);
+        return schema && schema->outcome() ? schema : nullptr;
+    };
+    if (with_parameter(call)) {
+        return only_an_outcome(call);
+    }
+    if (const Schema *on_done = with_parameter(done)) {
+        const std::lock_guard lock(mutex_);
+        if (std::tuple pair(call, is_stream, done); !fitting_.contains(pair)) {
+            if (Status fits = check_done(call, is_stream, *on_done); !fits.ok()) {
+                return fits;
+            }
+            fitting_.insert(std::move(pair));
+        }
+    }
+    const Schema *on_failed = with_parameter(failed);
+    return on_failed ? check_failed(*on_failed) : Status();
+}
+
+// A plain handler declares no parameters, and gets the entry all the same.
+std::string Methods::with_outcome(const std::string &callback, const std::string &payload, std::string_view reply_type,
+                                  Bytes reply) const {
+    const Schema *schema = contracts_.reader_of(callback);
+    const Field *parameter = schema ? schema->outcome() : nullptr;
+    std::optional<std::vector<MapEntry>> entries = entries_of_map(bytes_of(payload));
+    if ((schema && !parameter) || !entries || callback.find('+') != callback.npos) {
+        return payload;
+    }
+    std::erase_if(*entries, [](const MapEntry &entry) { return equal_folded(entry.name, "outcome"); });
+    std::string filled(text_of(encode_value(
+        [&](BodyPacker &packer) { packer.pack_map(static_cast<uint32_t>(entries->size() + 1)).pack("outcome"); })));
+    filled += outcome_of(reply_type, reply, parameter ? &parameter->type : nullptr);
+    for (const MapEntry &entry : *entries) {
+        filled += text_of(entry.whole);
+    }
+    return filled;
+}
+
+void Methods::forget() {
+    const std::lock_guard lock(mutex_);
+    for (std::atomic<uint64_t> &entry : roles_) {
+        entry.store(0, std::memory_order_relaxed);
+    }
+    fitting_.clear();
+}
+
+}  // namespace motet::contract
