@@ -104,16 +104,33 @@ func Progress[Item any](ctx *Context, name string) (items []Item, err error) {
 	return items, err
 }
 
+// ProgressKind says what a ProgressEvent reports.
+type ProgressKind string
+
+const (
+	// ProgressBegin says that a task or a repeated attempt starts over, so the earlier items are void.
+	ProgressBegin ProgressKind = "begin"
+	// ProgressItem says that the task has sent an item.
+	ProgressItem ProgressKind = "item"
+	// ProgressEnd says that the attempt has ended, or that the task was canceled.
+	ProgressEnd ProgressKind = "end"
+)
+
+// ProgressEvent is what a follower of a task gets. Its Value is zero unless its Kind is ProgressItem.
+type ProgressEvent[Item any] struct {
+	Kind  ProgressKind
+	Value Item
+}
+
 // FollowProgress returns the Progress so far of the task with a name, and then each new item, also of later tasks with that name.
-// The ID of an item is its position, so 1 begins a new attempt. The ID 0 has no value, and says that the progress has ended.
 //
 // The host must have "progress" in DurableOptions.Followed. All else is as for FollowRows.
-func FollowProgress[Item, T any](ctx context.Context, target EntityRef[T], name string) (*Items[Row[int64, Item]], error) {
-	return follow(ctx, target, Follow{What: "progress", Task: name}, func(s *System, data []byte) (Row[int64, Item], error) {
-		if position, err := decodeAs[struct{ ID int64 }](s, data); err != nil || position.ID == 0 {
-			return Row[int64, Item]{}, err
+func FollowProgress[Item, T any](ctx context.Context, target EntityRef[T], name string) (*Items[ProgressEvent[Item]], error) {
+	return follow(ctx, target, Follow{What: "progress", Task: name}, func(s *System, data []byte) (ProgressEvent[Item], error) {
+		if event, err := decodeAs[struct{ Kind ProgressKind }](s, data); err != nil || event.Kind != ProgressItem {
+			return ProgressEvent[Item]{Kind: event.Kind}, err
 		}
-		return decodeAs[Row[int64, Item]](s, data)
+		return decodeAs[ProgressEvent[Item]](s, data)
 	})
 }
 

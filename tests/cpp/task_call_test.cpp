@@ -142,12 +142,15 @@ TEST_F(CppTaskCall, CancelKeepsTheProgressAndTellsTheMethodAndTheFollowers) {
     start(motet::task<&Provider::speak>(Texts{"a", "b"}, probe.ref().path()));
     probe.expect<Ping>(patience);
     auto parts = motet::follow_progress<std::string>(order, "job");
-    const auto next = [&] {
-        const auto part = parts.next().get().value();
-        return std::to_string(part.id) + part.value.value_or("-");
+    using Kind = motet::ProgressKind;
+    const auto expect_next = [&](Kind kind, const std::optional<std::string> &value) {
+        const auto event = parts.next().get().value();
+        EXPECT_EQ(event.kind, kind);
+        EXPECT_EQ(event.value, value);
     };
-    EXPECT_EQ(next(), "1a");
-    EXPECT_EQ(next(), "2b");
+    expect_next(Kind::begin, std::nullopt);
+    expect_next(Kind::item, "a");
+    expect_next(Kind::item, "b");
 
     Texts words;
     run([&](Context &context) -> motet::Coroutine<> {
@@ -155,7 +158,7 @@ TEST_F(CppTaskCall, CancelKeepsTheProgressAndTellsTheMethodAndTheFollowers) {
         words = co_await context.progress<std::string>("job");
     });
     EXPECT_EQ(words, (Texts{"a", "b"}));
-    EXPECT_EQ(next(), "0-");
+    expect_next(Kind::end, std::nullopt);
     kit.advance(30s);
     EXPECT_TRUE(journal.was_canceled);
     EXPECT_EQ(journal.outcomes, Texts{});

@@ -155,13 +155,19 @@ def pause():
 
 
 def events(response):
-    """Yields the id and the value of each server-sent event."""
+    """Yields the id or else the kind, and the value of each server-sent event."""
     fields = {}
     for text in response:
         name, _, value = text.decode().partition(": ")
         fields[name] = value
-        if text == b"\n" and "id" in fields:
-            yield int(fields.pop("id")), json.loads(fields["data"])
+        if text == b"\n" and "data" in fields:
+            yield int(fields["id"]) if "id" in fields else fields["event"].strip(), json.loads(fields.pop("data"))
+
+
+def first_words(answer):
+    """Returns the first two words in the events of an answer."""
+    assert next(answer) == ("begin", "")
+    return take(answer, 2)
 
 
 def take(stream, count):
@@ -281,15 +287,15 @@ class Scenario:
             with pause():
                 self.post("say", "tabs", text=QUESTIONS[0])
                 first = events(tabs.enter_context(self.request("GET", "answer", "tabs")))
-                beginning = take(filter(any, first), 2)
+                beginning = first_words(first)
                 second = events(tabs.enter_context(self.request("GET", "answer", "tabs")))
-                assert take(second, 2) == beginning
+                assert first_words(second) == beginning
                 assert self.lines("tabs", 0, 1) == [line("user", QUESTIONS[0])]
             answer = expected("v1", (), QUESTIONS[0])
             assert self.lines("tabs", 1, 1) == [line("assistant", answer)]
             for tab in first, second:  # the end of the progress can overtake its last words, which the line has
-                words = beginning + list(itertools.takewhile(any, tab))
-                assert [position for position, _ in words] == list(range(1, len(words) + 1)), words
+                words = beginning + list(itertools.takewhile(lambda event: event[0] != "end", tab))
+                assert {kind for kind, _ in words} == {"item"}, words
                 assert answer.startswith("".join(word for _, word in words)), (answer, words)
 
     def stop_button(self):
@@ -297,9 +303,9 @@ class Scenario:
             self.post("say", "stop", text=QUESTIONS[0])
             with self.request("GET", "answer", "stop") as response:
                 words = events(response)
-                half = "".join(word for _, word in take(filter(any, words), 2))
+                half = "".join(word for _, word in first_words(words))
                 self.post("stop", "stop")
-                assert next(words) == (0, "")
+                assert next(words) == ("end", "")
             assert self.lines("stop", 1, 1) == [line("assistant", half, "cut")]
         self.post("stop", "stop")  # Neither this nor the end of the model may add a line.
         self.conversations["stop"] = [Turn(QUESTIONS[0], line("assistant", half, "cut"), {"v1"})]

@@ -12,7 +12,7 @@ import pytest
 from conftest import PATIENCE
 
 import motet
-from motet import Code, Row
+from motet import Code, ProgressEvent
 from motet.testkit import TestKit, await_until
 
 MEMBER = {"cluster.url": "sqlite:kit.db", "log.level": "off"}
@@ -189,14 +189,15 @@ def test_the_items_of_a_task_are_its_progress_and_its_outcome():
         await order.ask("one two")
         await asyncio.sleep(5)
         parts = motet.follow_progress(order, "answer", Word)
-        assert [await anext(parts) for _ in range(3)] == [Row(1, Word("one")), Row(2, Word("two")), Row(0, None)]
+        items = [ProgressEvent("item", Word(text)) for text in ("one", "two")]
+        assert [await anext(parts) for _ in range(4)] == [ProgressEvent("begin"), *items, ProgressEvent("end")]
         assert (await outcome_of("answer"))[1] == [Word("one"), Word("two")]
 
         log.clear()
         await order.ask("three four five")
-        assert [(await anext(parts)).id for _ in range(2)] == [1, 2]
+        assert [(await anext(parts)).kind for _ in range(3)] == ["begin", "item", "item"]
         assert await order.stop("answer") == [Word("three"), Word("four")]
-        assert await anext(parts) == Row(0, None)
+        assert await anext(parts) == ProgressEvent("end")
         await await_until(lambda: log == ["closed"], 5)
         await asyncio.sleep(60)
         assert not outcomes

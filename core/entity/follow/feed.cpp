@@ -1,8 +1,13 @@
 #include "core/entity/follow/feed.h"
 
+#include <msgpack.hpp>
+
 #include "core/base/assertion.h"
 #include "core/base/hash.h"
 #include "core/base/random.h"
+#include "core/entity/step/stored_message.h"
+#include "core/local/message/body.h"
+#include "core/local/message/fields.h"
 
 namespace motet::durable {
 
@@ -13,6 +18,18 @@ int64_t size_in_memory(const std::string &item) { return std::ssize(item) + int6
 // An item is a map that begins with its id. Only the first byte, the size of that map, depends on its value.
 bool has_number(std::string_view item, int64_t number) {
     return item.substr(1).starts_with(make_item(number, {}).substr(1));
+}
+
+// Returns an event of progress. item: one that make_item() has made, whose value the event gets.
+std::string make_event(std::string_view kind, std::string_view item = {}) {
+    const std::vector<MapEntry> entries = entries_of_map(view_of(item)).value_or(std::vector<MapEntry>());
+    const bool has_value = entries.size() == 2;
+    ByteSink event;
+    BodyPacker(event).pack_map(has_value ? 2 : 1).pack("kind").pack(kind);
+    if (has_value) {
+        event.write(reinterpret_cast<const char *>(entries[1].whole.data()), entries[1].whole.size());
+    }
+    return {event.bytes.begin(), event.bytes.end()};
 }
 
 // Adds the items that fit into one page, and moves the cursor behind them.
@@ -167,9 +184,15 @@ News ProgressFeed::news(const FollowFields &cursor, bool is_complete) const {
             news.after = position;
             news.mark = mark;
             fill_page(news, items_.begin() + position, items_.end());
+            for (std::string &item : news.items) {
+                item = make_event("item", item);
+            }
+            if (position == 0) {
+                news.items.insert(news.items.begin(), make_event("begin"));
+            }
         }
     } else if (cursor.mark != 0 && (is_known() || is_complete)) {
-        news = {News::Kind::page, 0, 0, type_, {make_item(0, {})}};
+        news = {News::Kind::page, 0, 0, type_, {make_event("end")}};
     }
     return news;
 }
@@ -187,7 +210,7 @@ ProgressAnswer ProgressFeed::take(const Progress &progress, bool has_room, Nanos
         run_ = run;
         is_live_ = true;
         has_ended_ = false;
-        type_ = std::string(progress.type) + ".row";
+        type_ = std::string(progress.type) + ".event";
     } else if (run < run_) {
         return {progress.first + progress.items.size(), false};
     }

@@ -72,6 +72,7 @@ class StateFeed {
 
 class ProgressFeed {
   public:
+    // A run gives the events begin, item for each of its items, and end. A later run can begin without that end.
     // is_complete: a task that runs would have reported by now.
     News news(const FollowFields &cursor, bool is_complete) const;
 
@@ -96,7 +97,7 @@ class ProgressFeed {
     bool is_live_ = false;
     bool has_ended_ = false;
     Nanos heard_at_ = 0;
-    std::string type_ = "task.row";
+    std::string type_ = "task.event";
     std::vector<std::string> items_;
     int64_t bytes_ = 0;
 };

@@ -68,5 +68,5 @@ async def lines(key: str, last_event_id: Annotated[int, Header()] = 0):
 
 @app.get("/{key}/answer", response_class=EventSourceResponse)
 async def answer(key: str):
-    async for word in motet.follow_progress(app.state.system.entity(Chat, key), "answer", str):
-        yield ServerSentEvent(id=str(word.id), data=word.value or "")
+    async for event in motet.follow_progress(app.state.system.entity(Chat, key), "answer", str):
+        yield ServerSentEvent(event=event.kind, data=event.value or "")

@@ -73,12 +73,24 @@ template <class Fields> Stream<Fields> follow_state(const Ref &entity) {
     return detail::follow<Fields>(entity, {"state", 0, ""}, &detail::followed_state<Fields>);
 }
 
-// Follows the items that the task with this name yields: first those so far, and then each new one. The id is the
-// position of an item, so 1 begins a new attempt or task. A row with the id 0 and no value says that the task has
-// ended.
-template <class Item> Stream<Row<std::optional<Item>>> follow_progress(const Ref &entity, const std::string &task) {
-    using Part = Row<std::optional<Item>>;
-    return detail::follow<Part>(entity, {"progress", 0, task}, &detail::followed_item<Part>);
+enum class ProgressKind {
+    begin,  // a task or a repeated attempt starts over, so the earlier items are void
+    item,
+    end,  // the attempt has ended, or the task was canceled
+};
+MOTET_ENUM(ProgressKind, begin, item, end)
+
+// What a follower of a task gets. Only the kind item has a value.
+template <class Item> struct ProgressEvent {
+    ProgressKind kind{};
+    std::optional<Item> value{};
+    MOTET_FIELDS(kind, value)
+};
+
+// Follows the items that the task with this name yields: first those so far, and then each new one.
+template <class Item> Stream<ProgressEvent<Item>> follow_progress(const Ref &entity, const std::string &task) {
+    using Event = ProgressEvent<Item>;
+    return detail::follow<Event>(entity, {"progress", 0, task}, &detail::followed_item<Event>);
 }
 
 }  // namespace motet

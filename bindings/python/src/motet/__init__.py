@@ -35,7 +35,7 @@ from motet._base.codes import Code
 from motet._base.config import settings_of
 from motet._base.errors import ClosedError, ConstraintViolation, Error, FailedError, InvalidError, Refusal, TimeoutError
 from motet._entities.entity import Entity, blocking
-from motet._entities.follow import follow, follow_progress, follow_state
+from motet._entities.follow import ProgressEvent, follow, follow_progress, follow_state
 from motet._entities.rows import RowList, RowMap
 from motet._entities.tasks import task
 from motet._features.discovery import Discovery
@@ -104,6 +104,7 @@ __all__ = [
     "Message",
     "Overflow",
     "Peer",
+    "ProgressEvent",
     "Props",
     "QuorumLease",
     "Refusal",

@@ -35,6 +35,13 @@ ListFeed list_with(store::Counter stored) {
     return feed;
 }
 
+// The events of a run that has not ended.
+std::vector<std::string> begin_and_items(size_t count) {
+    std::vector<std::string> events(count + 1, "\x82\xa4kind\xa4item\xa5value\x07");
+    events[0] = "\x81\xa4kind\xa5" + std::string("begin");
+    return events;
+}
+
 Progress progress_of_run(int64_t run, uint64_t first, size_t count) {
     return {"task", "call", 1, 1000, run, first, std::vector<Bytes>(count, view_of(kRowOfFeed))};
 }
@@ -102,7 +109,7 @@ TEST(ProgressFeed, TakesNoItemTwiceAndNoneBehindAGap) {
     EXPECT_EQ(feed.take(progress_of_run(1, 0, 2), true, 0).count, 2U);
     EXPECT_EQ(feed.take(progress_of_run(1, 1, 2), true, 0).count, 3U);
     EXPECT_EQ(feed.take(progress_of_run(1, 4, 2), true, 0).count, 3U);
-    EXPECT_EQ(feed.news(cursor_after(0), true).items, items_numbered(1, 3));
+    EXPECT_EQ(feed.news(cursor_after(0), true).items, begin_and_items(3));
 }
 
 TEST(ProgressFeed, BeginsAgainWithANewRunAndIgnoresTheOldOne) {
@@ -111,7 +118,20 @@ TEST(ProgressFeed, BeginsAgainWithANewRunAndIgnoresTheOldOne) {
     const News seen = feed.news(cursor_after(0), true);
     feed.take(progress_of_run(2, 0, 1), true, 0);
     feed.take(progress_of_run(1, 1, 3), true, 0);
-    EXPECT_EQ(feed.news(cursor_after(seen.after, seen.mark), true).items, items_numbered(1, 1));
+    EXPECT_EQ(feed.news(cursor_after(seen.after, seen.mark), true).items, begin_and_items(1));
+}
+
+TEST(ProgressFeed, SendsOneBeginAndOneEndToAFollower) {
+    ProgressFeed feed;
+    News seen;
+    const auto next = [&] { return (seen = feed.news(cursor_after(seen.after, seen.mark), true)).items; };
+    feed.take(progress_of_run(1, 0, 1), true, 0);
+    EXPECT_EQ(next(), begin_and_items(1));
+    feed.take(progress_of_run(1, 1, 1), true, 0);
+    EXPECT_EQ(next(), std::vector{begin_and_items(1).back()});
+    feed.end();
+    EXPECT_EQ(next(), std::vector{"\x81\xa4kind\xa3" + std::string("end")});
+    EXPECT_TRUE(next().empty());
 }
 
 TEST(ProgressFeed, TellsALateRunnerThatItsTaskHasEnded) {

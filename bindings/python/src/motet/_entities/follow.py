@@ -5,22 +5,36 @@ Knows the types of their items. Must never resume a stream, which the engine doe
 
 from __future__ import annotations
 
+import dataclasses
 import functools
 import math
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, Generic, Literal, TypeVar
 
 from motet._entities.entity import Entity
 from motet._entities.rows import RowList
 from motet._messages import methods
 from motet._messages.messages import completed
-from motet._messages.pages import Row, read_row
+from motet._messages.pages import Row, read_row, read_value
 from motet._refs.invocations import untyped
 from motet._refs.streams import Stream
 from motet.store import Follow
 
 _T = TypeVar("_T")
 _E = TypeVar("_E", bound=Entity)
+_Item = TypeVar("_Item", covariant=True)
+
+
+@dataclasses.dataclass(frozen=True)
+class ProgressEvent(Generic[_Item]):
+    """What a follower of a task gets: "begin", then an "item" for each value that the task yields, and "end".
+
+    Each "begin" makes the earlier items void, because a repeated attempt or a new task starts over.
+    """
+
+    kind: Literal["begin", "item", "end"]
+    #: None unless the kind is "item".
+    value: _Item | None = None
 
 
 def follow(rows: RowList[_T], /, *, after: int = 0) -> Stream[Row[int, _T]]:
@@ -62,16 +76,20 @@ def follow_state(entity: _E, /) -> Stream[_E]:
     return _open(entity, Follow("state"), read)
 
 
-def follow_progress(entity: Entity, name: str, item: type[_T], /) -> Stream[Row[int, _T | None]]:
+def follow_progress(entity: Entity, name: str, item: type[_T], /) -> Stream[ProgressEvent[_T]]:
     """Returns the endless stream of what the tasks of an entity with one name yield, beginning with the items so far.
 
-    item: the type of these items. The id of a row is its position, so 1 begins a new attempt or task. A row with the
-    id 0 and the value None says that the progress has ended.
+    item: the type of these items.
 
     Progress is not stored, so a crash can lose it. The host must have "progress" in `followed`, as `follow` describes.
     """
     known = methods.item_type(item)  # type: ignore[arg-type]
-    return _open(entity, Follow("progress", 0, name), lambda row: read_row(known, row) if row["id"] else Row(0, None))
+
+    def read(event: dict[str, Any]) -> ProgressEvent[_T]:
+        kind = event.pop("kind")
+        return ProgressEvent(kind, read_value(known, event) if kind == "item" else None)
+
+    return _open(entity, Follow("progress", 0, name), read)
 
 
 def _open(entity: Any, request: Follow, read: Callable[[Any], Any]) -> Stream[Any]:

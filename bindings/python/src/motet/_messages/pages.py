@@ -16,19 +16,24 @@ _Value = TypeVar("_Value", covariant=True)
 
 @dataclasses.dataclass(frozen=True)
 class Row(Generic[_Id, _Value]):
-    """A row of a `RowList` or `RowMap`, or an item of the progress of a task. A method can return it."""
+    """A row of a `RowList` or `RowMap`. A method can return it."""
 
     #: Its number in a list, or its text in a map.
     id: _Id
     value: _Value
 
 
-def read_row(known: MessageType, row: dict[str, Any]) -> Row[Any, Any]:
-    """known: a record with the one field `value`. Raises ValueError if the row does not fit it."""
-    id, record = row.pop("id"), (known if known.schema else completed(known, declare=False)).record
+def read_value(known: MessageType, fields: dict[str, Any]) -> Any:
+    """known: a record with the one field `value`. Raises ValueError if the fields do not fit it."""
+    record = (known if known.schema else completed(known, declare=False)).record
     assert record is not None
+    return record.read(fields).value
+
+
+def read_row(known: MessageType, row: dict[str, Any]) -> Row[Any, Any]:
+    id = row.pop("id")
     try:
-        return Row(id, record.read(row).value)
+        return Row(id, read_value(known, row))
     except ValueError as error:
         raise ValueError(f"row {id!r}: {error}") from None
 

@@ -73,14 +73,13 @@ public final class Feed<T> implements Flow.Publisher<T> {
     }
 
     /**
-     * Follows the progress of a task, beginning with its items so far. The id of a row is its position, so 1 begins a new attempt
-     * or task. A row with the id 0 and the value null says that the progress has ended, and the feed then waits for the next task.
+     * Follows the progress of a task, beginning with its items so far. After its end, the feed waits for the next task.
      *
      * @param task the name that {@link EntityContext#start} gives it
      */
-    public static <V> Feed<Row<Long, V>> followProgress(Object entity, String task, Class<V> item) {
+    public static <V> Feed<ProgressEvent<V>> followProgress(Object entity, String task, Class<V> item) {
         ActorRef target = refOf(entity);
-        return new Feed<>(target, new Follow("progress", 0, task), RowDecoder.of(target.system(), task, item)::row);
+        return new Feed<>(target, new Follow("progress", 0, task), RowDecoder.of(target.system(), task, item)::event);
     }
 
     /** Begins to follow, and returns a stream that waits for each item. Close it, for example with try-with-resources. */

@@ -2,6 +2,7 @@ package dev.motet;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 
 /**
@@ -24,7 +25,13 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
     }
 
     Row<I, V> row(byte[] payload) {
-        return decode(payload, this::readRow);
+        return decode(payload, in -> readRow(in, "id"));
+    }
+
+    ProgressEvent<V> event(byte[] payload) {
+        Row<I, V> event = decode(payload, in -> readRow(in, "kind"));
+        String kind = String.valueOf(event.id()).toUpperCase(Locale.ROOT);
+        return new ProgressEvent<>(ProgressEvent.Kind.valueOf(kind), event.value());
     }
 
     List<Row<I, V>> page(byte[] payload) {
@@ -35,7 +42,7 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
             }
             List<Row<I, V>> rows = new ArrayList<>();
             while (rows.size() < size) {
-                rows.add(readRow(in));
+                rows.add(readRow(in, "id"));
             }
             return rows;
         });
@@ -53,13 +60,14 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
         }
     }
 
+    /** idKey: the key of the entry beside the value. */
     @SuppressWarnings("unchecked")
-    private Row<I, V> readRow(Decoder in) {
+    private Row<I, V> readRow(Decoder in, String idKey) {
         Object id = null;
         Object value = null;
         for (int left = in.expectMap(0); left > 0; left--) {
             Object key = in.skip(DEPTH);
-            if ("id".equals(key)) {
+            if (idKey.equals(key)) {
                 id = in.read(DEPTH);
             } else if ("value".equals(key)) {
                 try {

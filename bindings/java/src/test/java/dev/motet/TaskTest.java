@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.motet.ProgressEvent.Kind;
 import dev.motet.testkit.Await;
 import dev.motet.testkit.TestKit;
 import java.time.Duration;
@@ -215,15 +216,16 @@ class TaskTest {
     void aCanceledTaskIsToldAndLeavesItsProgressButNoOutcome() throws Exception {
         inKit(() -> {
             start(Task.of(Model.class, Model::stall), true);
-            Iterator<Row<Long, Word>> progress =
+            Iterator<ProgressEvent<Word>> progress =
                     Feed.followProgress(job, "work", Word.class).stream().iterator();
-            assertEquals(new Row<>(1L, new Word(1)), progress.next());
-            assertEquals(new Row<>(2L, new Word(2)), progress.next());
+            assertEquals(new ProgressEvent<>(Kind.BEGIN, null), progress.next());
+            assertEquals(new ProgressEvent<>(Kind.ITEM, new Word(1)), progress.next());
+            assertEquals(new ProgressEvent<>(Kind.ITEM, new Word(2)), progress.next());
             run(context -> {
                 context.cancel("work");
                 assertEquals(List.of(new Word(1), new Word(2)), context.progress("work", Word.class));
             });
-            assertEquals(new Row<>(0L, null), progress.next());
+            assertEquals(new ProgressEvent<>(Kind.END, null), progress.next());
             Await.until(() -> calls.equals(List.of("canceled")), LONG);
             assertEquals(start(charge(0), false) + " 1", outcomes.next());
         });
