@@ -151,6 +151,7 @@ struct GenerateOptions {
     std::string language;
     std::vector<std::string> files;  // none: the types of a running node
     std::string name;                // of the package, namespace or class
+    std::vector<std::string> tasks;  // the classes that serve tasks
 };
 // Prints source code with a class for each message type.
 ExitCode generate_types(const GenerateOptions &options, ControlOptions control);

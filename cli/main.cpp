@@ -237,6 +237,9 @@ void add_generate(CLI::App *command, GenerateOptions &options) {
                "the namespace in C++, the package in Go, or the class in Java with its package;\n"
                "default: messages or Messages")
         ->needs(language);
+    add_option(command, "--tasks", "CLASS", options.tasks,
+               "a class that serves tasks, such as mailers; C++ and Python declare any other as an entity")
+        ->needs(language);
 }
 
 void add_keygen(CLI::App &program, KeygenOptions &options) {

@@ -34,6 +34,19 @@ std::vector<generate::Json> merged_schemas(const std::map<std::string, std::stri
     return schemas;
 }
 
+void mark_tasks(generate::Model &model, const std::string &name) {
+    std::string names;
+    for (generate::Class &each : model.classes) {
+        if (each.hosted_as == name) {
+            each.serves_tasks = true;
+            return;
+        }
+        names += (names.empty() ? "" : ", ") + each.hosted_as;
+    }
+    throw UsageError("--tasks: no class has the name " + quote_argument(name) + "; the types have " +
+                     (names.empty() ? "none" : names));
+}
+
 }  // namespace
 
 ExitCode generate_types(const GenerateOptions &options, ControlOptions control) {
@@ -55,7 +68,10 @@ ExitCode generate_types(const GenerateOptions &options, ControlOptions control) 
         files["the node"] = reply.text;
     }
     const generate::Language &language = *languages.at(options.language);
-    const generate::Model model = generate::make_model(merged_schemas(files), language);
+    generate::Model model = generate::make_model(merged_schemas(files), language);
+    for (const std::string &name : options.tasks) {
+        mark_tasks(model, name);
+    }
     std::cout << language.write(model, options.name);
     for (const std::string &sentence : model.left_out) {
         std::cerr << "motet: " << sentence << '\n';

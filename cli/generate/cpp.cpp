@@ -173,8 +173,8 @@ class CppWriter {
                 comment(notes, "    // ") + "    " + result + ' ' + names[index] + '(' + joined(parameters) + ");\n";
             entries += ",\n                  (" + joined(entry) + ')';
         }
-        return "\nstruct " + of.name + " : motet::Entity {\n" + declarations + "\n    MOTET_METHODS(" + of.name + ", " +
-               literal(of.hosted_as) + entries + ")\n" + macros + "};\n";
+        return "\nstruct " + of.name + (of.serves_tasks ? "" : " : motet::Entity") + " {\n" + declarations +
+               "\n    MOTET_METHODS(" + of.name + ", " + literal(of.hosted_as) + entries + ")\n" + macros + "};\n";
     }
 
     std::string parameter_macros(const Field &field, const std::string &method, const std::string &name, Texts &notes) {

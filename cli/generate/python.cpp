@@ -108,7 +108,8 @@ class PythonWriter {
         for (const Method &each : of.methods) {
             methods.push_back(method(each, names[methods.size()]));
         }
-        return "\n\nclass " + of.name + "(motet.Entity, name=" + literal(of.hosted_as) + "):\n" + joined(methods, "\n");
+        return "\n\nclass " + of.name + (of.serves_tasks ? "(motet.Tasks" : "(motet.Entity") +
+               ", name=" + literal(of.hosted_as) + "):\n" + joined(methods, "\n");
     }
 
     // A parameter can have a mutable default. The binding copies it for each call.

@@ -249,6 +249,7 @@ PROGRAMS = {
         "main.py",
         """import inspect, motet, messages
 assert list(inspect.signature(messages.Account.deposit).parameters) == ["self", "amount", "note"]
+assert issubclass(messages.Words, motet.Tasks)
 with motet.System({"remote.enabled": False, "log.level": "off"}) as system:
     print(system.schemas())
 """,
@@ -320,6 +321,8 @@ std::int64_t use(motet::RefTo<messages::Account> ada) {
     return ada.call<&messages::Account::deposit>(10).ask().get();
 }
 
+motet::TaskCall describe() { return motet::task<&messages::Words::list>(std::vector<std::string>()); }
+
 template <class T> void send_and_receive(motet::System &system) {
     motet::detail::encode_message(T{}, [&](motet::Bytes payload) {
         motet::detail::decode_message<T>(system.get(), payload);
@@ -362,7 +365,7 @@ class Generated(unittest.TestCase):
         (self.folder / "old.json").write_text(json.dumps({"types": ALL}))
         (self.folder / "more.json").write_text(json.dumps({"types": LEFT_OUT}))
         (self.folder / program).write_text(source)
-        self.run_in_folder(f"motet types --generate {LANGUAGE} old.json more.json {option} >{generated}")
+        self.run_in_folder(f"motet types --generate {LANGUAGE} --tasks words old.json more.json {option} >{generated}")
         text = (self.folder / generated).read_text()
         self.assertEqual(
             re.findall(r"(\S+) has no method", text), ["accounts.2nd", "accounts.noreply", "accounts.poststop"]

@@ -21,7 +21,7 @@ BROKEN = set()  # the keys whose method `note` fails
 CANCELED = []
 
 
-class Mailer(motet.Entity, name="mailers"):
+class Mailer(motet.Tasks, name="mailers"):
     async def send(self, to: str) -> str:
         try:
             while "mailer" in BROKEN:

@@ -34,12 +34,12 @@ class Item:
     cents: int
 
 
-class Mailer(motet.Entity, name="mailers"):
+class Mailer(motet.Tasks, name="mailers"):
     async def send(self, to: str) -> str:
         return f"sent to {to}"
 
 
-class Courier(motet.Entity, name="couriers"):
+class Courier(motet.Tasks, name="couriers"):
     """No node serves it."""
 
     async def book(self, address: str) -> None: ...

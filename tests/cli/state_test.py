@@ -236,7 +236,7 @@ class Sqlite(OfEachStore, WithNodes):
             await self.expect("amount=2", functools.partial(refs[1].ask, Add(key, 0), PATIENCE))
 
     async def test_the_timeout_of_a_task_is_listed_with_its_name(self):
-        class Mailer(motet.Entity, name="mailers"):
+        class Mailer(motet.Tasks, name="mailers"):
             async def send(self) -> None: ...
 
         class Signup(motet.Entity, name="signups"):

@@ -34,19 +34,19 @@ class Line:
     text: str
 
 
-class Mailer(motet.Entity, name="mailers"):
+class Mailer(motet.Tasks, name="mailers"):
     async def send(self, seconds: float) -> None:
         if seconds < 0:
             raise ValueError("no mail server")
         await asyncio.sleep(seconds)
 
 
-class Printer(motet.Entity, name="printers"):
+class Printer(motet.Tasks, name="printers"):
     async def send(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 
 
-class Fax(motet.Entity, name="faxes"):
+class Fax(motet.Tasks, name="faxes"):
     async def send(self, seconds: float) -> None:
         pass
 

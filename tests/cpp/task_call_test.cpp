@@ -20,9 +20,9 @@ struct Journal {
     bool was_canceled = false;
 } journal;
 
-struct Provider : motet::Entity {
+struct Provider {
     int charge(int cents) {
-        journal.attempts.push_back(context().task_id() + "/" + std::to_string(context().attempt()));
+        journal.attempts.push_back(motet::attempt().task_id + "/" + std::to_string(motet::attempt().number));
         if (cents < 0) {
             throw Declined("negative");
         }
@@ -37,13 +37,13 @@ struct Provider : motet::Entity {
         for (const std::string &word : words) {
             co_yield word;
         }
-        journal.attempts.push_back(context().task_id());
+        journal.attempts.push_back(motet::attempt().task_id);
         try {
             if (!path.empty()) {
-                co_await context().system().ref(path).ask<Ping>(Ping{}, 1h);
+                co_await motet::attempt().system.ref(path).ask<Ping>(Ping{}, 1h);
             }
         } catch (const motet::Error &) {
-            journal.was_canceled = context().call().given_up();
+            journal.was_canceled = motet::attempt().call.given_up();
             throw;
         }
     }
@@ -85,6 +85,7 @@ class CppTaskCall : public testing::Test {
         std::string id;
         run([&](Context &context) -> motet::Coroutine<> {
             EXPECT_EQ(context.task_id(), "");
+            EXPECT_PRED2(contains, error_of([] { return motet::attempt(); }), "only in a method that runs as a task");
             id = context.start("job", task, options);
             co_return;
         });

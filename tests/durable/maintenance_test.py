@@ -43,14 +43,14 @@ class Payment:
     amount: int
 
 
-class Provider(motet.Entity, name="providers"):
+class Provider(motet.Tasks, name="providers"):
     def __init__(self, calls):
         self._calls = calls
 
     async def send(self, what: str) -> None:
         if self._calls is None:
             await asyncio.Event().wait()
-        self._calls.append((what, self.context.task_id))
+        self._calls.append((what, motet.attempt().task_id))
 
 
 class Ledger(motet.Entity, name="ledgers"):

@@ -83,7 +83,7 @@ class Keeper(motet.Actor):
         context.save(Book(self.numbers))
 
 
-class Clerk(motet.Entity, name="clerks"):
+class Clerk(motet.Tasks, name="clerks"):
     def __init__(self, note_run):
         self._note_run = note_run
 

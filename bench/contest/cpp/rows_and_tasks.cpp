@@ -69,15 +69,22 @@ struct WithState : motet::Entity {
     MOTET_METHODS(WithState, "states", (append, count), (keep, count))
 };
 
-struct Helper : motet::Entity {
+struct Helper {
     void help() {}
 
     motet::Coroutine<> linger() {
         ++slow_tasks;
-        co_await context().system().ref("/user/silent").ask<Unanswered>(Unanswered{}, 1h);
+        co_await motet::attempt().system.ref("/user/silent").ask<Unanswered>(Unanswered{}, 1h);
     }
 
     MOTET_METHODS(Helper, "helpers", (help), (linger))
+};
+
+// Does the same for a post.
+struct Colleague : motet::Entity {
+    void help() {}
+
+    MOTET_METHODS(Colleague, "colleagues", (help))
 };
 
 struct Order : motet::Entity {
@@ -92,7 +99,7 @@ struct Order : motet::Entity {
         if (as_task) {
             context().start("help", motet::task<&Helper::help>(), {.done = done});
         } else {
-            context().post(context().entity<Helper>(context().key()).call<&Helper::help>(), {.done = done});
+            context().post(context().entity<Colleague>(context().key()).call<&Colleague::help>(), {.done = done});
         }
     }
 
@@ -155,7 +162,7 @@ double appends(const motet::System &system, const std::string &scenario, double 
 double delegation_microseconds(const motet::System &system, bool as_task, double seconds, bool is_first) {
     if (is_first) {
         system.host<Order>();
-        as_task ? system.serve<Helper>(kCallers) : system.host<Helper>();
+        as_task ? system.serve<Helper>(kCallers) : system.host<Colleague>();
     }
     const double began = now();
     end_of_turn = began + seconds;

@@ -139,7 +139,7 @@ async def slow(kit):
         kit.crash(1)
 
 
-class Worker(motet.Entity, name="workers"):
+class Worker(motet.Tasks, name="workers"):
     def __init__(self, work):
         self._work = work
 

@@ -6,7 +6,7 @@ import json
 import os
 import signal
 import sys
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Iterator
 
 import pytest
 from conftest import PATIENCE
@@ -26,12 +26,12 @@ class Word:
     text: str
 
 
-class Provider(motet.Entity, name="providers"):
+class Provider(motet.Tasks, name="providers"):
     def __init__(self, log=None):
-        self._log = [] if log is None else log
+        self.log = [] if log is None else log
 
     async def work(self, task: str) -> str:
-        self._log.append((self.context.task_id, self.context.attempt))
+        self.log.append((motet.attempt().task_id, motet.attempt().number))
         if task == "refuse":
             raise Declined("no")
         if task == "fail":
@@ -41,9 +41,14 @@ class Provider(motet.Entity, name="providers"):
         try:
             await asyncio.sleep({"hang": 1000, "slow": 10, "beside": 0.05}.get(task, 0))
         except asyncio.CancelledError:
-            self._log.append("canceled")
+            self.log.append("canceled")
             raise
-        return self.context.task_id
+        if task == "forget":
+            motet.attempt().system.entity(Order, "first").stop("other")
+        if task == "nested":
+            await self.work("")
+            raise motet.TimeoutError(Code.TIMEOUT, "of another call")
+        return motet.attempt().task_id
 
     async def generate(self, text: str) -> AsyncIterator[Word]:
         try:
@@ -51,7 +56,11 @@ class Provider(motet.Entity, name="providers"):
                 yield Word(word)
                 await asyncio.sleep(10)
         finally:
-            self._log.append("closed")
+            self.log.append("closed")
+
+    @motet.blocking
+    def count(self) -> Iterator[Word]:
+        yield Word(str(motet.attempt().number))
 
 
 #: For each name of a task, its id and outcome.
@@ -70,6 +79,9 @@ class Order(motet.Entity, name="orders"):
 
     async def ask(self, text: str) -> None:
         self.context.start("answer", motet.task(Provider).generate(text), done=self.answered(motet.OUTCOME))
+
+    async def count(self) -> None:
+        self.context.start("count", motet.task(Provider).count(), done=self.answered(motet.OUTCOME))
 
     async def stop(self, name: str) -> list[Word]:
         self.context.cancel(name)
@@ -215,6 +227,40 @@ def test_misuse_of_a_task_says_what_to_do():
             motet.untyped(order)._node.system.serve(motet.Props.of_type("Provider"), limit=1)
 
     simulate(story)
+
+
+def test_a_blocking_method_has_its_attempt():
+    async def story(order, log):
+        await order.count()
+        assert (await outcome_of("answer"))[1] == [Word("1")]
+
+    simulate(story)
+
+
+@pytest.mark.parametrize(("task", "words"), [("forget", "was never used"), ("nested", "of another call")])
+def test_a_bug_in_a_task_is_a_failure(task, words):
+    async def story(order, log):
+        await order.begin("bug", task)
+        _, failure = await outcome_of("bug")
+        assert failure.code is Code.FAILED and words in failure.error
+
+    simulate(story)
+
+
+async def test_entities_and_classes_of_tasks_cannot_stand_for_each_other(system):
+    for use in lambda: system.serve(Order, limit=1), lambda: motet.task(Order):
+        with pytest.raises(TypeError, match=r"Order is an entity.*write class Order\(motet\.Tasks"):
+            use()
+    with pytest.raises(TypeError, match="pass it to system.serve"):
+        system.spawn(Provider)
+    with pytest.raises(TypeError, match="subclass of motet.Entity"):
+        system.host(Provider)
+    with pytest.raises(motet.Error, match="only in a method that runs as a task"):
+        motet.attempt()
+    with pytest.raises(TypeError, match="tasks have no hooks"):
+
+        class Hooked(motet.Tasks, name="hooked"):
+            async def pre_start(self): ...
 
 
 async def test_a_served_class_declares_no_state(system):

@@ -10,7 +10,7 @@ from transformers import AutoModelForCausalLM, AutoTokenizer
 import motet
 
 
-class Model(motet.Entity, name="models"):
+class Model(motet.Tasks, name="models"):
     @motet.blocking
     def generate(self, lines: list[dict[str, str]]) -> Iterator[str]:
         chat = [{"role": "system", "content": "Be brief."}, *lines]

@@ -10,7 +10,7 @@ from fastapi.sse import EventSourceResponse, ServerSentEvent
 import motet
 
 
-class Model(motet.Entity, name="models"):
+class Model(motet.Tasks, name="models"):
     def generate(self, lines: list[dict[str, str]]) -> AsyncIterator[str]: ...  # see model.py
 
 

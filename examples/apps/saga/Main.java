@@ -28,12 +28,13 @@ public class Main {
     }
 
     /** Stands in for a payment provider. Like a real one, it charges only once for each idempotency key. */
-    static class Provider extends Entity<Payments> implements Payments {
+    static class Provider implements Payments {
         public void charge(String card, long cents) {
             if (card.equals("empty")) throw new Declined();
             if (card.equals("unreachable")) throw new IllegalStateException("the provider is down");
             // The worst kind of failure: the money is taken, but the answer gets lost.
-            if (charges.putIfAbsent(context().taskId(), cents) == null) throw new IllegalStateException("no answer");
+            String key = Attempt.current().taskId();
+            if (charges.putIfAbsent(key, cents) == null) throw new IllegalStateException("no answer");
         }
     }
 

@@ -6,7 +6,7 @@ public class Main {
         String send(String to);
     }
 
-    static class FakeMailer extends Entity<Mailer> implements Mailer {
+    static class FakeMailer implements Mailer {
         public String send(String to) {
             return "sent to " + to;
         }

@@ -2,7 +2,7 @@
 
 #include <iostream>
 
-struct Mailer : motet::Entity {
+struct Mailer {
     std::string send(const std::string &to) { return "sent to " + to; }
 
     MOTET_METHODS(Mailer, "mailers", (send, to))

@@ -3,7 +3,7 @@ import asyncio
 import motet
 
 
-class Mailer(motet.Entity, name="mailers"):
+class Mailer(motet.Tasks, name="mailers"):
     async def send(self, to: str) -> str:
         return f"sent to {to}"
 

@@ -65,6 +65,8 @@ void wrong_calls(motet::Context &context, motet::RefTo<Account> ada) {
     std::string text = ada.call<&Account::deposit>(1).ask().get();  // error: conversion
     motet::RefTo<Bank> bank = ada;                                  // error: conversion
     (void)context.system().entity<Teller>("key");                   // error: derives from motet::Entity
+    (void)motet::task<&Bank::close>();                              // error: remove the base motet::Entity
+    context.system().serve<Account>(1);                             // error: remove the base motet::Entity
 }
 
 struct LacksName : motet::Entity {

@@ -28,7 +28,7 @@ public class Peer {
         long double_(long amount);
     }
 
-    static class Doubler extends Entity<Rates> implements Rates {
+    static class Doubler implements Rates {
         public long double_(long amount) {
             return 2 * amount;
         }

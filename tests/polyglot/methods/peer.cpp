@@ -19,7 +19,7 @@ struct Entry {
     MOTET_FIELDS(amount_paid, made_at)
 };
 
-struct Rates : motet::Entity {
+struct Rates {
     std::int64_t double_(std::int64_t amount) const { return 2 * amount; }
 
     MOTET_METHODS(Rates, "rates", (double_, amount))

@@ -22,7 +22,7 @@ class Entry:
     made_at: datetime
 
 
-class Rates(motet.Entity, name="rates"):
+class Rates(motet.Tasks, name="rates"):
     async def double(self, amount: Int64) -> Int64:
         return 2 * amount
 

@@ -108,12 +108,12 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
     constexpr bool fits = lends || Constructs<Class, Passed<Arguments>...>;
     static_assert(fits, "no public constructor of the actor class takes these arguments; it can take each by value or "
                         "as a const reference, after an optional motet::Context &");
-    if constexpr (check_class<Class>(typename Class::Messages()) && check_entity<Class>() && fits) {
+    if constexpr (check_class<Class>(typename ListedMessages<Class>::type()) && check_entity<Class>() && fits) {
         Props props = make_props<Class, !lends>([... kept = std::move(arguments)](Context &context) mutable {
             return construct<Class>(
                 context, static_cast<std::conditional_t<lends, const Arguments &, Passed<Arguments>>>(kept)...);
         });
-        if constexpr (is_entity<Class>) {
+        if constexpr (has_methods<Class>) {
             props.set("class", std::string(Class::motet_name));
         }
         if constexpr (has_rows<Class>) {
@@ -125,7 +125,7 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
     }
 }
 
-template <class Class> using PropsFor = std::conditional_t<is_entity<Class>, PropsOf<Class>, Props>;
+template <class Class> using PropsFor = std::conditional_t<is_entity<Class> || has_methods<Class>, PropsOf<Class>, Props>;
 
 // Handlers that do not come from props, such as those of Context::become(), and the instance that calls them.
 template <class... Handlers> struct Becoming {
@@ -168,7 +168,7 @@ template <class... Handlers> Code Context::become(Handlers... handlers) {
 
 // Creates props in one of three ways:
 //
-//     motet::actor<Worker>(arguments...)  a motet::Entity or a class with Messages, and the arguments of its
+//     motet::actor<Worker>(arguments...)  a class with methods or with Messages, and the arguments of its
 //                                         constructor. If that takes a Context & first, it receives one
 //     motet::actor(functions...)          lambdas or functions of (Context &, const M &). Each handles the type M
 //     motet::actor<State>(functions...)   functions that take a State & first. Each instance has a new State
@@ -176,7 +176,7 @@ template <class... Handlers> Code Context::become(Handlers... handlers) {
 // Each instance gets its own copy of the arguments and of a mutable lambda, also after a restart. What cannot be
 // copied, such as a socket or a std::unique_ptr, is moved into the first instance instead. The props can then create no
 // other one, so a failure stops the actor. To keep such a value across restarts, take it as a const reference.
-template <class Class = void, class... Arguments, bool is_class = detail::ListsMessages<Class>>
+template <class Class = void, class... Arguments, bool is_class = detail::ListsMessages<Class> || detail::has_methods<Class>>
 [[nodiscard]] detail::PropsFor<Class> actor(Arguments... arguments) {
     if constexpr (is_class) {
         return detail::PropsFor<Class>(detail::class_actor<Class>(std::move(arguments)...));
@@ -200,7 +200,7 @@ template <class Class> Ref SystemView::host(const HostOptions &options) const {
 }
 
 template <class Class> Ref SystemView::serve(int limit, const TasksOptions &options) const {
-    if constexpr (detail::check_methods<Class>()) {
+    if constexpr (detail::check_methods<Class, true>()) {
         return serve(actor<Class>(), limit, options);
     } else {
         return {};

@@ -405,10 +405,18 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
 template <class Class, std::size_t... index, class... M>
 Messages<Arguments<Class, index>..., M...> with_calls(std::index_sequence<index...>, Messages<M...>);
 
+// The messages that a class lists. One that serves tasks need not have a list.
+template <class Class> struct ListedMessages { using type = Messages<>; };
+template <class Class>
+requires requires { typename Class::Messages; }
+struct ListedMessages<Class> {
+    using type = typename Class::Messages;
+};
+
 // The messages of a class, after the calls of its methods.
 template <class Class> auto all_messages() {
-    if constexpr (is_entity<Class>) {
-        return decltype(with_calls<Class>(Indices<Class>(), typename Class::Messages()))();
+    if constexpr (has_methods<Class>) {
+        return decltype(with_calls<Class>(Indices<Class>(), typename ListedMessages<Class>::type()))();
     } else {
         return typename Class::Messages();
     }

@@ -331,11 +331,9 @@ class Context {
         });
     }
 
-    // The id of the task that this method runs, or whose outcome it handles; otherwise empty. All attempts of a task
-    // have the same id, so it serves as the idempotency key of a call to another service.
-    template <class = void> [[nodiscard]] std::string task_id() const {
-        const std::string served = detail::TaskHead(motet_context_message(context_)).id;
-        return served.empty() ? motet_step_task_id(motet_context_self(context_), MOTET_STEP_CURRENT, "") : served;
+    // The id of the task whose outcome this method handles; otherwise empty. A task itself has motet::attempt().
+    [[nodiscard]] std::string task_id() const {
+        return motet_step_task_id(motet_context_self(context_), MOTET_STEP_CURRENT, "");
     }
 
     // Stores a message that this actor gets later, also if all nodes were down at that time. It replaces a reminder
@@ -370,11 +368,8 @@ class Context {
         return motet_step_message_id(motet_context_self(context_), MOTET_STEP_CURRENT);
     }
 
-    // 1 plus the number of failures of the current post, reminder or task; 0 for any other message.
-    template <class = void> [[nodiscard]] int attempt() const {
-        const int served = detail::TaskHead(motet_context_message(context_)).attempt;
-        return served != 0 ? served : motet_step_attempt(motet_context_self(context_), MOTET_STEP_CURRENT);
-    }
+    // 1 plus the number of failures of the current post or reminder; 0 for any other message.
+    [[nodiscard]] int attempt() const { return motet_step_attempt(motet_context_self(context_), MOTET_STEP_CURRENT); }
 
   private:
     // The engine drops a step if it refuses a part of it. This does the same for a message that never gets that far.

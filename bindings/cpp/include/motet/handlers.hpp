@@ -150,7 +150,9 @@ template <class Class, class... M> constexpr bool check_class(Messages<M...>) {
 }
 
 template <class Class> constexpr bool check_entity() {
-    if constexpr (!is_entity<Class>) {
+    if constexpr (!is_entity<Class> && has_methods<Class>) {
+        return check_methods<Class, true>();
+    } else if constexpr (!is_entity<Class>) {
         return true;
     } else if constexpr (check_methods<Class>()) {
         return check_fields<Class>();

@@ -111,8 +111,8 @@ template <class M, class... Given, std::size_t... at> constexpr bool check_argum
     return sizeof...(Given) <= M::size && (check_argument<M, at, Given...>() && ...);
 }
 
-template <class Class, auto method, class... Given> constexpr bool check_call() {
-    if constexpr (!check_methods<Class>()) {
+template <class Class, bool for_tasks, auto method, class... Given> constexpr bool check_call() {
+    if constexpr (!check_methods<Class, for_tasks>()) {
         return false;
     } else if constexpr (constexpr std::size_t index = MethodsOf<Class>::template find<method>();
                          index == MethodsOf<Class>::size) {
@@ -262,7 +262,7 @@ template <class Class> class RefTo : public Ref {
     Invocation<typename detail::Method<method>::Result, (detail::breaks_in_co_await<Argument> || ...)>
     call(Argument &&...arguments) const {
         Invocation<typename detail::Method<method>::Result, (detail::breaks_in_co_await<Argument> || ...)> made;
-        if constexpr (detail::check_call<Class, method, Argument...>()) {
+        if constexpr (detail::check_call<Class, false, method, Argument...>()) {
             using M = detail::Arguments<Class, detail::MethodsOf<Class>::template find<method>()>;
             M message;
             message.assign(std::index_sequence_for<Argument...>(), std::forward<Argument>(arguments)...);

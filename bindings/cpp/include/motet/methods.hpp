@@ -24,6 +24,9 @@ namespace detail {
 
 template <class Class> inline constexpr bool is_entity = std::is_base_of_v<Entity, Class>;
 
+// Whether the class has MOTET_METHODS. Unless it is an entity, it serves tasks.
+template <class Class> inline constexpr bool has_methods = requires { Class::motet_signatures; };
+
 // Whether the class has MOTET_ROWS. motet/rows.hpp defines what RowsOf can do.
 template <class Class> inline constexpr bool has_rows = requires { Class::motet_row_names; };
 template <class Class> using RowsOf = typename Class::template MotetRows<Class>;
@@ -148,10 +151,12 @@ template <class Class, std::size_t... index> constexpr bool check_each(std::inde
 }
 
 // Returns whether the methods are valid, so that the caller can leave out code that would cause further errors.
-template <class Class> constexpr bool check_methods() {
-    constexpr bool has_list = is_entity<Class> && requires { Class::motet_signatures; };
-    static_assert(has_list, "a class with methods derives from motet::Entity, and lists them with MOTET_METHODS in "
-                            "its public part");
+template <class Class, bool for_tasks = false> constexpr bool check_methods() {
+    constexpr bool has_list = has_methods<Class> && is_entity<Class> != for_tasks;
+    static_assert(has_list || for_tasks, "a class with methods derives from motet::Entity, and lists them with "
+                                         "MOTET_METHODS in its public part");
+    static_assert(has_list || !for_tasks, "a class that serves tasks is a plain struct with MOTET_METHODS; remove the "
+                                          "base motet::Entity, and use motet::attempt() in place of context()");
     if constexpr (!has_list) {
         return false;
     } else if constexpr (requires { typename MethodsOf<Class>; }) {
@@ -325,7 +330,7 @@ template <class Class, std::size_t... index> void declare_each(std::index_sequen
 
 // MOTET_METHODS calls this before main() begins. The compiler instantiates it after the class is complete.
 template <class Class> bool declare_methods() {
-    if constexpr (check_methods<Class>()) {
+    if constexpr (check_methods<Class, !is_entity<Class>>()) {
         declare_each<Class>(Indices<Class>());
     }
     return true;

@@ -78,7 +78,7 @@ class StoredFields {
     }
 
   protected:
-    // type_of_state also declares the schema, which a class that only serves tasks must not have.
+    // type_of_state also declares the schema, which only a durable actor needs.
     StoredFields(motet_context_t *context, motet_type_t (*type_of_state)(motet_system_t *), const char *name)
         : is_durable_(motet_step_number(motet_context_self(context)) != 0),
           type_(is_durable_ ? check_number(type_of_state(motet_context_system(context)), name) : 0) {}

@@ -164,14 +164,18 @@ class SystemView {
         return Ref(ref);
     }
 
-    // Makes this node run the tasks (motet/task_call.hpp) that call the methods of a class. limit: how many run at
-    // once. Each of these has an object of its own, which later tasks use again. The result is rarely needed. Needs
+    // Makes this node run the tasks (motet/task_call.hpp) that call the methods of a plain struct. limit: how many run
+    // at once. Each of these has an object of its own, which later tasks use again. The result is rarely needed. Needs
     // motet/actor.hpp.
     template <class Class> Ref serve(int limit, const TasksOptions &options = {}) const;
 
     // Does the same with props, which can have arguments for the constructor: serve(motet::actor<Mailer>(url), 10).
     template <class Class> Ref serve(PropsOf<Class> props, int limit, const TasksOptions &options = {}) const {
-        return serve(std::string(Class::motet_name), std::move(props), limit, options);
+        if constexpr (detail::check_methods<Class, true>()) {
+            return serve(std::string(Class::motet_name), std::move(props), limit, options);
+        } else {
+            return {};
+        }
     }
 
     // Does the same with any props, such as those of a pool of worker processes. kind: the name of the class.

@@ -6,15 +6,21 @@
 //                         {.done = self.call<&Signup::mailed>(), .failed = self.call<&Signup::gave_up>()});
 //     }
 //
+//     struct Mailer {
+//         std::string send(const std::string &to) { return smtp.send(to, motet::attempt().task_id); }
+//         MOTET_METHODS(Mailer, "mailers", (send, to))
+//     };
 //     system.serve<Mailer>(10); // on any node
 //
-// Any class with methods can serve tasks. A task runs at least once, and exactly one outcome comes back. If its method
-// returns a motet::Generator, the items are its progress.
+// The class that serves tasks is not an entity, so it can have any members. A task runs at least once, and exactly one
+// outcome comes back. If its method returns a motet::Generator, the items are its progress.
 #pragma once
 
+#include <motet/call.hpp>
 #include <motet/duration.hpp>
 #include <motet/invocation.hpp>
 #include <motet/scanner.hpp>
+#include <motet/system.hpp>
 
 #include <chrono>
 #include <string>
@@ -34,6 +40,14 @@ struct StartOptions {
     int attempts = 0;                          // how often its method may fail; 0: DurableOptions::attempts
     Duration delay = std::chrono::seconds(0);  // before the first attempt
     std::string retry_of = {};                 // the id of a task that has failed, which this one keeps
+};
+
+// One run of a task. A copy of it can be used in any thread.
+struct Attempt {
+    std::string task_id;  // the same in each attempt, so it serves as the idempotency key of a call to another service
+    int number;           // 1 plus the number of attempts that have failed
+    Call call;            // tells whether the task was canceled or has timed out
+    SystemView system;    // the one that runs the task
 };
 
 // The call that a task runs; motet::task() makes one. It has a copy of the arguments, and can be started many times.
@@ -80,12 +94,22 @@ class TaskHead : private Scanner {
 
 }  // namespace detail
 
+// Returns the attempt that the running method works on. Throws Code::invalid_state unless that runs as a task.
+template <class = void> [[nodiscard]] Attempt attempt() {
+    if (motet_context_t *context = detail::current_context) {
+        if (detail::TaskHead head(motet_context_message(context)); head.attempt != 0) {
+            return {std::move(head.id), head.attempt, Call(context), SystemView(motet_context_system(context))};
+        }
+    }
+    throw Error(Code::invalid_state, "motet::attempt() works only in a method that runs as a task, on its thread");
+}
+
 // Makes the call of a task, for Context::start(): motet::task<&Mailer::send>("ada"). The arguments are checked as for
 // RefTo::call(), and the program needs only the declaration of the method. Throws Code::invalid if one cannot be sent.
 template <auto method, class... Argument> TaskCall task(Argument &&...arguments) {
     using Class = std::remove_pointer_t<decltype(detail::class_of(method))>;
     TaskCall made;
-    if constexpr (detail::check_call<Class, method, Argument...>()) {
+    if constexpr (detail::check_call<Class, true, method, Argument...>()) {
         using M = detail::Arguments<Class, detail::MethodsOf<Class>::template find<method>()>;
         M message;
         message.assign(std::index_sequence_for<Argument...>(), std::forward<Argument>(arguments)...);

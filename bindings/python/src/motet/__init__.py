@@ -37,7 +37,7 @@ from motet._base.errors import ClosedError, ConstraintViolation, Error, FailedEr
 from motet._entities.entity import Entity, blocking
 from motet._entities.follow import ProgressEvent, follow, follow_progress, follow_state
 from motet._entities.rows import RowList, RowMap
-from motet._entities.tasks import task
+from motet._entities.tasks import Attempt, Tasks, attempt, task
 from motet._features.discovery import Discovery
 from motet._features.events import Events
 from motet._features.keys import create_keys
@@ -81,6 +81,7 @@ __all__ = [
     "AllocationStrategy",
     "Array",
     "ArrayOf",
+    "Attempt",
     "ClosedError",
     "Cluster",
     "Code",
@@ -120,6 +121,7 @@ __all__ = [
     "Suspicion",
     "System",
     "Tag",
+    "Tasks",
     "TimeoutError",
     "TraceBridge",
     "UInt16",
@@ -128,6 +130,7 @@ __all__ = [
     "UInt8",
     "OUTCOME",
     "UNHANDLED",
+    "attempt",
     "blocking",
     "call",
     "cluster",

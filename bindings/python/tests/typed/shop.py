@@ -59,6 +59,14 @@ class Account(motet.Entity, name="typed-accounts"):
         raise NoFunds("no")
 
 
+class Bank(motet.Tasks, name="typed-banks"):
+    async def deposit(self, amount: int) -> str:
+        return motet.attempt().task_id
+
+    async def count(self, up_to: int) -> AsyncIterator[int]:
+        yield motet.attempt().number
+
+
 class Chat(motet.Entity, name="typed-chats"):
     title: str = ""
     lines: motet.RowList[Greeting]
@@ -73,14 +81,15 @@ class Chat(motet.Entity, name="typed-chats"):
         self.counts.put(1, 1)  # wrong
 
     async def use_tasks(self) -> None:
-        assert_type(self.context.start("pay", motet.task(Account).deposit(1), done=self.use_rows()), str)
-        self.context.start("count", motet.task(Account).count(3), timeout=60)
+        assert_type(self.context.start("pay", motet.task(Bank).deposit(1), done=self.use_rows()), str)
+        self.context.start("count", motet.task(Bank).count(3), timeout=60)
         assert_type(await self.context.progress("count", int), list[int])
-        self.context.start("pay", motet.task(Account).deposit("ten"))  # wrong
+        self.context.start("pay", motet.task(Bank).deposit("ten"))  # wrong
 
 
 async def followed(system: motet.System, chat: Chat) -> None:
-    system.serve(Account, limit=4)
+    system.serve(Bank, limit=4)
+    motet.task(Account)  # wrong
     assert_type(await anext(motet.follow(chat.lines, after=5)), motet.Row[int, Greeting])
     assert_type((await anext(motet.follow_state(chat))).title, str)
     assert_type((await anext(motet.follow_progress(chat, "count", int))).value, int | None)

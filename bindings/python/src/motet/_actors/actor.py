@@ -13,6 +13,7 @@ from motet._actors.routing import Logic, Resizer
 from motet._base.codes import Code
 from motet._base.errors import make_error
 from motet._entities.entity import Entity
+from motet._entities.tasks import Tasks
 from motet._handlers.results import UNHANDLED, Batch
 from motet._messages.messages import Message
 from motet._refs.refs import R, R_co
@@ -133,12 +134,14 @@ class Props(PropsOptions, Generic[R_co]):
 
     __slots__ = ("_behavior", "_args", "_kwargs", "_type_name")
 
-    def __init__(self, behavior: type[R_co] | type[Actor] | Handler | None, *args: Any, **kwargs: Any) -> None:
+    def __init__(
+        self, behavior: type[R_co] | type[Actor] | type[Tasks] | Handler | None, *args: Any, **kwargs: Any
+    ) -> None:
         if behavior is not None and not (
-            issubclass(behavior, Actor | Entity) if isinstance(behavior, type) else callable(behavior)
+            issubclass(behavior, Actor | Entity | Tasks) if isinstance(behavior, type) else callable(behavior)
         ):
             raise TypeError(
-                f"{behavior!r} is not a behavior: give a subclass of motet.Entity or motet.Actor, or a function"
+                f"{behavior!r} is not a behavior: give a subclass of motet.Entity, Tasks or Actor, or a function"
             )
         if not isinstance(behavior, type) and (args or kwargs):
             raise TypeError(f"{behavior!r} is a function: arguments are for classes; use functools.partial")
@@ -179,8 +182,13 @@ class Props(PropsOptions, Generic[R_co]):
 
     @property
     def _entity(self) -> type[Entity] | None:
-        """Its class, if that has methods."""
+        """Its class, if that is an entity."""
         return self._behavior if isinstance(self._behavior, type) and issubclass(self._behavior, Entity) else None
+
+    @property
+    def _tasks(self) -> type[Tasks] | None:
+        """Its class, if that runs tasks."""
+        return self._behavior if isinstance(self._behavior, type) and issubclass(self._behavior, Tasks) else None
 
     def _make(self) -> Any:
         """Creates a new instance."""
@@ -194,7 +202,7 @@ class Props(PropsOptions, Generic[R_co]):
 
 
 #: All that can describe an actor.
-Behavior: TypeAlias = type[R] | type[Actor] | Handler | Props[R]
+Behavior: TypeAlias = type[R] | type[Actor] | type[Tasks] | Handler | Props[R]
 
 
 def props_of(actor: Behavior[R] | None) -> Props[R]:

@@ -18,6 +18,7 @@ from motet._actors import batches, release
 from motet._actors.actor import Actor, Behavior, FunctionActor, Handler, props_of
 from motet._actors.context import Context, StepContext
 from motet._actors.instances import Instance
+from motet._actors.task_instances import TaskInstance
 from motet._actors.timers import Timers
 from motet._base.codes import Code
 from motet._base.errors import Error, code_of, describe, make_error, refusal_in, sayable
@@ -317,7 +318,7 @@ class Cell(_native.CellBase):
         if code is Code.TYPE_MISMATCH or (code is Code.UNHANDLED and not isinstance(context._message, Terminated)):
             code = Code.FAILED
         # The code of a nested error, such as TIMEOUT, would mislead the caller of a method.
-        if type(self.instance) is Instance and context._message is not None and code not in _KEPT_CODES:
+        if type(self.instance) in (Instance, TaskInstance) and context._message is not None and code not in _KEPT_CODES:
             code = Code.FAILED
         if code is Code.REFUSAL and context._message is None:  # a hook has no caller to refuse
             code = Code.FAILED
@@ -374,12 +375,15 @@ class Cell(_native.CellBase):
     def _renew(self, context: Context) -> Actor:
         if type(self.instance) is Instance:
             self.instance = self.instance.entity
+        elif type(self.instance) is TaskInstance:
+            self.instance = self.instance.object
         failed = None if self.instance is None or self.instance is _WITHOUT_HOOKS else weakref.ref(self.instance)
         self.instance = self.receive = self._extras = None
         if failed is not None:
             release.collect(failed, self.node.actor_log.release_records)
         props = props_of(self.behavior)
-        instance = props._make() if props._entity is None else Instance(props._make, context)
+        made: Any = props._make() if props._entity is None else Instance(props._make, context)
+        instance = made if props._tasks is None else TaskInstance(made)
         receive = instance.receive
         if type(instance) is FunctionActor:
             instance = _WITHOUT_HOOKS

@@ -407,13 +407,8 @@ class Context(_native.ContextBase):
 
     @property
     def task_id(self) -> str | None:
-        """The id of the task that this method runs, or whose outcome it handles; otherwise None.
-
-        It is the same in each attempt, so it serves as the idempotency key of a call to another service.
-        """
-        if self._step is None:
-            return tasks.attempt_in(self._encoded)[0]
-        return self._step.call(_native.step_task_id, "") or None
+        """The id of the task whose outcome this method handles; otherwise None. A task itself has `motet.attempt`."""
+        return None if self._step is None else self._step.call(_native.step_task_id, "") or None
 
     def remind(
         self,
@@ -464,8 +459,8 @@ class Context(_native.ContextBase):
 
     @property
     def attempt(self) -> int:
-        """1 plus the number of failures of the post, reminder or task that is handled; 0 for any other message."""
-        return tasks.attempt_in(self._encoded)[1] if self._step is None else self._step.attempt
+        """1 plus the number of failures of the post or reminder that is handled; 0 for any other message."""
+        return 0 if self._step is None else self._step.attempt
 
 
 #: An actor without a class: a plain or async function f(context, message).

@@ -16,7 +16,6 @@ from motet import _native
 from motet._actors.actor import Actor
 from motet._base.codes import Code
 from motet._base.errors import Error, describe, make_error, sayable
-from motet._entities import tasks
 from motet._entities.entity import Entity
 from motet._handlers import calls
 from motet._handlers.results import UNHANDLED
@@ -70,11 +69,7 @@ class Instance(Actor):
 
     async def _await(self, context: Context, method: Method, function: Callable[..., Any], message: Any) -> None:
         try:
-            if context._step is None and tasks.is_attempt(context._encoded):
-                with calls.interruptible(context):
-                    result = await function(self.entity, message)
-            else:
-                result = await function(self.entity, message)
+            result = await function(self.entity, message)
         finally:
             self.activity.running = None
         self._end(context, method, result)

@@ -155,7 +155,9 @@ def _check_late(entity: Entity, name: str, activity: Activity) -> None:
 class Description:
     """What a class with a name declares."""
 
-    def __init__(self, cls: type[Entity], name: str | None, was: tuple[str, ...], base: Description | None) -> None:
+    hooks: ClassVar[tuple[str, ...]] = _HOOKS
+
+    def __init__(self, cls: type, name: str | None, was: tuple[str, ...], base: Description | None) -> None:
         inherited = base if base is not None and name in (None, base.name) else None
         self.cls = cls
         self.name: str = inherited.name if inherited else name  # type: ignore[assignment]
@@ -179,7 +181,7 @@ class Description:
         self.handlers: dict[type, tuple[Method, Callable[..., Any], bool]] = {}
         self._new_methods: list[Method] = []
         for key, value in members.items():
-            if key[0] != "_" and key not in hints and key not in _HOOKS and self._is_method(key, value):
+            if key[0] != "_" and key not in hints and key not in self.hooks and self._is_method(key, value):
                 self._add(key, value, sources[key], inherited)
         self.reference = Reference._derive(cls, list(self.methods.values()), rows)
 
@@ -255,7 +257,11 @@ class Description:
         self.methods[fold(key)] = method
         self.handlers[method.call] = method, _with_arguments(function, method), _can_wait(function)
         if function is value or method in self._new_methods:
-            setattr(self.cls, key, _own_method(method, function))
+            self._wrap(key, method, function)
+
+    def _wrap(self, key: str, method: Method, function: Callable[..., Any]) -> None:
+        """Makes a call on `self` a value, so that it can also be a reminder or get an outcome."""
+        setattr(self.cls, key, _own_method(method, function))
 
     def publish(self) -> None:
         """Registers the calls and replies. Hosts of an earlier definition of the class go on with this one."""
@@ -338,7 +344,7 @@ def blocking(  # type: ignore[overload-overlap]
 @overload
 def blocking(function: Callable[Concatenate[_S, _P], _T]) -> Callable[Concatenate[_S, _P], Coroutine[Any, Any, _T]]: ...
 def blocking(function: Callable[..., Any]) -> Callable[..., Any]:
-    """Makes a plain method or hook of an Entity run in a thread, so that it may block, as the ORM of Django does.
+    """Makes a plain method of an Entity or of Tasks, or a hook, run in a thread, so that it may block, as the ORM of Django does.
 
     It can use the fields and the context, and callers await it like any other method. To wait for a call, it uses
     `self.context.system.run(call)`. The threads are those of `asyncio.to_thread`; a method with `yield` gets its own.
@@ -359,8 +365,8 @@ def blocking(function: Callable[..., Any]) -> Callable[..., Any]:
                 await asyncio.wait([running])
 
     @functools.wraps(function)
-    async def items_in_thread(self: Entity, /, *args: Any, **kwargs: Any) -> AsyncIterator[Any]:
-        items: Any = calls.in_thread(function(self, *args, **kwargs), self.context._cell.scheduler.simulated)
+    async def items_in_thread(*args: Any, **kwargs: Any) -> AsyncIterator[Any]:
+        items: Any = calls.in_thread(function(*args, **kwargs), handled.get()[1]._cell.scheduler.simulated)
         async with contextlib.aclosing(items):
             async for item in items:
                 yield item

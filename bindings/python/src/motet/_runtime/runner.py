@@ -37,6 +37,8 @@ class ActorRunner:
     def spawn(self, behavior: Behavior[Any], name: str | None, parent: Any = None) -> Any:
         """Creates an actor below /user, or below a parent. Its reference has the methods of its class, if any."""
         props = self._declared(behavior)
+        if props._tasks is not None and "tasks" not in props.settings:
+            raise TypeError(f"{props._tasks.__name__} runs only tasks: pass it to system.serve")
         if props._behavior is None:
             arguments = self._node.codec.pack(props._args or props._kwargs) if props._args or props._kwargs else None
             return ActorRef(
@@ -58,8 +60,7 @@ class ActorRunner:
         props = props_of(behavior)
         if (cls := props._entity) is not None:
             description = cls._motet_interface()
-            if "tasks" not in props.settings:  # a served class stores nothing
-                self._node.codec.declare_stored(description.state)
+            self._node.codec.declare_stored(description.state)
             for collection in description.collections:
                 if "durable" not in props.settings:
                     raise TypeError(f"{collection.title} has rows, which need a store: make {cls.__name__} durable")

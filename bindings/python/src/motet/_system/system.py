@@ -27,11 +27,12 @@ from motet._base.codes import Code
 from motet._base.config import make_config
 from motet._base.errors import Error, make_error
 from motet._entities.entity import Entity
+from motet._entities.tasks import signatures_of
 from motet._features.events import Events
 from motet._features.shutdown import Shutdown, ShutdownReason
 from motet._features.trace import Span, TraceBridge
 from motet._messages.messages import all_types, read
-from motet._refs.invocations import typed, untyped
+from motet._refs.invocations import typed
 from motet._refs.refs import LOOK, TIMEOUT, ActorRef, R
 from motet._refs.scope import outside_spans, running_loop
 from motet._runtime.log import LogReader
@@ -205,7 +206,7 @@ class System(Hosting):
     ) -> ActorRef:
         """Makes this node run the tasks of a class, which entities on any node start with `Context.start`.
 
-        behavior: a subclass of motet.Entity, or Props. Its objects are created as needed, and each runs one task at a
+        behavior: a subclass of motet.Tasks, or Props. Its objects are created as needed, and each runs one task at a
             time. A pool or a worker process is created once, and gets all tasks.
         limit: how many of these tasks run at once on this node.
         name: the name of the class, for props that do not contain it, such as those of a worker process.
@@ -213,15 +214,16 @@ class System(Hosting):
 
         Returns the actor that serves the tasks. Stop it to serve no more.
         """
-        cls = props_of(behavior)._entity
+        props = props_of(behavior)
+        cls = props._tasks or props._entity
+        kind = name if cls is None else signatures_of(cls).name
         if (cls is None) == (name is None):
             raise TypeError(
-                "serve takes a subclass of motet.Entity, which has its own name: serve(Model, limit=4); "
+                "serve takes a subclass of motet.Tasks, which has its own name: serve(Model, limit=4); "
                 'or other props and a name: serve(workers, limit=4, name="models")'
             )
-        props = tasks(behavior, limit, attempt_timeout=attempt_timeout)
-        server: Any = self._node.runner.spawn(props, name if cls is None else _name_of(cls))
-        return server if cls is None else untyped(server)
+        server: ActorRef = self._node.runner.spawn(tasks(props, limit, attempt_timeout=attempt_timeout), kind)
+        return server
 
     @overload
     def entity(self, name: type[_E], key: str | bytes | int) -> _E: ...

@@ -200,15 +200,24 @@ public final class ActorSystem implements AutoCloseable {
 
     /**
      * Makes this node run the tasks that call the methods of an interface: {@code serve(Model.class, LocalModel::new, 4)}. The
-     * methods may block. See {@link Props#tasks} for the instances.
+     * methods may block, and get their {@link Attempt} from the thread.
      *
+     * @param factory is called now, and whenever a task needs a further object or follows a failure. It can always return the same
+     *     one, such as a bean of Spring behind its proxy, if several threads may use that at once
      * @param limit how many of these tasks run at once on this node
+     * @throws MotetException with {@link Code#INVALID} if the object is an {@link Entity}
      */
-    public <T> ActorRef serve(Class<T> methods, Supplier<? extends Entity<T>> factory, int limit) {
-        return serve(methods, Props.of(methods, factory), Tasks.of(limit));
+    public <T> ActorRef serve(Class<T> methods, Supplier<? extends T> factory, int limit) {
+        return serve(methods, factory, Tasks.of(limit));
     }
 
-    /** Does the same with options, or with other props, such as a pool of worker processes that call {@link #registerTasks}. */
+    /** Does the same with options. */
+    public <T> ActorRef serve(Class<T> methods, Supplier<? extends T> factory, Tasks options) {
+        Methods served = Methods.of(methods);
+        return serve(methods, Props.of(TaskActor.factory(served, factory)).with("class", served.name), options);
+    }
+
+    /** Does the same with other props, such as a pool of worker processes that call {@link #registerTasks}. */
     public ActorRef serve(Class<?> methods, Props props, Tasks options) {
         String kind = Methods.of(methods).name;
         types.expect(methods);
@@ -219,10 +228,10 @@ public final class ActorSystem implements AutoCloseable {
      * Registers a class that serves tasks in this worker process, as {@link #registerActor} does. The name of its type is that of
      * its interface, so its parent describes it with {@code Props.ofType("models", null)}.
      */
-    public <T> ActorSystem registerTasks(Class<T> methods, Supplier<? extends Entity<T>> factory) {
-        EntityClass served = new EntityClass(Methods.of(methods), factory).served();
+    public <T> ActorSystem registerTasks(Class<T> methods, Supplier<? extends T> factory) {
+        Supplier<Actor> served = TaskActor.factory(Methods.of(methods), factory);
         types.expect(methods);
-        runner.register(served.methods.name, Mailbox.of(), arguments -> served.get());
+        runner.register(Methods.of(methods).name, Mailbox.of(), arguments -> served.get());
         return this;
     }
 

@@ -53,6 +53,14 @@ final class Annotations {
         return named("Nullable") != null;
     }
 
+    /** Returns the name of the annotation with which a container such as Spring sets this field; null if there is none. */
+    String injection() {
+        return Stream.of("Value", "Autowired", "Inject", "Resource")
+                .filter(name -> named(name) != null)
+                .findFirst()
+                .orElse(null);
+    }
+
     /** Returns the name in messages. */
     String name(String declared) {
         Field field = find(Field.class);

@@ -3,14 +3,14 @@ package dev.motet;
 /**
  * The base of a class whose fields are the state of an entity, and whose methods are what callers can ask: {@code class
  * AccountEntity extends Entity<Account> implements Account}. Host it with {@link ActorSystem#host(Class,
- * java.util.function.Supplier)}, spawn it as a plain actor, or let it {@link ActorSystem#serve serve} tasks. One method runs at a time, and it may block.
+ * java.util.function.Supplier)}, or spawn it as a plain actor. One method runs at a time, and it may block.
  *
  * <p>After each method, the fields are saved if they have changed, and the caller gets the result after the commit. If the method
  * throws, its changes are undone. After a {@link Refusal} the instance stays, and after any other exception it restarts.
  *
  * <p>The fields can have the types of the components of a message, and {@link Field} gives them former names. They cannot be
  * final, because Motet sets them. A field that a stored state lacks keeps its initial value. A {@code transient} field is neither
- * stored nor undone, so it suits caches and connections.
+ * stored nor undone, so it suits caches, connections and injected values. An entity cannot be a proxy.
  *
  * <p>A field that is a {@link RowList} or {@link RowMap} is not a part of the state, so it can grow without limit.
  *

@@ -3,8 +3,6 @@ package dev.motet;
 import dev.motet.internal.ffi.Motet;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.concurrent.Flow;
-import java.util.stream.Stream;
 
 /**
  * Runs one instance of an {@link Entity}: it calls its methods for messages, and keeps its fields equal to the state.
@@ -19,7 +17,6 @@ final class EntityActor implements Actor {
     private Context context;
     private ActorRef address; // Null until it is needed.
     private ActorRef asker; // Of the present call.
-    private Attempt attempt = Attempt.NONE; // Of the present call.
     private Step step; // That of the present method; null if the actor is not durable.
 
     /** The encoding of the fields after the last method that has succeeded. It is never that of another release. */
@@ -88,9 +85,6 @@ final class EntityActor implements Actor {
         }
         begin();
         runsMethod = method != null;
-        if (runsMethod && step == null && context.current() instanceof Delivery call) {
-            attempt = Attempt.in(call.payload());
-        }
         try {
             if (!hasStarted) {
                 start();
@@ -128,15 +122,7 @@ final class EntityActor implements Actor {
                                 + " them. Start a task instead, whose progress callers can follow");
             }
         });
-        if (items instanceof Stream<?> elements) {
-            writer.pull(elements);
-            return;
-        }
-        try {
-            ((Flow.Publisher<?>) items).subscribe(writer);
-        } catch (RuntimeException | Error thrown) {
-            writer.onError(thrown);
-        }
+        writer.take(items);
     }
 
     /**
@@ -146,7 +132,6 @@ final class EntityActor implements Actor {
     private boolean begin() {
         Incoming message = context.current();
         runsMethod = false;
-        attempt = Attempt.NONE;
         asker = message.asker();
         step = message.step();
         if (step != null && (Motet.step_must_load(context.self().handle(), step.number()) != 0 || mustLoad)) {
@@ -256,10 +241,6 @@ final class EntityActor implements Actor {
 
     Methods methods() {
         return type.methods;
-    }
-
-    Attempt attempt() {
-        return attempt;
     }
 
     Call call() {

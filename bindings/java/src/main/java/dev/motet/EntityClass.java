@@ -15,13 +15,6 @@ final class EntityClass implements Supplier<Actor> {
         this.factory = factory;
     }
 
-    /** Returns a copy for serving tasks. It never makes a sample, which could load a model. */
-    EntityClass served() {
-        EntityClass copy = new EntityClass(methods, factory);
-        copy.fields = new StoredFields(methods);
-        return copy;
-    }
-
     /** Fails with INVALID if the class does not follow the rules. Only an instance can tell which class that is. */
     StoredFields fields() {
         if (fields == null) {

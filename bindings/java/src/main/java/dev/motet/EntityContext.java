@@ -89,7 +89,7 @@ public final class EntityContext<T> {
                 : actor.system().types().outgoing(owner.methods().<T>recordLater(outcome));
     }
 
-    /** Cancels a task, if there is one. Its method sees that in its {@link #call}, and no outcome of it arrives after this step. */
+    /** Cancels a task, if there is one. Its method sees that in {@link Attempt#call}, and no outcome of it arrives after this step. */
     public void cancel(String name) {
         Motet.step_cancel_task(actor.self().handle(), actor.inStep().number(), name);
     }
@@ -111,15 +111,12 @@ public final class EntityContext<T> {
         return RowDecoder.of(system, name, item).valuesIn(page);
     }
 
-    /**
-     * Returns the id of the task that this method runs, or whose outcome it gets; otherwise an empty text. All attempts of a task
-     * have the same id, so it serves as the idempotency key of a call to another service.
-     */
+    /** Returns the id of the task whose outcome this method gets; otherwise an empty text. A task itself has {@link Attempt#taskId}. */
     public String taskId() {
         Step step = Step.of(Scope.current());
         return step != null && step.belongsTo(actor.self())
                 ? Motet.step_task_id(actor.self().handle(), step.number(), "")
-                : owner.attempt().task();
+                : "";
     }
 
     /** Deletes the stored state, the rows and the reminders, and gives the fields their initial values. Later changes make a new state. */
@@ -132,10 +129,9 @@ public final class EntityContext<T> {
         return actor.messageId();
     }
 
-    /** Returns the number of this attempt of a task, post or reminder, from 1; 0 for any other call. */
+    /** Returns the number of this attempt of a post or reminder, from 1; 0 for any other call. */
     public int attempt() {
-        int ofTask = owner.attempt().number();
-        return ofTask != 0 ? ofTask : actor.attempt();
+        return actor.attempt();
     }
 
     /** Returns the deadline and the cancellation of the present call, also while its stream is read. */

@@ -116,7 +116,9 @@ final class Handler {
             // The supervisor must still decide.
         }
         // The code of another call would mislead the caller of a method: TIMEOUT says that the outcome is unknown.
-        boolean isBug = refusal == null && context.instance() instanceof EntityActor entity && entity.runsMethod();
+        boolean isBug = refusal == null
+                && (context.instance() instanceof TaskActor
+                        || context.instance() instanceof EntityActor entity && entity.runsMethod());
         return new Failed(message, isBug ? Code.FAILED : codeOf(thrown), text);
     }
 

@@ -143,14 +143,16 @@ public final class Props {
 
     /**
      * Describes the actor that serves the tasks whose kind is its name (docs/tasks.md). Motet creates instances on demand, and gives
-     * each one task at a time; a pool or worker process is created once. Instances in this process are {@link #blocking}. The fields
-     * of an {@link Entity} are neither stored nor undone here, so they can have any type.
+     * each one task at a time; a pool or worker process is created once. Instances in this process are {@link #blocking}.
+     *
+     * @throws MotetException with {@link Code#INVALID} for the props of an {@link Entity}
      */
     public static Props tasks(Props actor, Tasks tasks) {
-        Props served =
-                actor.factory instanceof EntityClass type ? of(type.served()).with(actor.settings) : actor;
+        if (actor.factory instanceof EntityClass entity) {
+            throw TaskActor.entityCannotServe(entity.methods);
+        }
         boolean choosesThreads = actor.factory == null || actor.settings.containsKey("dispatcher");
-        return (choosesThreads ? served : served.blocking()).with(tasks.settings);
+        return (choosesThreads ? actor : actor.blocking()).with(tasks.settings);
     }
 
     /**

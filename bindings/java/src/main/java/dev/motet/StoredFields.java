@@ -19,19 +19,14 @@ final class StoredFields {
     private final Class<?> type;
     private final java.lang.reflect.Field[] fields;
 
-    /** For a class that serves tasks, whose fields are neither stored nor undone. */
-    StoredFields(Methods methods) {
-        name = methods.name;
-        type = Entity.class;
-        fields = new java.lang.reflect.Field[0];
-        state = new Layout(name, methods.type.getName(), List.of(), Map.of(), true);
-        usualInitial = encode(null);
-    }
-
     /** Fails with INVALID if the class does not follow the rules. */
     StoredFields(Methods methods, Entity<?> sample) {
         name = methods.name;
         type = sample.getClass();
+        if (type.getName().contains("$$") || type.getName().contains("$ByteBuddy$")) {
+            throw invalid("is a proxy, but Motet loads and saves the fields of the object itself. Remove advice such as"
+                    + " @Transactional from the entity, and move that work into a class that serves tasks");
+        }
         List<java.lang.reflect.Field> stored = new ArrayList<>();
         List<Shape.Part> parts = new ArrayList<>();
         addFields(type, stored, parts);
@@ -50,7 +45,7 @@ final class StoredFields {
 
     /** Returns whether an instance has no other fields to store than these. */
     boolean fit(Entity<?> entity) {
-        return type == Entity.class || type == entity.getClass();
+        return type == entity.getClass();
     }
 
     private void addFields(Class<?> owner, List<java.lang.reflect.Field> stored, List<Shape.Part> parts) {
@@ -72,12 +67,16 @@ final class StoredFields {
                 collections.add(new RowField(name, field));
                 continue;
             }
+            Annotations annotations = new Annotations(field);
+            if (annotations.injection() != null) {
+                throw invalid("has @" + annotations.injection() + " on the field " + field.getName() + ", whose value"
+                        + " would be stored, and would then replace the injected one. Make the field transient");
+            }
             if (Modifier.isFinal(field.getModifiers())) {
                 throw invalid("has the final field " + field.getName() + ", which cannot be loaded or undone."
                         + " Remove final if it belongs to the state, and make it transient if not");
             }
             Kotlin.checkProperty(owner, field.getName(), field.getType(), 0);
-            Annotations annotations = new Annotations(field);
             boolean isNullable = annotations.isNullable() || nullable.contains(field.getName());
             stored.add(field);
             parts.add(new Shape.Part(field.getName(), field.getAnnotatedType(), annotations, isNullable));

@@ -48,6 +48,19 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         lastCheck = check;
     }
 
+    /** Sends what a method has returned: a Stream or a Publisher. */
+    void take(Object items) {
+        if (items instanceof Stream<?> elements) {
+            pull(elements);
+            return;
+        }
+        try {
+            ((Flow.Publisher<?>) items).subscribe(this);
+        } catch (RuntimeException | Error thrown) {
+            onError(thrown);
+        }
+    }
+
     /** Sends the elements of a stream. The step waits until that is closed, because the code of the program runs until then. */
     void pull(Stream<?> items) {
         PulledStream pulled = new PulledStream(items, this);

@@ -185,6 +185,16 @@ class SignatureTest {
         final RowMap<Long> sales = new RowMap<>();
     }
 
+    @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME)
+    @interface Inject {}
+
+    static class WithInjected extends Kiosk {
+        @Inject
+        String secret = "";
+    }
+
+    static class Kiosk$$SpringCGLIB$$0 extends Kiosk {}
+
     static class WithoutMethods extends Entity<Shop> {}
 
     @Test
@@ -197,6 +207,8 @@ class SignatureTest {
                 "would never be called", WithWrongHook::new,
                 "needs the initial value new RowList<>()", WithNullRows::new,
                 "has rows in its field sales, so it must be durable", WithRows::new,
+                "@Inject on the field secret", WithInjected::new,
+                "is a proxy", Kiosk$$SpringCGLIB$$0::new,
                 "must implement", WithoutMethods::new);
         TestKit.run(1, kit -> {
             ActorSystem system = ActorSystem.start(ContractTest.local());

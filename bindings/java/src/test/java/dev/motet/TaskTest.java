@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.motet.ProgressEvent.Kind;
 import dev.motet.testkit.Await;
 import dev.motet.testkit.TestKit;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -39,33 +40,35 @@ class TaskTest {
         Flow.Publisher<Word> stall();
     }
 
-    static class FakeModel extends Entity<Model> implements Model {
-        private final List<String> calls; // An entity could not have this field.
+    static class FakeModel implements Model {
+        private final List<String> calls;
 
         FakeModel(List<String> calls) {
             this.calls = calls;
         }
 
         public String charge(int failures) {
-            String call = context().taskId() + " " + context().attempt();
+            Attempt attempt = Attempt.current();
+            String call = attempt.taskId() + " " + attempt.number();
             calls.add(call);
             if (failures < 0) {
                 throw new Declined();
-            } else if (context().attempt() <= failures) {
+            } else if (attempt.number() <= failures) {
                 throw new IllegalStateException("down");
             }
             return call;
         }
 
         public Stream<Word> generate(int count) {
+            Attempt attempt = Attempt.current();
             return Stream.iterate(1, position -> position + 1)
                     .limit(count)
                     .map(Word::new)
-                    .onClose(() -> calls.add(context().taskId()));
+                    .onClose(() -> calls.add(attempt.taskId()));
         }
 
         public Flow.Publisher<Word> stall() {
-            context().call().onCancel(() -> calls.add("canceled"));
+            Attempt.current().call().onCancel(() -> calls.add("canceled"));
             SubmissionPublisher<Word> words = new SubmissionPublisher<>(Runnable::run, 4);
             return subscriber -> {
                 words.subscribe(subscriber);
@@ -228,6 +231,34 @@ class TaskTest {
             assertEquals(new ProgressEvent<>(Kind.END, null), progress.next());
             Await.until(() -> calls.equals(List.of("canceled")), LONG);
             assertEquals(start(charge(0), false) + " 1", outcomes.next());
+        });
+    }
+
+    @Test
+    void oneObjectBehindAProxyServesAllTasks() throws Exception {
+        Model real = new FakeModel(calls);
+        Model proxy = (Model) Proxy.newProxyInstance(
+                Model.class.getClassLoader(),
+                new Class<?>[] {Model.class},
+                (self, method, values) -> method.invoke(real, values));
+        TestKit.run(1, made -> {
+            host(node());
+            system.serve(Model.class, () -> proxy, 2);
+            assertEquals(start(charge(1), false) + " 2", outcomes.next());
+        });
+    }
+
+    @Test
+    void anEntityCannotServeTasksAndHasNoAttempt() throws Exception {
+        inKit(() -> {
+            String advice = "remove `extends Entity<Job>`";
+            assertTells(() -> system.serve(Job.class, JobEntity::new, 1), Code.INVALID, advice);
+            assertTells(() -> system.registerTasks(Job.class, JobEntity::new), Code.INVALID, advice);
+            assertTells(
+                    () -> system.serve(Job.class, Props.of(Job.class, JobEntity::new), Tasks.of(1)),
+                    Code.INVALID,
+                    advice);
+            run(context -> assertTells(Attempt::current, Code.INVALID_STATE, "while the method of a task runs"));
         });
     }
 
