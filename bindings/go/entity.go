@@ -3,6 +3,7 @@ package motet
 import (
 	"fmt"
 	"reflect"
+	"sync"
 
 	"motet.dev/motet/internal/property"
 )
@@ -72,7 +73,7 @@ func (e *Entity[T]) Host(system *System, create func() T, options ...HostOption)
 	for _, option := range options {
 		option.applyTo(&h)
 	}
-	props, layout := e.props(create)
+	props, layout, usual := e.props(create)
 	if props.invalid != nil {
 		return props.invalid
 	}
@@ -81,6 +82,7 @@ func (e *Entity[T]) Host(system *System, create func() T, options ...HostOption)
 	}
 	if !h.notDurable {
 		props = Durable(props, h.durable)
+		usual() // now, so that even a coarse time of creation differs from it
 		if _, err := system.declareState(layout); err != nil {
 			return err
 		}
@@ -96,18 +98,29 @@ func (e *Entity[T]) Host(system *System, create func() T, options ...HostOption)
 //
 // create makes each instance, with its connections and the initial values of its fields. A field keeps that value if the stored
 // state lacks it. If T is a pointer, create can be nil, which stands for the zero struct. If T is an interface, Props calls it
-// once, to learn the fields.
+// once, to learn the fields. For a durable actor it makes one more sample: an initial value that differs from that of the sample,
+// as a random code does, is saved when the instance starts.
 func (e *Entity[T]) Props(create func() T) Props {
-	props, _ := e.props(create)
+	props, _, _ := e.props(create)
 	return props
 }
 
-// props returns no layout if the props are invalid.
-func (e *Entity[T]) props(create func() T) (Props, *layout) {
+// props returns no layout if the props are invalid. usual returns the encoded fields of a sample, or nil if it has none.
+func (e *Entity[T]) props(create func() T) (_ Props, _ *layout, usual func() []byte) {
 	create, err := e.orZero(create)
-	props := Props{New: func() Actor { return &object{class: e.class, instance: create()} }, Settings: map[string]string{}, invalid: err}
+	var once sync.Once
+	var initial []byte
+	usual = func() []byte {
+		once.Do(func() {
+			if sample := (object{class: e.class, instance: create()}); sample.noteInitial() == nil {
+				initial = sample.initial
+			}
+		})
+		return initial
+	}
+	props := Props{New: func() Actor { return &object{class: e.class, instance: create(), usual: usual} }, Settings: map[string]string{}, invalid: err}
 	if err != nil {
-		return props, nil
+		return props, nil, nil
 	}
 	goType := e.class.goType
 	if goType.Kind() == reflect.Interface {
@@ -115,10 +128,10 @@ func (e *Entity[T]) props(create func() T) (Props, *layout) {
 	}
 	l, err := e.class.layoutOf(goType)
 	if props.invalid = err; err != nil {
-		return props, nil
+		return props, nil, nil
 	}
 	lists, maps := l.collections()
-	return props.with(property.Set{}.Put("class", e.class.name).Put("durable.row-lists", lists).Put("durable.row-maps", maps)), l
+	return props.with(property.Set{}.Put("class", e.class.name).Put("durable.row-lists", lists).Put("durable.row-maps", maps)), l, usual
 }
 
 // orZero replaces nil by a function that creates the zero struct.

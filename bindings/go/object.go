@@ -23,6 +23,10 @@ type object struct {
 	initial, saved []byte
 	// isLoaded is false until the stored state has been read, and after a read has failed.
 	isLoaded bool
+	// usual returns the initial fields of a sample. It is nil once it is known that no default of this instance must be stored.
+	usual func() []byte
+	// lacksDefault is true while the state lacks a default that the next instance could compute differently.
+	lacksDefault bool
 	// dirty is true from the start of a method until its changes are saved.
 	dirty bool
 	// stateless is true for a worker, whose fields are neither saved nor restored.
@@ -119,10 +123,14 @@ func (o *object) PostRestart(ctx *Context, reason *Error) error {
 	if hook, ok := o.instance.(PreStarter); ok {
 		return o.run(ctx, func() error { return hook.PreStart(ctx) }, nil)
 	}
+	if o.usual != nil { // to store its computed defaults
+		return o.run(ctx, func() error { return nil }, nil)
+	}
 	return nil
 }
 
 func (o *object) PreRestart(ctx *Context, reason *Error) error {
+	o.usual, o.lacksDefault = nil, false
 	if hook, ok := o.instance.(PreRestarter); ok && o.layout != nil {
 		return o.run(ctx, func() error { return hook.PreRestart(ctx, reason) }, nil)
 	}
@@ -130,22 +138,32 @@ func (o *object) PreRestart(ctx *Context, reason *Error) error {
 }
 
 func (o *object) PostStop(ctx *Context) error {
+	o.usual, o.lacksDefault = nil, false // A stop must not bring a deleted state back.
 	if hook, ok := o.instance.(PostStopper); ok && o.layout != nil {
 		return o.run(ctx, func() error { return hook.PostStop(ctx) }, nil)
 	}
 	return nil
 }
 
-// start notes the initial values of the fields.
 func (o *object) start(ctx *Context) (err error) {
 	if o.stateless {
 		o.layout, err = o.class.methodsOf(reflect.TypeOf(o.instance))
 		return err
 	}
-	l, err := o.class.layoutOf(reflect.TypeOf(o.instance))
-	if err == nil && ctx.step != nil {
-		o.number, err = ctx.System().declareState(l)
+	if err = o.noteInitial(); err == nil && ctx.step != nil {
+		o.number, err = ctx.System().declareState(o.layout)
 	}
+	if err != nil {
+		o.layout = nil
+	} else if ctx.step == nil || o.usual() == nil || bytes.Equal(o.usual(), o.initial) {
+		o.usual = nil
+	}
+	return err
+}
+
+// noteInitial notes the initial values of the fields.
+func (o *object) noteInitial() error {
+	l, err := o.class.layoutOf(reflect.TypeOf(o.instance))
 	if err != nil {
 		return err
 	}
@@ -217,7 +235,7 @@ func (o *object) load(ctx *Context) error {
 
 func (o *object) loadStored(ctx *Context) (err error) {
 	actor, step := ctx.step.actor.handle, ctx.step.number
-	o.isLoaded = false
+	o.isLoaded, o.lacksDefault = false, o.usual != nil
 	if number := raw.Step_state_type(actor, step); number == 0 {
 		err = o.decode(ctx, o.initial)
 	} else {
@@ -225,13 +243,28 @@ func (o *object) loadStored(ctx *Context) (err error) {
 		if err := takeError(raw.Step_state(actor, step, &stored)); err != nil {
 			return err
 		}
-		takeBytes(stored, func(data []byte) { err = o.decodeStored(ctx, number, data) })
+		takeBytes(stored, func(data []byte) {
+			if err = o.decodeStored(ctx, number, data); err == nil && o.usual != nil {
+				o.lacksDefault = o.lacksComputed(ctx, data)
+			}
+		})
 	}
 	if err == nil {
 		o.saved, err = o.layout.fields.Append(o.saved[:0], o.fields)
 	}
 	o.isLoaded = err == nil
 	return err
+}
+
+// lacksComputed returns whether the fields, which were just loaded from this state, would differ with the defaults of the sample.
+func (o *object) lacksComputed(ctx *Context, stored []byte) bool {
+	sample := object{layout: o.layout, fields: reflect.New(o.fields.Type()).Elem(), initial: o.usual()}
+	if sample.decode(ctx, stored) != nil {
+		return false
+	}
+	own, _ := o.layout.fields.Append(nil, o.fields)
+	other, _ := o.layout.fields.Append(nil, sample.fields)
+	return !bytes.Equal(own, other)
 }
 
 func (o *object) decodeStored(ctx *Context, number int, data []byte) error {
@@ -257,7 +290,7 @@ func (o *object) save(ctx *Context, answer func() error) error {
 		return err
 	}
 	defer data.free()
-	changed := !bytes.Equal(data.Bytes(), o.saved)
+	changed := !bytes.Equal(data.Bytes(), o.saved) || o.lacksDefault && !ctx.streams
 	if step := ctx.step; step != nil && (changed || raw.Step_must_save(step.actor.handle, step.number) != 0) {
 		err = takeError(raw.Step_save(step.actor.handle, step.number, o.number, data.Bytes()))
 	}
@@ -268,7 +301,7 @@ func (o *object) save(ctx *Context, answer func() error) error {
 		return err
 	}
 	if changed {
-		o.saved = append(o.saved[:0], data.Bytes()...)
+		o.saved, o.lacksDefault = append(o.saved[:0], data.Bytes()...), false
 	}
 	o.dirty = false
 	return nil
@@ -280,7 +313,7 @@ func (o *object) reset(ctx *Context) error {
 		return nil
 	}
 	if ctx.step != nil {
-		o.saved = append(o.saved[:0], o.initial...)
+		o.saved, o.lacksDefault = append(o.saved[:0], o.initial...), false
 	}
 	return o.decode(ctx, o.initial)
 }

@@ -122,7 +122,9 @@ class CppMethods : public testing::Test {
 
     void host(const motet::HostOptions &options = {}) {
         start();
-        system->host(motet::actor<Hosted>(&script), options);
+        auto props = motet::actor<Hosted>(&script);
+        --script.instances;  // their sample
+        system->host(std::move(props), options);
     }
 
     void crash_and_host() {
@@ -185,6 +187,61 @@ TEST_F(CppMethods, FieldsOutliveACrashAndReadsWriteNothing) {
         EXPECT_EQ(account.cache, 0);
     });
     kit.store_away(false);
+}
+
+struct Customer : motet::Entity {
+    int visits = 1;
+    MOTET_FIELDS(visits)
+
+    using Messages = motet::Messages<motet::PostStop>;
+    void receive(Context &, const motet::PostStop &) {}
+
+    void visit() { ++visits; }
+    void leave() { context().delete_state(); }
+    int look() const { return 0; }
+    motet::Generator<int> show() const { co_return; }
+    MOTET_METHODS(Customer, "customers", (visit), (leave), (look), (show))
+};
+
+// The next release, which gains a field with a computed default.
+struct WithCode : Customer {
+    static inline int codes = 0;
+    int code = ++codes;
+    MOTET_FIELDS(visits, code)
+
+    int look() const { return code; }
+    motet::Generator<int> show() const { co_yield code; }
+};
+
+struct WithoutSample : WithCode {
+    explicit WithoutSample(Context &) {}
+};
+
+TEST_F(CppMethods, ComputedDefaultIsStoredBeforeACallerSeesIt) {
+    const auto deploy = [&](auto props) {
+        start();
+        system->host(std::move(props));
+    };
+    const auto customer = [&](const std::string &key) { return system->entity<Customer>(key); };
+    const auto look = [&](const char *key) { return customer(key).call<&Customer::look>().ask(patience).get(); };
+    deploy(motet::actor<Customer>());
+    customer("old").call<&Customer::visit>().ask(patience).get();
+    customer("older").call<&Customer::visit>().ask(patience).get();
+    look("reader");
+
+    deploy(motet::actor<WithCode>());
+    customer("gone").call<&Customer::leave>().ask(patience).get();
+    customer("back").call<&Customer::leave>().ask(patience).get();
+    std::vector<int> seen{look("back"), look("new"), look("old")};
+    seen.push_back(customer("stream").call<&Customer::show>().stream(patience).next().get().value());
+    deploy(motet::actor<WithoutSample>());
+    seen.insert(seen.end(), {look("newer"), look("older")});
+
+    deploy(motet::actor<WithCode>());
+    EXPECT_EQ(system->stored_keys("customers", {}, patience).get().keys,
+              (std::vector<std::string>{"back", "new", "newer", "old", "older", "stream"}));
+    EXPECT_EQ(seen,
+              (std::vector{look("back"), look("new"), look("old"), look("stream"), look("newer"), look("older")}));
 }
 
 TEST_F(CppMethods, CallsHaveTheTypesAndSchemasOfAllLanguages) {

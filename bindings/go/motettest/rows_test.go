@@ -160,7 +160,7 @@ func TestRowsOutliveAPassivationButNotARefusalOrTheState(t *testing.T) {
 		c.say("b")
 		c.kit.Advance(time.Hour)
 		c.holds("[{1 {a}} {2 {b}}]", "[]", "[lobby]")
-		c.is("2")(c.starts)
+		c.is("3")(c.starts) // with the sample
 		c.step(func(r *room, ctx *motet.Context) {
 			r.Members.Put(ctx, "ada", 1)
 			ctx.DeleteState()

@@ -10,6 +10,7 @@ import json
 import logging
 import pickle
 import threading
+import uuid
 from collections.abc import AsyncIterator, Iterator
 from typing import Annotated, ClassVar
 
@@ -578,6 +579,63 @@ def test_hooks_save_their_changes_unless_a_method_has_failed():
         assert await room.look() == ["made", "start room 1", "stop", "start room 1", "start room 1"]
 
     simulate(story)
+
+
+def customer_class(has_code):
+    class Customer(motet.Entity, name="customers"):
+        visits: int = 0
+        tags: list[str] = dataclasses.field(default_factory=lambda: ["new"])
+        if has_code:
+            code: uuid.UUID = dataclasses.field(default_factory=uuid.uuid4)
+
+        async def visit(self) -> None:
+            self.visits += 1
+
+        async def look(self) -> str:
+            return str(getattr(self, "code", ""))
+
+        async def show(self) -> AsyncIterator[str]:
+            yield await self.look()
+
+        async def leave(self) -> None:
+            self.context.delete_state()
+
+        def post_stop(self):
+            pass
+
+    return Customer
+
+
+def test_a_computed_default_is_stored_before_a_caller_sees_it():
+    kit = TestKit(1)
+
+    @contextlib.asynccontextmanager
+    async def release(has_code):
+        async with motet.System(MEMBER) as system:
+            system.host(cls := customer_class(has_code), partitions=1)
+            yield system, lambda key: system.entity(cls, key)
+
+    async def whole():
+        async with release(False) as (system, customer):
+            await customer("old").visit()
+            await customer("reader").look()
+        async with release(True) as (system, customer):
+            seen = {key: await customer(key).look() for key in ("old", "new", "gone")}
+            seen["stream"] = await anext(aiter(customer("stream").show()))
+            await customer("gone").leave()
+            await customer("back").leave()
+            assert [code async for code in customer("back").show()]
+            seen["back"] = await customer("back").look()
+        async with release(True) as (system, customer):
+            assert list((await system.stored_keys("customers")).keys) == ["back", "new", "old", "stream"]
+            del seen["gone"]
+            assert {key: await customer(key).look() for key in seen} == seen
+            await asyncio.sleep(60)
+            kit.store_away(True)  # a save would now hold back the reply
+            assert await customer("old").look() == seen["old"]
+            kit.store_away(False)
+
+    kit.run(whole())
 
 
 def test_calls_take_effect_once_while_keys_move_and_the_store_fails():

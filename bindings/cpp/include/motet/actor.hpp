@@ -109,10 +109,18 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
     static_assert(fits, "no public constructor of the actor class takes these arguments; it can take each by value or "
                         "as a const reference, after an optional motet::Context &");
     if constexpr (check_class<Class>(typename ListedMessages<Class>::type()) && check_entity<Class>() && fits) {
-        Props props = make_props<Class, !lends>([... kept = std::move(arguments)](Context &context) mutable {
+        std::string usual;
+        if constexpr (is_entity<Class> && !HasFields<Class>) {
+            usual = "\x80";  // an empty map
+        } else if constexpr (is_entity<Class> && lends &&
+                             !std::is_constructible_v<Class, Context &, const Arguments &...>) {
+            usual = sample_fields<Class>(arguments...);
+        }
+        auto make = [... kept = std::move(arguments)](Context &context) mutable {
             return construct<Class>(
                 context, static_cast<std::conditional_t<lends, const Arguments &, Passed<Arguments>>>(kept)...);
-        });
+        };
+        Props props = make_props<Class, !lends>(std::move(make), std::move(usual));
         if constexpr (has_methods<Class>) {
             props.set("class", std::string(Class::motet_name));
         }
@@ -125,14 +133,15 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
     }
 }
 
-template <class Class> using PropsFor = std::conditional_t<is_entity<Class> || has_methods<Class>, PropsOf<Class>, Props>;
+template <class Class>
+using PropsFor = std::conditional_t<is_entity<Class> || has_methods<Class>, PropsOf<Class>, Props>;
 
 // Handlers that do not come from props, such as those of Context::become(), and the instance that calls them.
 template <class... Handlers> struct Becoming {
     using Actor = FunctionActor<NoState, Handlers...>;
 
     Becoming(std::tuple<Handlers...> functions, Context &context)
-        : handlers(std::move(functions)), instance([this](Context &) { return Actor(handlers); }, context) {}
+        : handlers(std::move(functions)), instance([this](Context &) { return Actor(handlers); }, context, {}) {}
 
     std::tuple<Handlers...> handlers;
     Instance<Actor, typename Actor::Messages> instance;
@@ -176,7 +185,8 @@ template <class... Handlers> Code Context::become(Handlers... handlers) {
 // Each instance gets its own copy of the arguments and of a mutable lambda, also after a restart. What cannot be
 // copied, such as a socket or a std::unique_ptr, is moved into the first instance instead. The props can then create no
 // other one, so a failure stops the actor. To keep such a value across restarts, take it as a const reference.
-template <class Class = void, class... Arguments, bool is_class = detail::ListsMessages<Class> || detail::has_methods<Class>>
+template <class Class = void, class... Arguments,
+          bool is_class = detail::ListsMessages<Class> || detail::has_methods<Class>>
 [[nodiscard]] detail::PropsFor<Class> actor(Arguments... arguments) {
     if constexpr (is_class) {
         return detail::PropsFor<Class>(detail::class_actor<Class>(std::move(arguments)...));

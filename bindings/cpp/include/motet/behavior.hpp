@@ -309,17 +309,29 @@ template <class Class, class List> class Instance;
 template <class Class, class... M> class Instance<Class, Messages<M...>> {
   public:
     template <class Make>
-    Instance(Make &&make, Context &context)
-        : types_{number<M>(context.system().get())...}, object_(make(context)), fields_(object_, context.context_) {}
+    Instance(Make &&make, Context &context, const std::string &usual_fields)
+        : types_{number<M>(context.system().get())...}, object_(make(context)),
+          fields_(object_, context.context_, usual_fields) {}
 
     // Returns whether the message was handled. keep: the owner of this instance, if that can end before a coroutine.
     bool receive(Context &context, const Message &message, const std::shared_ptr<void> &keep = {}) {
         std::size_t index = 0;
         motet_type_t type = message.type();
-        return (try_one<M>(types_[index++], type, context, message, keep) || ...);
+        return (try_one<M>(types_[index++], type, context, message, keep) || ...) || store_defaults(type, context);
     }
 
   private:
+    // The start of an instance is a step, which stores its computed defaults even if the class has no hook for it.
+    bool store_defaults([[maybe_unused]] motet_type_t type, [[maybe_unused]] Context &context) {
+        if constexpr (is_entity<Class>) {
+            if (fields_.has_computed_defaults() && (type == MOTET_TYPE_PRE_START || type == MOTET_TYPE_POST_RESTART)) {
+                Turn<true>(fields_, context, context.context_).finish(false);
+                return true;
+            }
+        }
+        return false;
+    }
+
     // Message types of programs have much higher numbers, so 0 can stand for any type.
     static constexpr motet_type_t any_type = 0;
 
@@ -439,10 +451,11 @@ std::int32_t receive(ThisInstance &instance, motet_context_t *raw, const motet_m
 }
 
 // Creates props from a function that creates the object of the actor. The function is kept until the last actor has
-// ended. once: it moves values into the object, so it must not be called again.
-template <class Class, bool once, class Make> Props make_props(Make make) {
+// ended. once: it moves values into the object, so it must not be called again. usual_fields: see sample_fields().
+template <class Class, bool once, class Make> Props make_props(Make make, std::string usual_fields = {}) {
     struct Kept {
         Make make;
+        std::string usual_fields;
         std::atomic<bool> is_used{false};
     };
     using ThisInstance = Instance<Class, decltype(all_messages<Class>())>;
@@ -465,13 +478,14 @@ template <class Class, bool once, class Make> Props make_props(Make make) {
                 }
                 const ContextScope scope(raw);
                 Context context(raw);
-                *state = new ThisInstance(kept.make, context);
+                *state = new ThisInstance(kept.make, context, kept.usual_fields);
                 return MOTET_OK;
             } catch (...) {
                 return fail_with_current_exception(raw);
             }
         },
-        [](void *state) { delete static_cast<ThisInstance *>(state); }, new Kept{std::move(make)},
+        [](void *state) { delete static_cast<ThisInstance *>(state); },
+        new Kept{std::move(make), std::move(usual_fields)},
         [](void *argument) { delete static_cast<Kept *>(argument); });
     return owner;
 }

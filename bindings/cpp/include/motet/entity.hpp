@@ -117,6 +117,10 @@ inline Context &running_method(const char *what) {
 // caller gets the result. If it throws, they return to their earlier values. A const method must not change them, not
 // even through a pointer, because they are not compared after it. Caches and connections go into MOTET_NOT_SENT.
 // What keeps growing goes into MOTET_ROWS (motet/rows.hpp).
+//
+// An initial value such as a random code is stored when the instance starts, so that it does not change later. To tell
+// it from a constant, the props construct one more object. If the constructor takes a Context or a value that cannot be
+// copied, they cannot, and so all initial values are stored.
 class Entity {
   public:
     // A class lists other messages as every actor class does (motet/behavior.hpp), such as those of a topic or the

@@ -51,7 +51,7 @@ class StoredFields {
     void finish(motet_context_t *context, bool may_have_changed) {
         const bool was_erased = std::exchange(was_erased_, false);
         const motet_ref_t *actor = motet_context_self(context);
-        const bool has_changed = (may_have_changed || was_erased) && encode(kept_);
+        const bool has_changed = ((may_have_changed || was_erased) && encode(kept_)) || must_store_default(context);
         if (is_durable_ && (has_changed || motet_step_must_save(actor, MOTET_STEP_CURRENT) != 0)) {
             is_loaded_ = false;  // the engine does not have kept_ yet
             if (motet_message_type(motet_context_message(context)) == MOTET_TYPE_PRE_RESTART) {
@@ -60,9 +60,13 @@ class StoredFields {
             const Bytes bytes = as_bytes(kept_);
             check(motet_step_save(actor, MOTET_STEP_CURRENT, type_, bytes.data(), bytes.size()));
             is_loaded_ = true;
+            lacks_default_ = false;
         }
         is_open_ = false;
     }
+
+    // Whether the next instance could begin with other values, so that those of this one must be stored.
+    [[nodiscard]] bool has_computed_defaults() const { return usual_ != nullptr; }
 
     // Gives the fields their initial values, and deletes the stored state.
     void erase(motet_context_t *context) {
@@ -74,6 +78,7 @@ class StoredFields {
         was_erased_ = true;
         if (is_durable_) {
             encode(kept_);  // so that finish() does not save them again
+            lacks_default_ = false;
         }
     }
 
@@ -84,23 +89,40 @@ class StoredFields {
           type_(is_durable_ ? check_number(type_of_state(motet_context_system(context)), name) : 0) {}
     ~StoredFields() = default;
 
-    void keep_initial_values() {
+    void keep_initial_values(const std::string &usual) {
         encode(initial_);
         kept_ = initial_;
+        usual_ = is_durable_ && usual != initial_ ? &usual : nullptr;
     }
 
   private:
     // Replaces the bytes with the encoded fields, and returns whether they have changed.
     virtual bool encode(std::string &bytes) const = 0;
     virtual void decode(motet_system_t *system, Bytes bytes) = 0;
-    // Decodes the state that the engine has, if there is one.
-    virtual void load(motet_context_t *context) = 0;
+    // Decodes the state that the engine has, if there is one. copy: gets its bytes, unless it is nullptr.
+    virtual void load(motet_context_t *context, std::string *copy) = 0;
+
+    // A stream cannot save, and a stop must not bring a deleted state back.
+    bool must_store_default(motet_context_t *context) const {
+        if (!lacks_default_) {
+            return false;
+        }
+        const motet_message_t *message = motet_context_message(context);
+        return motet_message_type(message) != MOTET_TYPE_POST_STOP &&
+               motet_call_is_stream(motet_message_sender(message)) != 1;
+    }
 
     void reload(motet_context_t *context) {
         is_loaded_ = false;
-        restore(context, initial_);
+        std::string expected;  // the fields if the state has each computed one
         try {
-            load(context);
+            if (has_computed_defaults() && !usual_->empty()) {
+                restore(context, *usual_);
+                load(context, nullptr);
+                encode(expected);
+            }
+            restore(context, initial_);
+            load(context, has_computed_defaults() && usual_->empty() ? &expected : nullptr);
         } catch (const Error &error) {
             if (error.code() == Code::type_mismatch) {
                 throw Unreadable{error.what()};
@@ -108,6 +130,7 @@ class StoredFields {
             throw;
         }
         encode(kept_);
+        lacks_default_ = has_computed_defaults() && kept_ != expected;
         is_loaded_ = true;
     }
 
@@ -122,21 +145,36 @@ class StoredFields {
         decode(motet_context_system(context), as_bytes(bytes));
     }
 
-    std::string initial_;           // the fields as the constructor has left them
-    std::string kept_;              // the fields as the last finished handler has left them
-    const void *paused_ = nullptr;  // the coroutine that has run last, if it waits
+    std::string initial_;                 // the fields as the constructor has left them
+    std::string kept_;                    // the fields as the last finished handler has left them
+    const void *paused_ = nullptr;        // the coroutine that has run last, if it waits
+    const std::string *usual_ = nullptr;  // see sample_fields(); nullptr if this object has the same values
     bool is_durable_;
     motet_type_t type_;
-    bool is_open_ = false;     // the fields may differ from kept_
-    bool was_erased_ = false;  // even a const method can do that
-    bool is_loaded_ = false;   // kept_ has what the engine has
+    bool is_open_ = false;        // the fields may differ from kept_
+    bool was_erased_ = false;     // even a const method can do that
+    bool is_loaded_ = false;      // kept_ has what the engine has
+    bool lacks_default_ = false;  // the state lacks a computed one
 };
+
+// Returns the encoded fields of a new object. An instance that begins with other ones has computed defaults. The result
+// is empty if there is no such sample, and then each default counts as computed.
+template <class Class, class... Arguments> std::string sample_fields(const Arguments &...arguments) {
+    try {
+        Class sample(arguments...);
+        return encode(State<Class>{&sample}, "", [](Bytes bytes) { return std::string(as_text(bytes)); });
+    } catch (...) {  // each instance reports that itself
+        return {};
+    }
+}
 
 template <class Class> class StoredFieldsOf final : public StoredFields {
   public:
-    StoredFieldsOf(Class &object, motet_context_t *context) : StoredFields(context, &type_of<State<Class>>, name) {
+    // usual: outlives this object.
+    StoredFieldsOf(Class &object, motet_context_t *context, const std::string &usual)
+        : StoredFields(context, &type_of<State<Class>>, name) {
         state_.object = &object;
-        keep_initial_values();
+        keep_initial_values(usual);
         if constexpr (has_rows<Class>) {
             RowsOf<Class>::bind(object, motet_context_system(context));
         }
@@ -157,9 +195,14 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
 
     void decode(motet_system_t *system, Bytes bytes) override { decode_into(state_, system, bytes, name); }
 
-    void load(motet_context_t *context) override {
+    void load(motet_context_t *context, std::string *copy) override {
         motet_system_t *system = motet_context_system(context);
-        read_state<State<Class>>(system, motet_context_self(context), [&](Bytes bytes) { decode(system, bytes); });
+        read_state<State<Class>>(system, motet_context_self(context), [&](Bytes bytes) {
+            decode(system, bytes);
+            if (copy != nullptr) {
+                *copy = as_text(bytes);
+            }
+        });
     }
 
     State<Class> state_;
@@ -167,7 +210,7 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
 
 // Stands in for StoredFields in an actor that is not an Entity.
 struct NoFields {
-    NoFields(const auto &, motet_context_t *) {}
+    NoFields(const auto &, motet_context_t *, const std::string &) {}
 };
 
 template <class Class> using FieldsFor = std::conditional_t<is_entity<Class>, StoredFieldsOf<Class>, NoFields>;

@@ -47,6 +47,12 @@ class Instance(Actor):
         self._may_differ = False
         self._must_load = context._step is not None
         self._is_loaded = False
+        #: The fields whose defaults must be stored, because the next instance could compute other ones.
+        self._computed = frozenset[str]()
+        if context._step is not None:
+            self._computed = self._codec.computed_fields(self.entity, self._initial)
+        #: Whether the stored state lacks one of them.
+        self._lacks_default = False
 
     def receive(self, context: Context, message: Any) -> Any:
         found = self._calls.get(type(message))
@@ -111,7 +117,7 @@ class Instance(Actor):
 
     def _hook(self, context: Context, name: str, *arguments: Any, saves: bool = True) -> Any:
         hook = getattr(type(self.entity), name)
-        if hook is getattr(Entity, name):
+        if hook is getattr(Entity, name) and not (name == "pre_start" and self._computed):
             return UNHANDLED if arguments else None
         if not self._begin(context):
             return None
@@ -140,6 +146,7 @@ class Instance(Actor):
         return self._hook(context, "pre_start")
 
     def post_stop(self, context: Context) -> Any:
+        self._computed, self._lacks_default = frozenset(), False  # a stop must not bring a deleted state back
         return self._hook(context, "post_stop")
 
     def pre_restart(self, context: Context, reason: PreRestart) -> Any:
@@ -176,6 +183,7 @@ class Instance(Actor):
                 step.call(_native.step_reject_state, sayable(str(error)) or describe(error))
             return False
         self._is_loaded = True
+        self._lacks_default = bool(self._computed) and (not number or self._codec.lacks_any(data, self._computed))
         return True
 
     def _end(self, context: Context, method: Method | None = None, result: Any = None) -> None:
@@ -185,11 +193,13 @@ class Instance(Actor):
         if self.activity.forgotten is not None:
             self.activity.check_calls()
         data, step = self._codec.encode(self.entity), context._step
-        if step is not None and (data != self._saved or _native.step_must_save(step._cell, step._number)):
+        has_changed = data != self._saved or (self._lacks_default and not _native.call_is_stream(context._call))
+        if step is not None and (has_changed or _native.step_must_save(step._cell, step._number)):
             try:
                 _native.step_save(step._cell, step._number, self._codec.number, data)
             except Error:  # the engine has dropped the step, and reports why
                 return
+            self._lacks_default = False
         if method is not None and (context._encoded is not None or context._is_direct):  # and not of a timer
             context.reply(method.reply(result) if method.has_result else method.reply())
         self._saved, self._may_differ = data, False
@@ -198,7 +208,7 @@ class Instance(Actor):
         """Resets the fields."""
         if context._step is not None:
             context._step.call(_native.step_delete_state)
-            self._saved = self._initial
+            self._saved, self._lacks_default = self._initial, False
         elif self.activity.running is not handled.get():
             raise make_error(Code.INVALID_STATE, "delete_state: the method of this context has ended")
         self._codec.restore(self.entity, self._initial)

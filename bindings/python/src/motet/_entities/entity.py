@@ -60,6 +60,7 @@ class Entity:
     The attributes with hints are the state, and need defaults. After each method they are saved if they have changed,
     and only then does the caller get the result. If the method raises a `motet.Refusal`, they are restored. Any other
     exception restarts the instance. An attribute whose name begins with `_` is neither saved nor restored.
+    A default that a `default_factory` or the constructor computes is saved when the instance starts.
     A task that sets a field after its method has ended gets a motet.Error with Code.INVALID_STATE.
     What keeps growing belongs in a `motet.RowList` or `motet.RowMap`, which has no default and is stored row by row.
 
@@ -344,7 +345,7 @@ def blocking(  # type: ignore[overload-overlap]
 @overload
 def blocking(function: Callable[Concatenate[_S, _P], _T]) -> Callable[Concatenate[_S, _P], Coroutine[Any, Any, _T]]: ...
 def blocking(function: Callable[..., Any]) -> Callable[..., Any]:
-    """Makes a plain method of an Entity or of Tasks, or a hook, run in a thread, so that it may block, as the ORM of Django does.
+    """Makes a plain method or hook run in a thread, so that it may block, as the ORM of Django does.
 
     It can use the fields and the context, and callers await it like any other method. To wait for a call, it uses
     `self.context.system.run(call)`. The threads are those of `asyncio.to_thread`; a method with `yield` gets its own.

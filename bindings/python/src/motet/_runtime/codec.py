@@ -23,7 +23,7 @@ from motet._base.codes import Code
 from motet._base.errors import ClosedError, Error, InvalidError, make_error
 from motet._messages import payloads
 from motet._messages.arrays import borrow, is_array, is_packed_array, number_of, write_array
-from motet._messages.classes import is_record
+from motet._messages.classes import Copies, is_record
 from motet._messages.codecs import BUILT_IN, codec_of, registered
 from motet._messages.forms import ANY, Unreadable
 from motet._messages.messages import (
@@ -37,7 +37,7 @@ from motet._messages.messages import (
     type_named,
     type_of,
 )
-from motet._messages.values import TypeMismatch, plain, shown, within
+from motet._messages.values import TypeMismatch, fold, plain, shown, within
 from motet._refs.invocations import Reference
 from motet._refs.refs import ActorRef
 from motet._signals.convert import TOPICS, read_signal, signal_types, write_signal
@@ -376,6 +376,30 @@ class StateCodec:
         self._writers = {field.attribute: field.form.write for field in known.record.fields}  # type: ignore[union-attr]
         # The native codec reads the same attributes from the entity itself.
         self._layout = known.layout and ([cls, *known.layout[0][1:]], *known.layout[1:])
+        self._record_fields = known.record.fields  # type: ignore[union-attr]
+        self._sample = known.cls()
+        self._made_by_function = frozenset(each.name for each in dataclasses.fields(known.cls) if _is_computed(each))
+
+    @functools.cached_property
+    def _usual(self) -> bytes | None:
+        """The encoding of the declared defaults; None if one of them is only a placeholder for the constructor."""
+        with contextlib.suppress(Exception):
+            return bytes(self._encode(self._sample))
+        return None
+
+    def computed_fields(self, entity: object, initial: bytes) -> frozenset[str]:
+        """Returns the fields in which the next new object could differ from this one, whose encoding is `initial`."""
+        if initial == self._usual:
+            return self._made_by_function
+        return self._made_by_function | {
+            name for name in self._fields if not self._has_same(name, entity, self._sample)
+        }
+
+    def lacks_any(self, data: bytes, names: frozenset[str]) -> bool:
+        """Whether a stored state lacks one of these fields."""
+        stored = {fold(key) for key in self._codec.unpack(data) if type(key) is str}
+        wanted = (field for field in self._record_fields if field.attribute in names)
+        return any(stored.isdisjoint(map(fold, (field.name, *field.was))) for field in wanted)
 
     def encode(self, entity: object) -> bytes:
         if self._layout and (packed := _native.pack_message(entity, self._layout, _as_extension)) is not None:
@@ -404,6 +428,15 @@ class StateCodec:
             return bytes(pack(write(getattr(entity, name)))) == bytes(pack(write(getattr(state, name))))
         except Exception:
             return False
+
+
+def _is_computed(field: dataclasses.Field[Any]) -> bool:
+    """Whether a function makes its default. Comparing two of its results would miss one such as date.today."""
+    make = field.default_factory
+    if make is dataclasses.MISSING or isinstance(make, type | Copies):
+        return False
+    code = getattr(make, "__code__", None)
+    return code is None or bool(code.co_names or code.co_freevars)  # not for a mere constant, as in lambda: ["new"]
 
 
 def _new_packer() -> tuple[Any, list[Any]]:

@@ -24,6 +24,7 @@ final class EntityActor implements Actor {
 
     private boolean mustLoad; // Whether the last attempt to read the state has failed.
     private boolean mayDiffer; // Whether code has run that has changed the fields without a save, or may have.
+    private boolean lacksDefault; // Whether the state lacks a default that the next instance could compute differently.
     private boolean hasStarted;
     private boolean runsMethod; // Whether the code that has begun last is a method.
 
@@ -59,6 +60,7 @@ final class EntityActor implements Actor {
     public void postStop(Context given) throws Exception {
         if (hasStarted) {
             boolean isLoaded = begin();
+            lacksDefault = false; // A stop must not bring a deleted state back.
             entity.postStop();
             if (isLoaded) {
                 save();
@@ -153,7 +155,9 @@ final class EntityActor implements Actor {
     private boolean load(boolean isHook) {
         long self = context.self().handle();
         int stored = Motet.step_state_type(self, step.number());
+        boolean hasComputed = initial != type.fields().usualInitial;
         if (stored == 0) {
+            lacksDefault = hasComputed;
             if (hasStarted) {
                 undoTo(initial);
             }
@@ -177,6 +181,7 @@ final class EntityActor implements Actor {
             return false;
         }
         saved = type.fields().encode(entity);
+        lacksDefault = hasComputed && type.fields().lacksComputed(payload, initial, context.system()::ref);
         return true;
     }
 
@@ -206,12 +211,14 @@ final class EntityActor implements Actor {
             step.releasePosts().forEach(PostedCall::send);
         }
         if (!Arrays.equals(present, saved)
+                || lacksDefault
                 || step != null && Motet.step_must_save(context.self().handle(), step.number()) != 0) {
             if (step != null) {
                 int number = context.system().types().number(methods().name);
                 Motet.step_save(context.self().handle(), step.number(), number, present);
             }
             saved = present;
+            lacksDefault = false;
         }
         mayDiffer = false;
     }
@@ -226,6 +233,7 @@ final class EntityActor implements Actor {
     void deleteState() {
         if (step != null) {
             context.deleteState();
+            lacksDefault = false;
             saved = initial;
         }
         restore(initial);

@@ -1,8 +1,12 @@
 package dev.motet;
 
+import static java.time.temporal.ChronoUnit.DAYS;
+
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
+import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +18,7 @@ import java.util.function.Function;
 final class StoredFields {
     final Layout state;
     final List<RowField> collections = new ArrayList<>();
-    final byte[] usualInitial; // Most instances share it.
+    final byte[] usualInitial; // Most instances share it. One that differs from it has a computed default.
     private final String name;
     private final Class<?> type;
     private final java.lang.reflect.Field[] fields;
@@ -40,7 +44,12 @@ final class StoredFields {
             }
         }
         collections.forEach(collection -> collection.in(sample));
-        usualInitial = encode(sample);
+        for (int i = 0; i < values.length; i++) {
+            if (values[i] instanceof LocalDate day && Math.abs(DAYS.between(day, LocalDate.now())) <= 1) {
+                values[i] = LocalDate.EPOCH; // Today's date is computed, although two instances agree on it.
+            }
+        }
+        usualInitial = encodeValues(values);
     }
 
     /** Returns whether an instance has no other fields to store than these. */
@@ -89,7 +98,22 @@ final class StoredFields {
 
     /** Returns the stored fields of an instance as a payload. Fails with INVALID if one does not fit its type. */
     byte[] encode(Entity<?> entity) {
-        return state.encode(state.make(read(entity)), "the fields cannot be stored: ");
+        return encodeValues(read(entity));
+    }
+
+    private byte[] encodeValues(Object[] values) {
+        return state.encode(state.make(values), "the fields cannot be stored: ");
+    }
+
+    /** Returns whether a payload lacks a field for which an instance with these initial values has a computed default. */
+    boolean lacksComputed(byte[] payload, byte[] initial, Function<String, ActorRef> refs) {
+        Object[] stored = decode(payload, refs);
+        Object[] own = decode(initial, refs);
+        Object[] usual = decode(usualInitial, refs);
+        for (int i = 0; i < stored.length; i++) {
+            usual[i] = stored[i] == RecordForm.MISSING ? usual[i] : own[i];
+        }
+        return !Arrays.equals(encodeValues(own), encodeValues(usual));
     }
 
     /**
