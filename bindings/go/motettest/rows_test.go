@@ -27,7 +27,7 @@ type (
 		bank
 		lobby  motet.EntityRef[*room]
 		script func(r *room, ctx *motet.Context) error
-		// starts counts the instances. outcomes has a text for each call of room.Ended.
+		// starts counts the instances. outcomes has a text for each outcome of a task.
 		starts   int
 		outcomes []string
 	}

@@ -121,7 +121,7 @@ func TestCancelEndsTheContextOfATaskAndKeepsItsProgress(t *testing.T) {
 		c.is("[{begin } {item one} {item two}]")(take(words, 3))
 		c.step(func(_ *room, ctx *motet.Context) {
 			ctx.CancelTask("meal")
-			c.is("[one two]")(motet.Progress[string](ctx, "meal"))
+			c.is("[one two] <nil>")(motet.Progress[string](ctx, "meal"))
 		})
 		c.is("[{end }]")(take(words, 1))
 		c.kit.Advance(time.Minute)
@@ -135,7 +135,7 @@ func TestInvalidTaskDropsTheStep(t *testing.T) {
 			"TaskCall is empty": func(ctx *motet.Context) { ctx.StartTask("meal", motet.TaskCall{}) },
 			"zero byte":         func(ctx *motet.Context) { ctx.StartTask("a\x00", dish("soup")) },
 			"use Entity.Self": func(ctx *motet.Context) {
-				ctx.StartTask("meal", dish("soup"), motet.Done(motet.Call(rooms.Get(ctx.System(), "other"), (*room).Ended, action{})))
+				ctx.StartTask("meal", dish("soup"), motet.Done(motet.Call(rooms.Get(ctx.System(), "other"), (*room).Cooked, cooked{})))
 			},
 		} {
 			c.fails(c.run(func(_ *room, ctx *motet.Context) error { start(ctx); return nil }), motet.ErrFailed, text)
