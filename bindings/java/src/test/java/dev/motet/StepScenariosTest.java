@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The scenarios of tests/vectors/durable-steps.tsv, which describes the commands and actions. */
 class StepScenariosTest {
-    private static final Path FILE = Path.of("../../tests/vectors/durable-steps.tsv");
+    static final Path FILE = Path.of("../../tests/vectors/durable-steps.tsv");
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Map<String, Schedule> SCHEDULES = Map.of(
             "remind", Schedule.after(Duration.ofSeconds(30)),
