@@ -103,6 +103,7 @@ nav:
       - About and install: source/README.md
       - source/CHANGELOG.md
       - C:
+          - source/capi/README.md
           - API: api/c/files.html
       - C++:
           - source/bindings/cpp/README.md

@@ -21,18 +21,6 @@ namespace {
 
 using FuturePtr = std::unique_ptr<motet_future_t>;
 
-std::optional<motet_message> view(const Envelope *envelope) {
-    return envelope == nullptr ? std::nullopt
-                               : std::optional<motet_message>(std::in_place, envelope, envelope->trace());
-}
-
-// Calls a function with the result of a future: code, message, reply.
-template <typename Call> auto with_outcome(const Future &future, Call &&call) {
-    const Status &status = future.status();
-    std::optional<motet_message> reply = view(future.reply());
-    return call(to_number(status.code()), status.ok() ? nullptr : status.message().c_str(), reply ? &*reply : nullptr);
-}
-
 // A function with which an actor continues a handler.
 class CContinuation final : public motet::Continuation {
   public:

@@ -16,12 +16,16 @@
 namespace motet::capi {
 class CBehavior;
 }
+namespace motet::classes {
+class MethodRun;
+}
 
 struct motet_context {
     motet::Context &context;
     motet::capi::TraceBytes trace;
-    motet::capi::CBehavior *behavior;  // NULL while its state is created, and for a function without an actor
-    const motet_message *message;      // NULL while its state is created
+    motet::capi::CBehavior *behavior;          // NULL while its state is created, and for a function without an actor
+    const motet_message *message;              // NULL while its state is created
+    motet::classes::MethodRun *run = nullptr;  // in a function of a class
 
     motet_context(motet::Context &of, motet::capi::CBehavior *by, const motet_message *with)
         : context(of), trace(of.trace()), behavior(by), message(with) {}

@@ -20,6 +20,18 @@ struct motet_future : motet::capi::OfProcess, motet::Pooled {
 
 namespace motet::capi {
 
+inline std::optional<motet_message> view_of_reply(const Envelope *envelope) {
+    return envelope == nullptr ? std::nullopt
+                               : std::optional<motet_message>(std::in_place, envelope, envelope->trace());
+}
+
+// Calls a function with the result of a future: code, message, reply.
+template <typename Call> auto with_outcome(const Future &future, Call &&call) {
+    const Status &status = future.status();
+    std::optional<motet_message> reply = view_of_reply(future.reply());
+    return call(to_number(status.code()), status.ok() ? nullptr : status.message().c_str(), reply ? &*reply : nullptr);
+}
+
 // Passes a future to the caller.
 inline Status give(Result<Ptr<Future>> future, motet_future_t **out) {
     if (!future.ok()) {

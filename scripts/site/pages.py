@@ -8,6 +8,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 # The language of each code block, and the title of its link and its tab.
 TITLES = {"cpp": "C++", "python": "Python", "java": "Java", "go": "Go"}
+ALL_TITLES = TITLES | {"c": "C"}  # only the programs about entities have a version in C
 
 # A Git host cannot include files. So a page has links to a program in each language, and a copy of one. The site
 # replaces both with tabs. A page can have several such examples.
@@ -29,7 +30,11 @@ LINK = re.compile(
 def programs(page, example):
     """Returns the file of each language for a match of EXAMPLE."""
     files = dict(re.findall(r"\[(.*?)\]\((.*?)\)", example["links"]))
-    return {language: (page.parent / files[title]).resolve() for language, title in TITLES.items()}
+    return {
+        language: (page.parent / files[title]).resolve()
+        for language, title in ALL_TITLES.items()
+        if title in files or language in TITLES
+    }
 
 
 def links(text):

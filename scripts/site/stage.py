@@ -14,7 +14,7 @@ import sys
 import textwrap
 import time
 
-from pages import EXAMPLE, ROOT, TITLES, links, programs
+from pages import ALL_TITLES, EXAMPLE, ROOT, TITLES, links, programs
 
 DOCS = ROOT / "docs"
 STAGE = ROOT / "build/docs/pages"
@@ -25,7 +25,8 @@ BLOCK = re.compile(rf"^```({'|'.join(TITLES)})\n((?:(?!```).*\n)*)```\n\n?", re.
 def tabs(texts):
     return "".join(
         f'=== "{title}"\n\n' + textwrap.indent(f"```{language}\n{texts[language]}```\n\n", "    ")
-        for language, title in TITLES.items()
+        for language, title in ALL_TITLES.items()
+        if language in texts
     )
 
 

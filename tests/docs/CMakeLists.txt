@@ -7,6 +7,8 @@ foreach(language cpp python java go)
         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tutorial_test.py ${PROJECT_BINARY_DIR} ${language})
     set_tests_properties(docs/${language} docs/tutorial/${language} PROPERTIES LABELS docs TIMEOUT 1200)
 endforeach()
+add_test(NAME docs/c COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py ${PROJECT_BINARY_DIR} c)
+set_tests_properties(docs/c PROPERTIES LABELS docs TIMEOUT 1200)
 add_test(NAME docs/chat COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/chat_test.py)
 set_tests_properties(docs/chat PROPERTIES LABELS docs TIMEOUT 600
     ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python:${PROJECT_SOURCE_DIR}/build/tools/python)

@@ -1,6 +1,6 @@
 """Builds and runs the programs of examples/KIND/FEATURE in one language. Each must print what its pages show.
 
-examples_test.py BUILD_FOLDER cpp|python|java|go [FEATURE ...]
+examples_test.py BUILD_FOLDER c|cpp|python|java|go [FEATURE ...]
 """
 
 import os
@@ -45,6 +45,17 @@ class Examples(unittest.TestCase):
         self.assertEqual(done.returncode, 0, f"{command}\n{done.stdout}{done.stderr}")
         return done.stdout
 
+    def c(self, example):
+        compiler = ["cc", "-std=c99", "-Wall", "-Wextra", "-Wno-unused-parameter", "-pedantic", "-Werror"]
+        self.execute(
+            *compiler,
+            example / "main.c",
+            "-o",
+            "main",
+            *self.execute("pkg-config", "--cflags", "--libs", "motet").split(),
+        )
+        return self.execute("./main")
+
     def cpp(self, example):
         compiler = ["c++", "-std=c++20", "-O0", "-Wall", "-Wextra", "-pedantic", "-Winvalid-pch", "-Werror"]
         compiler += self.execute("pkg-config", "--cflags", "motet").split()
@@ -86,7 +97,9 @@ class Examples(unittest.TestCase):
         folders = {program.parent.name for program in ROOT.glob("examples/*/*/Main.java")}
         self.assertEqual(set(shown), folders - set(APPLICATIONS))
         self.assertTrue(shown)
-        self.features = FEATURES or sorted(shown)
+        self.features = FEATURES or [
+            name for name in sorted(shown) if LANGUAGE != "c" or (FOLDERS[name] / "main.c").exists()
+        ]
         for feature in self.features:
             with self.subTest(feature):
                 self.folder = self.scratch / feature

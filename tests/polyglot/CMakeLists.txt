@@ -13,9 +13,9 @@ if(MOTET_BINDINGS)
 endif()
 
 # Entity classes with methods.
-add_executable(methods_c methods/peer.c c/payload.c ${shared}/program.c)
-target_include_directories(methods_c PRIVATE c ${shared})
-target_link_libraries(methods_c PRIVATE motet motet_warnings motet_msgpack_c)
+add_executable(methods_c methods/peer.c ${shared}/program.c)
+target_include_directories(methods_c PRIVATE ${shared})
+target_link_libraries(methods_c PRIVATE motet motet_warnings)
 add_executable(methods_cpp methods/peer.cpp)
 target_link_libraries(methods_cpp PRIVATE motet_cpp motet_warnings)
 if(MOTET_BINDINGS)

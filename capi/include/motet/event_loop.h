@@ -12,7 +12,7 @@
  *     }
  *
  * A handler in a loop must not wait for a reply, because that would block the loop: motet_future_wait() returns
- * INVALID_STATE there. motet/dispatcher.h is for programs that take the messages of their actors as data instead.
+ * INVALID_STATE there. motet_request_next() and motet_event_loop_then() bring results into the loop instead.
  *
  * The actors of a loop can stop only while it is run. So a close of the system runs the loop itself, if it is called on
  * the thread that ran the loop last, or if that thread has ended. On any other thread, it waits for the loop.
@@ -22,6 +22,7 @@
 #ifndef MOTET_EVENT_LOOP_H
 #define MOTET_EVENT_LOOP_H
 
+#include <motet/ask.h>
 #include <motet/system.h>
 
 #ifdef __cplusplus
@@ -47,6 +48,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_event_loop_add(motet_s
  * has closed, so leave the loop), NOT_FOUND (no loop has this name), INVALID, FORKED. Since 0.1.
  */
 MOTET_API int64_t motet_event_loop_run(motet_system_t *system, const char *name);
+
+/* Does the same as motet_future_then(), but the function runs in motet_event_loop_run(). It is not called if the system
+ * closes before. Returns MOTET_OK or an error of motet_event_loop_run(), after which the ask is canceled. Since 0.1. */
+MOTET_API int32_t motet_event_loop_then(motet_system_t *system, const char *name, MOTET_TAKES motet_future_t *future,
+                                        motet_reply_fn reply, MOTET_NULLABLE void *argument);
 
 #ifdef __cplusplus
 }

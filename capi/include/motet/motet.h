@@ -1,6 +1,7 @@
 /* Motet: actors that form a cluster. This header includes the whole C interface for applications, except for
  * motet/testkit.h and motet/process_kit.h.
  *
+ * Most programs need only the entities of motet/method.h. Below them are plain actors.
  * A program starts a system, spawns actors, and sends them messages. Each actor has a function that handles its
  * messages, one at a time:
  *
@@ -28,7 +29,8 @@
  *     }
  *
  *   for                          read
- *   the basics                   system.h, actor.h, message.h, types.h, ref.h, ask.h, config.h, error.h, contract.h
+ *   entities with methods        method.h, value.h, entity.h
+ *   actors and messages          system.h, actor.h, message.h, types.h, ref.h, ask.h, config.h, error.h, contract.h
  *   clusters                     cluster.h, quorum_lease.h, discovery.h, map.h, topic.h, load.h
  *   distribution of work         router.h, call.h
  *   state in a store             durable.h, rows.h, task.h
@@ -62,6 +64,7 @@
 #include <motet/log.h>
 #include <motet/map.h>
 #include <motet/message.h>
+#include <motet/method.h>
 #include <motet/payload.h>
 #include <motet/quorum_lease.h>
 #include <motet/ref.h>
@@ -74,6 +77,7 @@
 #include <motet/topic.h>
 #include <motet/trace.h>
 #include <motet/types.h>
+#include <motet/value.h>
 #include <motet/version.h>
 #include <motet/wire.h>
 

@@ -24,9 +24,41 @@ EventLoop::EventLoop(Slice slice, Driver *driver, uint64_t seed)
 
 bool EventLoop::shut_down(Nanos timeout) {
     queue_.shut_down();
+    std::deque<std::function<void()>> unused;  // freed after the lock is released
     std::unique_lock lock(mutex_);
+    unused.swap(functions_);
     return ended_.wait_for(lock, std::chrono::nanoseconds(timeout),
                            [this]() MOTET_REQUIRES(mutex_) { return !is_running_; });
+}
+
+void EventLoop::call(std::function<void()> function) {
+    {
+        const std::lock_guard lock(mutex_);
+        if (queue_.closed()) {
+            return;
+        }
+        functions_.push_back(std::move(function));
+        if (std::exchange(is_caller_scheduled_, true)) {
+            return;
+        }
+    }
+    schedule(&caller_);
+}
+
+bool EventLoop::Caller::run(int throughput) {
+    for (; throughput > 0; --throughput) {
+        std::function<void()> function;
+        {
+            const std::lock_guard lock(loop.mutex_);
+            if (loop.functions_.empty()) {
+                return loop.is_caller_scheduled_ = false;
+            }
+            function = std::move(loop.functions_.front());
+            loop.functions_.pop_front();
+        }
+        function();
+    }
+    return true;
 }
 
 int64_t EventLoop::run() {

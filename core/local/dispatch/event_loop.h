@@ -4,6 +4,8 @@
 #pragma once
 
 #include <condition_variable>
+#include <deque>
+#include <functional>
 #include <memory>
 #include <mutex>
 
@@ -27,6 +29,11 @@ class EventLoop final : public Dispatcher {
     // See PolledQueue::descriptor().
     Result<int> descriptor() { return queue_.descriptor(); }
 
+    bool is_closed() const { return queue_.closed(); }
+
+    // Lets run() call a function once. After shut_down(), it is destroyed without a call.
+    void call(std::function<void()> function);
+
     // Runs a few slices on the calling thread, and returns their number. It is 0 if nothing is ready, or if another
     // call is running. Errors, as a negative number: CLOSED.
     int64_t run() MOTET_OUTWARD;
@@ -39,10 +46,21 @@ class EventLoop final : public Dispatcher {
     static bool is_inside();
 
   private:
+    // Is scheduled while functions wait.
+    struct Caller final : Runnable {
+        explicit Caller(EventLoop &of) : loop(of) {}
+        bool run(int throughput) override;
+
+        EventLoop &loop;
+    };
+
     const Slice slice_;
     PolledQueue queue_;
     mutable std::mutex mutex_;
     std::condition_variable ended_;
+    Caller caller_{*this};
+    std::deque<std::function<void()>> functions_ MOTET_GUARDED_BY(mutex_);
+    bool is_caller_scheduled_ MOTET_GUARDED_BY(mutex_) = false;
     bool is_running_ MOTET_GUARDED_BY(mutex_) = false;
     std::weak_ptr<const void> thread_ MOTET_GUARDED_BY(mutex_);  // expires when that thread ends
 };

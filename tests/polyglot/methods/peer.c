@@ -1,361 +1,153 @@
-/* The C program of methods_test.py. C has no entity classes, so it sends and handles their messages by hand. */
-#define _POSIX_C_SOURCE 200809L
-#include "payload.h"
+/* The C program of methods_test.py. */
 #include "program.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
-enum { PATIENCE_MS = 60000, TEXT_SIZE = 200, MAX_NOTES = 8 };
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+
+enum { PATIENCE_MS = 60000, TEXT_SIZE = 200 };
 
 static motet_system_t *node;
 
-/* ---- Records */
-
-typedef struct record {
-    uint8_t data[2048];
-    size_t size;
-} record_t;
-
-static int append(void *to, const char *data, size_t size) {
-    record_t *record = to;
-    if (size > sizeof record->data - record->size) {
-        abort();
-    }
-    memcpy(record->data + record->size, data, size);
-    record->size += size;
-    return 0;
-}
-
-static msgpack_packer begin_record(record_t *record, size_t fields) {
-    msgpack_packer out;
-    record->size = 0;
-    msgpack_packer_init(&out, record, append);
-    msgpack_pack_map(&out, fields);
-    return out;
-}
-
-/* Returns a record with one number, or without fields if the name is NULL. */
-static record_t record_of(const char *name, int64_t number) {
-    record_t record;
-    msgpack_packer out = begin_record(&record, name != NULL);
-    if (name != NULL) {
-        pack_text(&out, name);
-        msgpack_pack_int64(&out, number);
-    }
-    return record;
-}
-
-/* Returns a field by its folded name, because each language spells it in its own style. */
-static msgpack_object field_in(msgpack_object record, const char *folded) {
-    for (uint32_t i = 0; record.type == MSGPACK_OBJECT_MAP && i < record.via.map.size; i++) {
-        const msgpack_object_str key = record.via.map.ptr[i].key.via.str;
-        char name[TEXT_SIZE] = "";
-        for (size_t from = 0, to = 0; from < key.size && to + 1 < sizeof name; from++) {
-            if (key.ptr[from] != '_' && key.ptr[from] != '-') {
-                name[to++] = (char)tolower((unsigned char)key.ptr[from]);
-            }
-        }
-        if (strcmp(name, folded) == 0) {
-            return record.via.map.ptr[i].val;
-        }
-    }
-    fprintf(stderr, "a record lacks the field %s\n", folded);
-    exit(1);
-}
-
-/* Does the same for a payload. The texts of the field point into data, and its lists and records are valid until the
- * next call in this thread. */
-static msgpack_object field(const uint8_t *data, size_t size, const char *folded) {
-    static _Thread_local msgpack_unpacked record;
-    const bool is_read = msgpack_unpack_next(&record, (const char *)data, size, NULL) == MSGPACK_UNPACK_SUCCESS;
-    return field_in(is_read ? record.data : (msgpack_object){.type = MSGPACK_OBJECT_NIL}, folded);
-}
-
-static msgpack_object field_of(const motet_message_t *message, const char *folded) {
-    return field(motet_message_data(message), motet_message_size(message), folded);
-}
-
-static void copy_text(char to[TEXT_SIZE], msgpack_object text) {
-    snprintf(to, TEXT_SIZE, "%.*s", (int)text.via.str.size, text.via.str.ptr);
-}
-
-static motet_type_t type_of(const char *method, const char *suffix) {
-    char name[TEXT_SIZE];
-    snprintf(name, sizeof name, "wallets.%s%s", method, suffix);
-    return motet_system_type(node, name);
-}
-
-static motet_ref_t *wallet_with(const char *key) {
-    motet_ref_t *wallet = NULL;
-    program_check(motet_system_entity(node, "wallets", (const uint8_t *)key, strlen(key), &wallet));
-    return wallet;
+static motet_request_t *with_amount(const char *method, const char *key, int64_t amount) {
+    motet_request_t *request = motet_request_new(node, method, key);
+    motet_value_set_int(motet_request_arguments(request), "amount", amount);
+    return request;
 }
 
 /* ---- The host */
 
-typedef struct wallet {
-    int64_t balance;
-    char notes[MAX_NOTES][TEXT_SIZE];
-    uint32_t note_count;
+static int64_t amount_in(const motet_value_t *in) { return motet_value_int(in, "amount"); }
 
-    motet_context_t *context;
-    const motet_ref_t *self;
-    const motet_message_t *call;
-    record_t reply;
-} wallet_t;
+static int64_t add(motet_value_t *self, int64_t amount) {
+    motet_value_set_int(self, "balance", motet_value_int(self, "balance") + amount);
+    return motet_value_int(self, "balance");
+}
 
-static void pack_notes(msgpack_packer *out, const char *name, const wallet_t *wallet) {
-    pack_text(out, name);
-    msgpack_pack_array(out, wallet->note_count);
-    for (uint32_t i = 0; i < wallet->note_count; i++) {
-        pack_text(out, wallet->notes[i]);
+static int32_t add_note(motet_value_t *self, const char *note) {
+    return motet_value_set_text(motet_value_add(motet_value_part(self, "notes"), NULL), NULL, note);
+}
+
+static int64_t add_entry(motet_context_t *context, int64_t amount) {
+    motet_value_t *entry = motet_context_new_row(context, "history");
+    motet_value_set_int(entry, "amount_paid", amount);
+    motet_value_set_int(entry, "made_at", INT64_C(1767323045000000000)); /* 2026-01-02T03:04:05Z */
+    return motet_context_append(context, entry);
+}
+
+static int32_t deposit(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set_int(out, NULL, add(self, amount_in(in)));
+}
+
+/* It takes the money before the check, so that a refusal has something to undo. */
+static int32_t withdraw(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    const int64_t left = add(self, -amount_in(in));
+    return left < 0 ? motet_context_refuse(context, "NoFunds", "only %" PRId64 " left", left + amount_in(in))
+                    : motet_value_set_int(out, NULL, left);
+}
+
+static int32_t get_balance(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set_int(out, NULL, motet_value_int(self, "balance"));
+}
+
+static int32_t get_notes(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set(out, NULL, motet_value_part(self, "notes"));
+}
+
+static int32_t crash(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    add(self, amount_in(in));
+    return motet_context_fail(context, MOTET_E_FAILED, "planted bug");
+}
+
+static int32_t count(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    int64_t *last = motet_context_memory(context, sizeof *last);
+    if (*last == motet_value_int(in, "up_to")) {
+        return *last == 2 ? motet_context_refuse(context, "NoFunds", "%s", "") : MOTET_OK;
     }
+    motet_value_set_int(out, NULL, ++*last);
+    return motet_context_yield(context, count);
 }
 
-static void load(wallet_t *wallet) {
-    if (motet_step_state_type(wallet->self, MOTET_STEP_CURRENT) == 0) {
-        return;
-    }
-    motet_bytes_t *state = NULL;
-    program_check(motet_step_state(wallet->self, MOTET_STEP_CURRENT, &state));
-    wallet->balance = field(motet_bytes_data(state), motet_bytes_size(state), "balance").via.i64;
-    const msgpack_object_array notes = field(motet_bytes_data(state), motet_bytes_size(state), "notes").via.array;
-    for (; wallet->note_count < notes.size && wallet->note_count + 1 < MAX_NOTES; wallet->note_count++) {
-        copy_text(wallet->notes[wallet->note_count], notes.ptr[wallet->note_count]);
-    }
-    motet_bytes_free(state);
+static int32_t pull(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    motet_request_t *withdrawal = with_amount("wallets.withdraw", motet_value_text(in, "source"), amount_in(in));
+    motet_value_set_int(motet_request_done(withdrawal, "wallets.pulled"), "amount", amount_in(in));
+    motet_value_set_int(motet_request_failed(withdrawal, "wallets.not_pulled"), "amount", amount_in(in));
+    return motet_context_post(context, withdrawal);
 }
 
-/* The methods save before they refuse or fail, so the test sees whether the engine undoes the step. */
-static void save(const wallet_t *wallet) {
-    record_t state;
-    msgpack_packer out = begin_record(&state, 2);
-    pack_text(&out, "balance");
-    msgpack_pack_int64(&out, wallet->balance);
-    pack_notes(&out, "notes", wallet);
-    const motet_type_t type = motet_system_type(node, "wallets");
-    program_check(motet_step_save(wallet->self, MOTET_STEP_CURRENT, type, state.data, state.size));
+static int32_t pulled(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    char note[TEXT_SIZE];
+    snprintf(note, sizeof note, "pulled %" PRId64 ", %" PRId64 " left", amount_in(in), motet_value_int(in, "outcome"));
+    add(self, amount_in(in));
+    return add_note(self, note);
 }
 
-static void add(wallet_t *wallet, int64_t amount) {
-    wallet->balance += amount;
-    save(wallet);
+static int32_t not_pulled(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    char note[TEXT_SIZE];
+    snprintf(note, sizeof note, "not pulled %" PRId64 ": %s", amount_in(in),
+             motet_value_text(motet_value_part(in, "outcome"), "error"));
+    return add_note(self, note);
 }
 
-static int64_t amount_of(const wallet_t *wallet) { return field_of(wallet->call, "amount").via.i64; }
+static int32_t later(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_context_remind(context, "later", "after 1ms", with_amount("wallets.deposit", NULL, amount_in(in)));
+}
 
-static int32_t get_balance(wallet_t *wallet) {
-    wallet->reply = record_of("value", wallet->balance);
+static int32_t record(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set_int(out, NULL, add_entry(context, amount_in(in)));
+}
+
+static int32_t convert(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    motet_request_t *task = with_amount("rates.double", NULL, amount_in(in));
+    motet_request_done(task, "wallets.converted");
+    return motet_context_start(context, "convert", task);
+}
+
+static int32_t converted(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    add_entry(context, motet_value_int(in, "outcome"));
     return MOTET_OK;
 }
 
-static int32_t get_notes(wallet_t *wallet) {
-    msgpack_packer out = begin_record(&wallet->reply, 1);
-    pack_notes(&out, "value", wallet);
-    return MOTET_OK;
+static int32_t twice(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set_int(out, NULL, 2 * amount_in(in));
 }
 
-static int32_t deposit(wallet_t *wallet) {
-    add(wallet, amount_of(wallet));
-    return get_balance(wallet);
-}
-
-static int32_t withdraw(wallet_t *wallet) {
-    char refusal[TEXT_SIZE];
-    snprintf(refusal, sizeof refusal, "NoFunds: only %" PRId64 " left", wallet->balance);
-    add(wallet, -amount_of(wallet));
-    return wallet->balance < 0 ? motet_context_fail(wallet->context, MOTET_E_REFUSAL, refusal) : get_balance(wallet);
-}
-
-static int32_t crash(wallet_t *wallet) {
-    add(wallet, amount_of(wallet));
-    return motet_context_fail(wallet->context, MOTET_E_FAILED, "planted bug");
-}
-
-/* The few items of the test fit into the window of a stream, so this never has to wait for the reader. */
-static int32_t count(wallet_t *wallet) {
-    const int64_t up_to = field_of(wallet->call, "upto").via.i64;
-    const motet_ref_t *reader = motet_message_sender(wallet->call);
-    for (int64_t number = 1; number <= up_to; number++) {
-        const record_t item = record_of("value", number);
-        const int32_t code =
-            motet_call_send(reader, wallet->self, type_of("count", ".reply"), item.data, item.size, NULL, 0);
-        if (code != MOTET_OK) {
-            return code;
-        }
-    }
-    wallet->reply.size = 0;
-    return up_to == 2 ? motet_context_fail(wallet->context, MOTET_E_REFUSAL, "NoFunds") : motet_call_finish(reader);
-}
-
-static int32_t pull(wallet_t *wallet) {
-    char key[TEXT_SIZE];
-    copy_text(key, field_of(wallet->call, "source"));
-    motet_ref_t *source = wallet_with(key);
-    const record_t sum = record_of("amount", amount_of(wallet));
-    program_check(motet_step_post_call(wallet->self, MOTET_STEP_CURRENT, source, type_of("withdraw", ""), sum.data,
-                                       sum.size, type_of("pulled", ""), sum.data, sum.size, type_of("notpulled", ""),
-                                       sum.data, sum.size, NULL, 0));
-    motet_ref_free(source);
-    return MOTET_OK;
-}
-
-static int32_t pulled(wallet_t *wallet) {
-    const int64_t left = field_of(wallet->call, "outcome").via.i64;
-    snprintf(wallet->notes[wallet->note_count++], TEXT_SIZE, "pulled %" PRId64 ", %" PRId64 " left", amount_of(wallet),
-             left);
-    add(wallet, amount_of(wallet));
-    return MOTET_OK;
-}
-
-static int32_t not_pulled(wallet_t *wallet) {
-    const msgpack_object_str text = field_in(field_of(wallet->call, "outcome"), "error").via.str;
-    snprintf(wallet->notes[wallet->note_count++], TEXT_SIZE, "not pulled %" PRId64 ": %.*s", amount_of(wallet),
-             (int)text.size, text.ptr);
-    save(wallet);
-    return MOTET_OK;
-}
-
-static int32_t later(wallet_t *wallet) {
-    const record_t sum = record_of("amount", amount_of(wallet));
-    program_check(motet_step_remind(wallet->self, MOTET_STEP_CURRENT, "later", "after 1ms", type_of("deposit", ""),
-                                    sum.data, sum.size));
-    return MOTET_OK;
-}
-
-static int64_t add_entry(const wallet_t *wallet, int64_t amount) {
-    static const msgpack_timestamp made_at = {1767323045, 0}; /* 2026-01-02T03:04:05Z */
-    record_t row;
-    msgpack_packer out = begin_record(&row, 1);
-    pack_text(&out, "value");
-    msgpack_pack_map(&out, 2);
-    pack_text(&out, "amount_paid");
-    msgpack_pack_int64(&out, amount);
-    pack_text(&out, "made_at");
-    msgpack_pack_timestamp(&out, &made_at);
-    program_check(motet_step_append_row(wallet->self, MOTET_STEP_CURRENT, "history", type_of("history", ".row"),
-                                        row.data, row.size));
-    return motet_step_last_row(wallet->self, MOTET_STEP_CURRENT, "history");
-}
-
-static int32_t record_entry(wallet_t *wallet) {
-    wallet->reply = record_of("value", add_entry(wallet, amount_of(wallet)));
-    return MOTET_OK;
-}
-
-static int32_t convert(wallet_t *wallet) {
-    const record_t sum = record_of("amount", amount_of(wallet)), none = record_of(NULL, 0);
-    program_check(motet_step_start_task(wallet->self, MOTET_STEP_CURRENT, "convert", "rates", "", 0, 0, 0, 0,
-                                        motet_system_type(node, "rates.double"), sum.data, sum.size,
-                                        type_of("converted", ""), none.data, none.size, 0, NULL, 0, NULL, 0));
-    return MOTET_OK;
-}
-
-static int32_t converted(wallet_t *wallet) {
-    add_entry(wallet, field_of(wallet->call, "outcome").via.i64);
-    return MOTET_OK;
-}
-
-static int32_t serve_rates(motet_context_t *context, const motet_message_t *message, void *state) {
-    (void)state;
-    if (motet_message_type(message) != motet_system_type(node, "rates.double")) {
-        return MOTET_E_UNHANDLED;
-    }
-    const record_t twice = record_of("value", 2 * field_of(message, "amount").via.i64);
-    return motet_context_reply(context, motet_system_type(node, "rates.double.reply"), twice.data, twice.size);
-}
-
-#define FIELD(name, type) "{\"name\": \"" name "\", \"type\": " type "}"
-#define NUMBER(name) FIELD(name, "\"i64\"")
-#define TEXTS(name) FIELD(name, "{\"list\": \"text\"}")
-
-static const struct method {
-    const char *name, *parameters, *result;
-    int32_t (*run)(wallet_t *wallet);
-} METHODS[] = {
-    {"deposit", NUMBER("amount"), NUMBER("value"), deposit},
-    {"withdraw", NUMBER("amount"), NUMBER("value"), withdraw},
-    {"getbalance", "", NUMBER("value"), get_balance},
-    {"getnotes", "", TEXTS("value"), get_notes},
-    {"crash", NUMBER("amount"), "", crash},
-    {"count", NUMBER("up_to"), NUMBER("value"), count},
-    {"pull", FIELD("source", "\"text\"") "," NUMBER("amount"), "", pull},
-    {"pulled", NUMBER("amount") "," NUMBER("outcome"), "", pulled},
-    {"notpulled", NUMBER("amount") "," FIELD("outcome", "\"any\""), "", not_pulled},
-    {"later", NUMBER("amount"), "", later},
-    {"record", NUMBER("amount"), NUMBER("value"), record_entry},
-    {"convert", NUMBER("amount"), "", convert},
-    {"converted", NUMBER("outcome"), "", converted},
-    {NULL, NULL, NULL, NULL},
+static const motet_member_t WALLET[] = {
+    {"balance: i64", NULL},
+    {"notes: list of text", NULL},
+    {"record Entry(amount_paid: i64, made_at: time)", NULL},
+    {"history: row-list of Entry", NULL},
+    {"deposit(amount: i64) -> i64", deposit},
+    {"withdraw(amount: i64) -> i64", withdraw},
+    {"get_balance() -> i64", get_balance},
+    {"get_notes() -> list of text", get_notes},
+    {"crash(amount: i64)", crash},
+    {"count(up_to: i64) -> stream of i64", count},
+    {"pull(source: text, amount: i64)", pull},
+    {"pulled(amount: i64, outcome: i64)", pulled},
+    {"not_pulled(amount: i64, outcome: failure)", not_pulled},
+    {"later(amount: i64)", later},
+    {"record(amount: i64) -> i64", record},
+    {"convert(amount: i64)", convert},
+    {"converted(outcome: i64)", converted},
+    {NULL, NULL},
 };
 
-static void declare(motet_config_t *config, const char *name, const char *more, const char *fields) {
-    char schema[1024];
-    snprintf(schema, sizeof schema, "{\"name\": \"%s\", %s \"type\": {\"record\": \"R\"}, \"records\": {\"R\": [%s]}}",
-             name, more, fields);
-    program_check(motet_config_declare(config, schema));
-}
-
-static void declare_methods(motet_config_t *config) {
-    for (const struct method *method = METHODS; method->name != NULL; method++) {
-        char name[TEXT_SIZE], more[2 * TEXT_SIZE];
-        snprintf(name, sizeof name, "wallets.%s.reply", method->name);
-        declare(config, name, "", method->result);
-        snprintf(more, sizeof more, "\"reply\": \"%s\", \"method\": \"Wallet.%s\", %s", name, method->name,
-                 method->run == count ? "\"stream\": true," : "");
-        snprintf(name, sizeof name, "wallets.%s", method->name);
-        declare(config, name, more, method->parameters);
-    }
-}
-
-static void declare_for_host(motet_config_t *config) {
-    declare(config, "wallets", "", NUMBER("balance") "," TEXTS("notes"));
-    declare(config, "rates.double", "\"reply\": \"rates.double.reply\", \"method\": \"Rates.double\",",
-            NUMBER("amount"));
-    declare(config, "rates.double.reply", "", NUMBER("value"));
-    static const char row[] = "{\"name\": \"wallets.history.row\", \"type\": {\"record\": \"R\"}, \"records\": {"
-                              "\"R\": [{\"name\": \"value\", \"type\": {\"record\": \"Entry\"}}],"
-                              "\"Entry\": [{\"name\": \"amount_paid\", \"type\": \"i64\"},"
-                              "{\"name\": \"made_at\", \"type\": \"time\"}]}}";
-    program_check(motet_config_declare(config, row));
-}
-
-static int32_t receive(motet_context_t *context, const motet_message_t *message, void *state) {
-    (void)state;
-    for (const struct method *method = METHODS; method->name != NULL; method++) {
-        if (motet_message_type(message) == type_of(method->name, "")) {
-            wallet_t wallet = {.context = context, .self = motet_context_self(context), .call = message};
-            wallet.reply = record_of(NULL, 0);
-            load(&wallet);
-            const int32_t code = method->run(&wallet);
-            return code != MOTET_OK || wallet.reply.size == 0
-                       ? code
-                       : motet_context_reply(context, type_of(method->name, ".reply"), wallet.reply.data,
-                                             wallet.reply.size);
-        }
-    }
-    return MOTET_E_UNHANDLED;
-}
+static const motet_member_t RATES[] = {{"double(amount: i64) -> i64", twice}, {NULL, NULL}};
 
 static void host(void) {
-    motet_props_t *props = motet_props_new(receive, NULL);
-    program_check(motet_props_set(props, "durable", "on"));
-    program_check(motet_props_set(props, "durable.row-lists", "history"));
-    program_check(motet_props_set(props, "durable.followed", "history"));
-    program_check(motet_props_set(props, "durable.publish-state", "on"));
-    program_check(motet_system_host(node, "wallets", props, NULL));
-    motet_props_free(props);
-
-    props = motet_props_new(serve_rates, NULL);
-    motet_ref_t *rates = NULL;
-    program_check(motet_props_set(props, "tasks", "4"));
-    program_check(motet_system_spawn(node, props, "rates", NULL, 0, &rates));
-    motet_ref_free(rates);
-    motet_props_free(props);
+    motet_props_t *wallets = NULL, *rates = NULL;
+    program_check(motet_system_declare_class(node, "wallets", WALLET, NULL, &wallets));
+    program_check(motet_system_declare_class(node, "rates", RATES, NULL, &rates));
+    program_check(motet_props_set(wallets, "durable.followed", "history"));
+    program_check(motet_props_set(wallets, "durable.publish-state", "on"));
+    program_check(motet_system_host(node, "wallets", wallets, NULL));
+    program_check(motet_props_set(rates, "tasks", "4"));
+    program_check(motet_system_spawn(node, rates, "rates", NULL, 0, NULL));
+    motet_props_free(wallets);
+    motet_props_free(rates);
     program_check(motet_cluster_wait_up(node, PATIENCE_MS));
     puts("ready");
     fflush(stdout);
@@ -365,176 +157,129 @@ static void host(void) {
 
 /* ---- The caller */
 
-static motet_future_t *ask(const motet_ref_t *wallet, motet_type_t type, record_t payload) {
-    motet_future_t *future = NULL;
-    program_check(motet_ref_ask(wallet, type, payload.data, payload.size, PATIENCE_MS, NULL, 0, &future));
-    return future;
+static motet_request_t *with(motet_request_t *request, const char *option, const char *value) {
+    motet_request_set(request, option, value);
+    return request;
 }
 
-static motet_future_t *call(const motet_ref_t *wallet, const char *method, int64_t amount) {
-    return ask(wallet, type_of(method, ""), record_of("amount", amount));
+static motet_error_t *next(motet_request_t *request, const motet_value_t **value) {
+    return motet_request_wait(with(request, "timeout", "60s"), value);
 }
 
-/* With an idempotency key, the future has the reply of the method. Without one, it only confirms the post. */
-static motet_future_t *post(const motet_ref_t *wallet, const char *method, int64_t amount, const char *key) {
-    const record_t sum = record_of("amount", amount);
-    record_t wrapper;
-    msgpack_packer out = begin_record(&wrapper, 4);
-    pack_text(&out, "id");
-    pack_text(&out, key);
-    pack_text(&out, "type");
-    pack_text(&out, motet_system_type_name(node, type_of(method, "")));
-    pack_text(&out, "payload");
-    msgpack_pack_bin_with_body(&out, sum.data, sum.size);
-    pack_text(&out, "wants_reply");
-    (key[0] != '\0' ? msgpack_pack_true : msgpack_pack_false)(&out);
-    return ask(wallet, MOTET_TYPE_POST, wrapper);
+static int64_t result(motet_request_t *request) {
+    const motet_value_t *value = NULL;
+    program_check(next(request, &value));
+    const int64_t number = motet_value_int(value, NULL);
+    motet_request_free(request);
+    return number;
 }
 
-static void finish(motet_future_t *future) {
-    program_check(motet_future_wait(future));
-    motet_future_free(future);
+static void finish(motet_request_t *request) {
+    program_check(next(request, NULL));
+    motet_request_free(request);
 }
 
-static int64_t result(motet_future_t *future) {
-    program_check(motet_future_wait(future));
-    const int64_t value = field_of(motet_future_reply(future), "value").via.i64;
-    motet_future_free(future);
-    return value;
+static motet_error_t *failure(motet_request_t *request) {
+    motet_error_t *error = next(request, NULL);
+    motet_request_free(request);
+    return error;
 }
 
-static int64_t balance(const motet_ref_t *wallet) {
-    return result(ask(wallet, type_of("getbalance", ""), record_of(NULL, 0)));
-}
+static int64_t balance(const char *key) { return result(motet_request_new(node, "wallets.get_balance", key)); }
 
-/* Returns the text of a NoFunds. Any other error ends the program. */
-static const char *no_funds(motet_error_t *error) {
-    static const char name[] = "NoFunds";
-    const char *text = motet_error_message(error);
-    if (motet_error_code(error) != MOTET_E_REFUSAL || strncmp(text, name, strlen(name)) != 0) {
-        program_check(error);
-        return "nothing";
-    }
-    return text + strlen(name) + strspn(text + strlen(name), ": ");
-}
-
-static void print_stream(const motet_ref_t *wallet, int64_t up_to) {
-    const record_t limit = record_of("up_to", up_to);
-    motet_stream_t *stream = NULL;
-    program_check(motet_ref_stream(wallet, type_of("count", ""), limit.data, limit.size, PATIENCE_MS,
-                                   MOTET_STREAM_WINDOW, 0, NULL, 0, &stream));
+static void print_stream(const char *key, int64_t up_to) {
+    motet_request_t *numbers = motet_request_new(node, "wallets.count", key);
+    motet_value_set_int(motet_request_arguments(numbers), "up_to", up_to);
     printf("stream");
-    for (bool more = true; more;) {
-        motet_future_t *next = NULL;
-        program_check(motet_stream_next(stream, &next));
-        motet_error_t *error = motet_future_wait(next);
-        if ((more = motet_future_reply(next) != NULL)) {
-            printf(" %" PRId64, field_of(motet_future_reply(next), "value").via.i64);
-        } else if (error != NULL) {
-            no_funds(error);
-            printf(" refused");
-        }
+    const motet_value_t *item = NULL;
+    motet_error_t *error = next(numbers, &item);
+    for (; item != NULL; error = motet_request_wait(numbers, &item)) {
+        printf(" %" PRId64, motet_value_int(item, NULL));
+    }
+    if (motet_error_refusal(error, "NoFunds") != NULL) {
+        printf(" refused");
         motet_error_free(error);
-        motet_future_free(next);
+    } else {
+        program_check(error);
     }
-    motet_stream_free(stream);
-    printf(" %" PRId64 "\n", balance(wallet));
+    motet_request_free(numbers);
+    printf(" %" PRId64 "\n", balance(key));
 }
 
-static void pull_from(const motet_ref_t *wallet, const char *source, int64_t amount) {
-    record_t order;
-    msgpack_packer out = begin_record(&order, 2);
-    pack_text(&out, "source");
-    pack_text(&out, source);
-    pack_text(&out, "amount");
-    msgpack_pack_int64(&out, amount);
-    finish(ask(wallet, type_of("pull", ""), order));
+static void pull_from(const char *key, const char *source, int64_t amount) {
+    motet_request_t *request = with_amount("wallets.pull", key, amount);
+    motet_value_set_text(motet_request_arguments(request), "source", source);
+    finish(request);
 }
 
-static void print_two_notes(const motet_ref_t *wallet) {
-    for (msgpack_object_array notes = {0, NULL}; notes.size < 2;) {
-        motet_future_t *future = ask(wallet, type_of("getnotes", ""), record_of(NULL, 0));
-        program_check(motet_future_wait(future));
-        notes = field_of(motet_future_reply(future), "value").via.array;
-        for (uint32_t i = 0; notes.size >= 2 && i < notes.size; i++) {
-            printf("%.*s\n", (int)notes.ptr[i].via.str.size, notes.ptr[i].via.str.ptr);
+static void print_two_notes(const char *key) {
+    for (size_t found = 0; found < 2;) {
+        motet_request_t *request = motet_request_new(node, "wallets.get_notes", key);
+        const motet_value_t *notes = NULL;
+        program_check(next(request, &notes));
+        found = motet_value_count(notes);
+        for (size_t i = 0; found >= 2 && i < found; i++) {
+            puts(motet_value_text(motet_value_at(notes, i), NULL));
         }
-        motet_future_free(future);
+        motet_request_free(request);
     }
 }
 
-static void print_two_entries(const motet_ref_t *wallet) {
-    record_t follow;
-    msgpack_packer out = begin_record(&follow, 1);
-    pack_text(&out, "what");
-    pack_text(&out, "history");
-    motet_stream_t *stream = NULL;
-    program_check(motet_ref_stream(wallet, MOTET_TYPE_FOLLOW, follow.data, follow.size, PATIENCE_MS,
-                                   MOTET_STREAM_WINDOW, 0, NULL, 0, &stream));
+static void print_two_entries(const char *key) {
+    motet_request_t *history = with(motet_request_follow(node, "wallets.history", key), "timeout", "60s");
     printf("followed");
     for (int i = 0; i < 2; i++) {
-        motet_future_t *next = NULL;
-        program_check(motet_stream_next(stream, &next));
-        program_check(motet_future_wait(next));
-        printf(" %" PRId64, field_of(motet_future_reply(next), "id").via.i64);
-        printf(":%" PRId64, field_in(field_of(motet_future_reply(next), "value"), "amountpaid").via.i64);
-        motet_future_free(next);
+        const motet_value_t *row = NULL;
+        program_check(motet_request_wait(history, &row));
+        printf(" %" PRId64, motet_value_int(row, "id"));
+        printf(":%" PRId64, motet_value_int(motet_value_part(row, "value"), "amount_paid"));
     }
     printf("\n");
-    motet_stream_free(stream);
+    motet_request_free(history);
 }
 
 static void call_all(const char *prefix) {
-    char first[TEXT_SIZE], second[TEXT_SIZE];
-    snprintf(first, sizeof first, "%s-a", prefix);
-    snprintf(second, sizeof second, "%s-b", prefix);
-    motet_ref_t *a = wallet_with(first), *b = wallet_with(second);
-    printf("deposit %" PRId64 "\n", result(call(a, "deposit", 100)));
+    char a[TEXT_SIZE], b[TEXT_SIZE];
+    snprintf(a, sizeof a, "%s-a", prefix);
+    snprintf(b, sizeof b, "%s-b", prefix);
+    program_check(motet_system_declare_class(node, "wallets", WALLET, NULL, NULL));
+    printf("deposit %" PRId64 "\n", result(with_amount("wallets.deposit", a, 100)));
 
-    motet_future_t *future = call(a, "withdraw", 500);
-    motet_error_t *error = motet_future_wait(future);
-    printf("refused %s\n", no_funds(error));
+    motet_error_t *error = failure(with_amount("wallets.withdraw", a, 500));
+    const char *refusal = motet_error_refusal(error, "NoFunds");
+    printf("refused %s\n", refusal != NULL ? refusal : "nothing");
     motet_error_free(error);
-    motet_future_free(future);
 
-    printf("once %" PRId64, result(post(a, "deposit", 10, "k")));
-    printf(" %" PRId64 "\n", result(post(a, "deposit", 10, "k")));
+    printf("once %" PRId64, result(with(with_amount("wallets.deposit", a, 10), "idempotency-key", "k")));
+    printf(" %" PRId64 "\n", result(with(with_amount("wallets.deposit", a, 10), "idempotency-key", "k")));
 
-    future = post(a, "crash", 5, "c");
-    error = motet_future_wait(future);
+    error = failure(with(with_amount("wallets.crash", a, 5), "idempotency-key", "c"));
     printf("bug %s %" PRId64 "\n", motet_code_name(motet_error_code(error)), balance(a));
     motet_error_free(error);
-    motet_future_free(future);
-    printf("reused %" PRId64 "\n", result(post(a, "deposit", 1, "c")));
+    printf("reused %" PRId64 "\n", result(with(with_amount("wallets.deposit", a, 1), "idempotency-key", "c")));
 
     print_stream(a, 3);
     print_stream(a, 2);
-    finish(post(a, "deposit", 6, ""));
+    finish(with(with_amount("wallets.deposit", a, 6), "wait", "stored"));
     printf("posted %" PRId64 "\n", balance(a));
 
-    pull_from(b, first, 20);
-    pull_from(b, first, 900);
+    pull_from(b, a, 20);
+    pull_from(b, a, 900);
     print_two_notes(b);
 
-    finish(call(b, "later", 7));
+    finish(with_amount("wallets.later", b, 7));
     while (balance(b) == 20) {
     }
     printf("reminded %" PRId64 "\n", balance(b));
 
-    printf("recorded %" PRId64 "\n", result(call(a, "record", 5)));
-    finish(call(a, "convert", 4));
+    printf("recorded %" PRId64 "\n", result(with_amount("wallets.record", a, 5)));
+    finish(with_amount("wallets.convert", a, 4));
     print_two_entries(a);
-    motet_ref_free(a);
-    motet_ref_free(b);
 }
 
 int main(int argc, char **argv) {
     motet_config_t *config = motet_config_new();
     program_check(motet_config_load_environment(config));
-    declare_methods(config);
-    if (argc == 2) {
-        declare_for_host(config);
-    }
     program_check(motet_system_start(config, &node));
     motet_config_free(config);
     if (argc == 2) {

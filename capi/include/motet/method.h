@@ -1,0 +1,257 @@
+/* Methods: entities as classes, and calls of their methods in any language. capi/README.md is the guide.
+ *
+ * A class is a table of declarations, from which Motet derives its schemas. A method is a function that reads and sets
+ * values (motet/value.h). Motet loads the fields before it runs, and commits their changes before the caller gets the
+ * result:
+ *
+ *     static int32_t deposit(motet_context_t *context, motet_value_t *self, const motet_value_t *in,
+ *                            motet_value_t *out) {
+ *         int64_t balance = motet_value_int(self, "balance") + motet_value_int(in, "amount");
+ *         motet_value_set_int(self, "balance", balance);
+ *         return motet_value_set_int(out, NULL, balance);
+ *     }
+ *
+ *     static const motet_member_t account[] = {
+ *         {"balance: i64", NULL},
+ *         {"deposit(amount: i64) -> i64", deposit},
+ *         {NULL, NULL},
+ *     };
+ *
+ * A request is a call as a value. You fill it, and then wait for it, or give it to an event loop or to a step.
+ *
+ * Threads: use a context only in its function, and a request in one thread at a time.
+ */
+#ifndef MOTET_METHOD_H
+#define MOTET_METHOD_H
+
+#include <motet/entity.h>
+#include <motet/event_loop.h>
+#include <motet/rows.h>
+#include <motet/task.h>
+#include <motet/value.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* ---- Classes */
+
+/* A method. self has the fields, in has the parameters, and out takes the result. All three are valid until the call
+ * has ended, but a stream gets a new out for each item.
+ *
+ * It returns MOTET_OK, the result of motet_context_refuse(), or another code for a bug. Only MOTET_OK keeps its
+ * changes. It also fails if a function of this header or of motet/value.h has failed in it, so it need not check those.
+ */
+typedef int32_t (*motet_method_fn)(motet_context_t *context, motet_value_t *self, const motet_value_t *in,
+                                   motet_value_t *out);
+
+/* A member of a class. Only methods and receive have a function.
+ *
+ *   status: text = "new"                        a field. Its default is JSON; without one, it starts as 0, empty or nil
+ *   total was sum: i64                          a field or parameter with a former name
+ *   lines: row-list of Line                     rows, also as a row-map
+ *   say(text: text, to: optional text) -> i64   a method. Without the arrow, it has no result
+ *   statement(count: i32 = 10) -> stream of Line
+ *   record Line(text: text, at: time)           the name begins with a capital letter
+ *   was rooms                                   a former name of the class
+ *   receive                                     gets all other messages and signals; see motet_context_message()
+ *
+ * The types are bool, i8 to i64, u8 to u64, int, f32, f64, text, bytes, time, duration, date, localtime, localdatetime,
+ * uuid, decimal, ref and any; list of T, set of T, map of K to V, optional T and enum(a, b); the records of the class;
+ * and failure, which is described at motet_request_failed(). */
+typedef struct motet_member {
+    const char *declaration;
+    motet_method_fn function;
+} motet_member_t;
+
+/* Declares a class, so that this system can call its methods, and compares them with those of other nodes.
+ *
+ *   members  ends with {NULL, NULL}, and is copied. A program that only calls lists what it uses, without functions
+ *   state    for motet_context_state()
+ *   out      receives props that run the class, for motet_system_host() or motet_system_spawn(). They are durable if
+ *            the class has fields or rows. Free them with motet_props_free(). NULL if the program only calls
+ *
+ * Errors: INVALID (with the member, and what is accepted there), ALREADY_EXISTS (a member was declared differently
+ * before), INCOMPATIBLE (docs/contracts.md), CLOSED. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
+motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members,
+                           MOTET_NULLABLE void *state, MOTET_OWNED MOTET_NULLABLE motet_props_t **out);
+
+/* ---- In a method
+ *
+ * These functions return MOTET_OK or a code, unless they say otherwise. Outside of a class, they return INVALID_STATE,
+ * NULL, 0 or "". motet/durable.h, motet/rows.h and motet/task.h cancel reminders and tasks, and delete rows. */
+
+/* Returns the state of motet_system_declare_class(), which is valid as long as the program keeps it. All entities of
+ * the class share it, also on several threads, and it is neither stored nor rolled back. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE void *motet_context_state(const motet_context_t *context);
+
+/* Returns memory for what one function of a call leaves to the next. It is zeroed at first, and stays valid until the
+ * call has ended. Returns NULL if the size is more than it was at first. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE void *motet_context_memory(motet_context_t *context, size_t size);
+
+/* Returns the key of the entity; "" for another actor. It is valid until the call has ended. Since 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_context_key(const motet_context_t *context);
+
+/* Returns the id of the task that the method runs, or whose outcome it gets; otherwise "". All attempts have the same
+ * id, so it serves as an idempotency key for another service. It is valid until the call has ended. Since 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_context_task_id(const motet_context_t *context);
+
+/* Returns the number of this attempt of a task, post or reminder, from 1; 0 for any other call. Since 0.1. */
+MOTET_API int32_t motet_context_attempt(const motet_context_t *context);
+
+/* Returns REFUSAL, which the method returns to say no. Its step is undone, and its caller gets the name of the refusal,
+ * such as "NoFunds", and the text, which is formatted as by printf(). Since 0.1. */
+MOTET_API int32_t motet_context_refuse(motet_context_t *context, const char *refusal, const char *format, ...);
+
+/* Returns the text of a refusal with this name, which is valid as long as the error. Returns NULL for any other error,
+ * and for none. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_error_refusal(MOTET_NULLABLE const motet_error_t *error,
+                                                                        const char *refusal);
+
+/* Makes the entity new again: its fields get their defaults, and its rows, reminders and tasks go. Since 0.1. */
+MOTET_API int32_t motet_context_delete_state(motet_context_t *context);
+
+/* Sends out as the next item of a stream after this function has returned, and then continues with another function,
+ * or the same one. That waits while the reader is behind. The stream ends with the first function that does not yield.
+ * Since 0.1. */
+MOTET_API int32_t motet_context_yield(motet_context_t *context, motet_method_fn then);
+
+/* Returns an empty row for a collection of the class. Fill it, and then append or put it. It is valid until the call
+ * has ended. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_context_new_row(motet_context_t *context,
+                                                                             const char *collection);
+
+/* Appends a copy of a new row to its list, as a part of the step. Returns its number, or a code. Since 0.1. */
+MOTET_API int64_t motet_context_append(motet_context_t *context, const motet_value_t *row);
+
+/* Adds or replaces a row with a copy of a new one. In a list, id has the digits of an appended row. Since 0.1. */
+MOTET_API int32_t motet_context_put(motet_context_t *context, const char *id, const motet_value_t *row);
+
+/* ---- Requests
+ *
+ * A request does nothing until it is used, and can be used once. That use also reports the first error in making it, so
+ * you need not check those calls. A request is NULL only without memory, which every function accepts. */
+typedef struct motet_request motet_request_t;
+
+/* Returns a call of a declared method, such as "accounts.get_balance". Free it with motet_request_free().
+ * key: that of the entity; NULL for a task, and for a post or reminder to the entity itself. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_request_t *motet_request_new(motet_system_t *system, const char *method,
+                                                                        MOTET_NULLABLE const char *key);
+
+/* Returns a stream without a timeout that follows an entity (docs/follow.md). Free it with motet_request_free().
+ *
+ *   what              its items                       its arguments
+ *   "chats.lines"     {id, value} for each row        after: the last row that you have; -20: begin with the last 20
+ *   "chats.state"     the fields, after each change
+ *   "chats.progress"  {kind, value} for each event    task: its name
+ *
+ * Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_request_t *motet_request_follow(motet_system_t *system, const char *what,
+                                                                           const char *key);
+
+/* Returns a read of the entity's own rows, for motet_context_call(). Its result is a list of {id, value}. Free it with
+ * motet_request_free() if you do not use it.
+ *
+ * Its arguments are id, for one row; or the bounds after and before, which are not included, and limit. That is 100 by
+ * default, and reads the last rows if it is negative. The collection "progress" has the items that a task has yielded
+ * so far, and the argument task. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_request_t *motet_request_rows(motet_context_t *context,
+                                                                         const char *collection);
+
+/* Frees a request with its values, and cancels it unless it has ended. Since 0.1. */
+MOTET_API void motet_request_free(MOTET_TAKES MOTET_NULLABLE motet_request_t *request);
+
+/* Returns the arguments for you to set. They are valid as long as the request. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_request_arguments(motet_request_t *request);
+
+/* Names the entity's own method that runs after a post or task has succeeded, such as "orders.paid". If that has a
+ * parameter named outcome, it gets the result there, or the list of a stream's items. Returns its other arguments,
+ * which are valid as long as the request. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_request_done(motet_request_t *request, const char *method);
+
+/* Does the same for the method that runs after a refusal, the last attempt or the timeout. Its outcome has the type
+ * failure, with the fields code and error. The arguments are valid as long as the request. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_request_failed(motet_request_t *request,
+                                                                            const char *method);
+
+/* Addresses any actor with the method, in place of a key. Returns MOTET_OK, INVALID or INVALID_STATE. Since 0.1. */
+MOTET_API int32_t motet_request_target(motet_request_t *request, const motet_ref_t *actor);
+
+/* Sets an option; NULL stands for its default. If the option does not apply to the use, that fails with BAD_VALUE.
+ *
+ *   to send it   timeout          such as 500ms; by default 30s, and 60s for a whole stream
+ *                idempotency-key  only the first call with it takes effect, and each repetition gets its result
+ *                wait             for the result, which is the default; until the call is stored; or none
+ *                traceparent      a W3C header; by default, the trace of the running handler
+ *   for a task   timeout          from now until it fails, also if it has not begun; by default none
+ *                attempts         how often its method may fail; by default the property durable.attempts
+ *                delay            before its first attempt
+ *                retry-of         the id of a task that has failed, which this one keeps
+ *
+ * Returns MOTET_OK, INVALID, or INVALID_STATE if it was used. Since 0.1. */
+MOTET_API int32_t motet_request_set(motet_request_t *request, const char *option, MOTET_NULLABLE const char *value);
+
+/* Sends a request unless that has happened, and waits for its result or its next item.
+ *
+ * out: receives that value, or NULL after the last one. It belongs to the request, and is valid until the next wait.
+ *
+ * Errors: the first one in making the request, REFUSAL (see motet_error_refusal()), FAILED (the method has a bug),
+ * TYPE_MISMATCH, and those of motet_future_wait(). So it fails with INVALID_STATE in a method or an event loop, which
+ * it would block. After TIMEOUT, the call may still take effect. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
+motet_request_wait(motet_request_t *request, MOTET_BORROWED MOTET_NULLABLE const motet_value_t **out);
+
+/* Gets what motet_request_wait() would return. The error is valid only during the call, and is not yours to free. The
+ * function may free the request. */
+typedef void (*motet_result_fn)(motet_request_t *request, MOTET_NULLABLE const motet_error_t *error,
+                                MOTET_NULLABLE const motet_value_t *value, void *argument);
+
+/* Does the same as motet_request_wait() without waiting: motet_event_loop_run() of that loop calls the function once.
+ * Call this again for each further item. A reader that is slow to do so holds its stream back.
+ *
+ * The function is not called if you free the request before, on the thread of the loop, or if the system closes before.
+ *
+ * Returns MOTET_OK; or, without a later call, INVALID, CLOSED, NOT_FOUND (no loop has this name), or INVALID_STATE (the
+ * function of an earlier call has not run). Since 0.1. */
+MOTET_API int32_t motet_request_next(motet_request_t *request, const char *loop, motet_result_fn function,
+                                     MOTET_NULLABLE void *argument);
+
+/* ---- Requests in a method
+ *
+ * The first three are a part of the step, and work in any handler of a durable actor. They return MOTET_OK, the error
+ * in making the request, or one of motet/durable.h. Each error drops the step. */
+
+/* Posts a call to a durable entity, where it takes effect exactly once (docs/posts.md). Since 0.1. */
+MOTET_API int32_t motet_context_post(motet_context_t *context, MOTET_TAKES motet_request_t *request);
+
+/* Starts a task, in place of an earlier one with its name (docs/tasks.md). Any node runs it that has spawned the class
+ * of its method under the name of that class, with the property "tasks". Since 0.1. */
+MOTET_API int32_t motet_context_start(motet_context_t *context, const char *name, MOTET_TAKES motet_request_t *request);
+
+/* Sets a reminder that calls the entity itself. motet_step_remind() describes the name and the schedule, such as
+ * "after 15m". Since 0.1. */
+MOTET_API int32_t motet_context_remind(motet_context_t *context, const char *name, const char *schedule,
+                                       MOTET_TAKES motet_request_t *request);
+
+/* Returns the text of the error that one of these three has just returned. It belongs to the context, and is valid
+ * until the next use of that. Since 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_context_error(const motet_context_t *context);
+
+/* Sends a request after this function has returned, and continues the method with another function when the result is
+ * there. No thread waits meanwhile. The call is not a part of the step, so use a post for a change. Since 0.1. */
+MOTET_API int32_t motet_context_call(motet_context_t *context, MOTET_TAKES motet_request_t *request,
+                                     motet_method_fn then);
+
+/* Returns the result of that request, which is valid until the call of the method has ended; NULL if it has failed.
+ *
+ * error: receives that failure or NULL, for you to free with motet_error_free(). If you pass NULL, the failure is that
+ * of this method too, and a refusal is passed on to its caller. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE const motet_value_t *
+motet_context_result(motet_context_t *context, MOTET_OWNED MOTET_NULLABLE motet_error_t **error);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

@@ -1,0 +1,341 @@
+#include <motet/method.h>
+
+#include <cstdarg>
+#include <cstdio>
+#include <cstring>
+
+#include "capi/src/behavior.h"
+#include "capi/src/step.h"
+#include "capi/src/value.h"
+#include "core/classes/method_run.h"
+#include "core/node/modules.h"
+
+using motet::Code;
+using motet::Ptr;
+using motet::Result;
+using motet::Status;
+using motet::classes::Body;
+using motet::classes::Class;
+using motet::classes::Declarations;
+using motet::classes::MethodRun;
+using motet::classes::Request;
+using motet::classes::Value;
+using namespace motet::capi;
+
+struct motet_request : OfProcess {
+    const Ptr<Request> request;
+
+    explicit motet_request(Ptr<Request> of) : request(std::move(of)) {}
+};
+
+namespace {
+
+using TakenRequest = std::unique_ptr<motet_request_t, void (*)(motet_request_t *)>;
+
+Body to_body(motet_method_fn function) {
+    if (function == nullptr) {
+        return nullptr;
+    }
+    return [function](MethodRun &run) {
+        motet_message message(run.context().envelope(), run.context().trace());
+        motet_context context(run.context(), nullptr, &message);
+        context.run = &run;
+        return contained(context, [&] {
+            return function(&context, to_handle(&run.fields()), to_handle(&run.arguments()), to_handle(&run.result()));
+        });
+    };
+}
+
+std::optional<std::string_view> optional_text(const char *text) {
+    return text == nullptr ? std::nullopt : std::optional<std::string_view>(text);
+}
+
+Status first_missing(Arguments required) {
+    for (const Required &argument : required) {
+        if (argument.is_missing) {
+            return null_argument(argument.name);
+        }
+    }
+    return {};
+}
+
+// Both of these keep an error in their object, so that the program need not check the result.
+template <typename Object, typename Returned, typename Use>
+Returned noting_errors(Object *object, Arguments required, Returned otherwise, const Use &use) {
+    try {
+        return object == nullptr || object->note(first_missing(required)) != Code::OK ? otherwise : use(*object);
+    } catch (...) {
+        object->note(Status(static_cast<Code>(caught_code())));
+        return otherwise;
+    }
+}
+
+template <typename Returned, typename Use>
+Returned in_method(const motet_context_t *context, Arguments required, Returned otherwise, const Use &use) {
+    return noting_errors(context == nullptr ? nullptr : context->run, required, otherwise, use);
+}
+
+template <typename Use> int32_t code_in_method(const motet_context_t *context, Arguments required, const Use &use) {
+    return to_number(in_method(context, required, context && context->run ? Code::INVALID : Code::INVALID_STATE, use));
+}
+
+template <typename Returned, typename Use>
+Returned on_request(motet_request_t *handle, Arguments required, Returned otherwise, const Use &use) {
+    const bool is_usable = handle != nullptr && !handle->inherited();
+    return noting_errors(is_usable ? handle->request.get() : nullptr, required, otherwise, use);
+}
+
+template <typename Make> motet_request_t *new_request(motet_system_t *system, Required name, const Make &make) {
+    return guard_or(static_cast<motet_request_t *>(nullptr), [&] {
+        Result<Ptr<motet::Node>> node = find_node(system);
+        return new motet_request(!node.ok()        ? Request::failed(nullptr, std::move(node.status()))
+                                 : name.is_missing ? Request::failed(&node.value()->system(), null_argument(name.name))
+                                                   : make(node.value()->system()));
+    });
+}
+
+// calls_itself: a request without a target goes to the entity itself.
+template <typename Add>
+int32_t add_to_step(motet_context_t *context, motet_request_t *handle, Arguments required, bool calls_itself,
+                    const Add &add) {
+    const TakenRequest taken(handle, motet_request_free);
+    if (context == nullptr) {
+        return MOTET_E_INVALID_STATE;
+    }
+    const std::unique_ptr<motet_error_t, void (*)(motet_error_t *)> error(
+        in_step(motet_context_self(context), MOTET_STEP_CURRENT, handle == nullptr ? "request" : nullptr,
+                [&](const StepRef &step) {
+                    Request &request = *handle->request;
+                    request.note(first_missing(required));
+                    request.note(context->run ? request.check_own(context->run->class_name(), calls_itself) : Status());
+                    return add(request, step);
+                }),
+        motet_error_free);
+    return !error ? MOTET_OK : guard_number([&] {
+        const Code code = static_cast<Code>(motet_error_code(error.get()));
+        if (context->run != nullptr) {
+            context->run->note({code, motet_error_message(error.get())});
+        }
+        return to_number(context->context.fail(code, motet_error_message(error.get())));
+    });
+}
+
+}  // namespace
+
+motet_error_t *motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members,
+                                          void *state, motet_props_t **out) {
+    if (out != nullptr) {
+        *out = nullptr;
+    }
+    return on_node(system, {{"name", name}, {"members", members}}, [&](motet::Node &node) -> Status {
+        std::vector<std::string_view> texts;
+        std::vector<Body> bodies;
+        for (const motet_member_t *member = members; member->declaration != nullptr; ++member) {
+            texts.emplace_back(member->declaration);
+            bodies.push_back(to_body(member->function));
+        }
+        Result<Declarations> declared = Declarations::parse(name, texts);
+        if (!declared.ok() || out == nullptr) {
+            return declared.ok() ? declare_class(node.system(), declared.value(), false) : std::move(declared.status());
+        }
+        auto made = Class::make(std::move(declared.value()), std::move(bodies), state);
+        Status status =
+            made.ok() ? declare_class(node.system(), made.value()->declared, true) : std::move(made.status());
+        const Ptr<motet::Props> props = motet::make_counted<motet::Props>();
+        if (status.ok()) {
+            status = Class::describe(made.value(), *props, [&](const std::string &key, const std::string &value) {
+                return motet::set_property(*props, key, value);
+            });
+        }
+        *out = status.ok() ? new motet_props_t{props} : nullptr;
+        return status;
+    });
+}
+
+// ---- In a method
+
+void *motet_context_state(const motet_context_t *context) {
+    return in_method<void *>(context, {}, nullptr, [](MethodRun &run) { return run.state(); });
+}
+
+void *motet_context_memory(motet_context_t *context, size_t size) {
+    return in_method<void *>(context, {}, nullptr, [&](MethodRun &run) { return run.memory(size); });
+}
+
+const char *motet_context_key(const motet_context_t *context) {
+    return in_method(context, {}, "", [](MethodRun &run) { return run.key().c_str(); });
+}
+
+const char *motet_context_task_id(const motet_context_t *context) {
+    return in_method(context, {}, "", [](MethodRun &run) { return run.task_id(); });
+}
+
+int32_t motet_context_attempt(const motet_context_t *context) {
+    return in_method(context, {}, 0, [](MethodRun &run) { return run.attempt(); });
+}
+
+int32_t motet_context_refuse(motet_context_t *context, const char *refusal, const char *format, ...) {
+    if (refusal == nullptr || format == nullptr) {
+        return motet_context_fail(context, MOTET_E_INVALID, "the name or the format of a refusal is NULL");
+    }
+    char *text = nullptr;
+    va_list values;
+    va_start(values, format);
+    const int size = vasprintf(&text, format, values);
+    va_end(values);
+    if (size < 0) {
+        return MOTET_E_NO_MEMORY;
+    }
+    const int32_t code = guard_number([&] {
+        return motet_context_fail(context, MOTET_E_REFUSAL, (refusal + std::string(size ? ": " : "") + text).c_str());
+    });
+    std::free(text);
+    return code;
+}
+
+const char *motet_error_refusal(const motet_error_t *error, const char *refusal) {
+    const char *message = motet_error_message(error);
+    if (motet_error_code(error) != MOTET_E_REFUSAL || refusal == nullptr ||
+        !std::string_view(message).starts_with(refusal)) {
+        return nullptr;
+    }
+    const std::string_view rest = message + std::strlen(refusal);
+    return rest.empty() ? rest.data() : rest.starts_with(": ") ? rest.data() + 2 : nullptr;
+}
+
+int32_t motet_context_delete_state(motet_context_t *context) {
+    return code_in_method(context, {}, [](MethodRun &run) { return run.delete_state(); });
+}
+
+int32_t motet_context_yield(motet_context_t *context, motet_method_fn then) {
+    return code_in_method(context, {{"then", then}}, [&](MethodRun &run) { return run.yield(to_body(then)); });
+}
+
+motet_value_t *motet_context_new_row(motet_context_t *context, const char *collection) {
+    return to_handle(in_method<Value *>(context, {{"collection", collection}}, nullptr,
+                                        [&](MethodRun &run) { return run.new_row(collection); }));
+}
+
+int64_t motet_context_append(motet_context_t *context, const motet_value_t *row) {
+    return in_method(context, {}, int64_t{MOTET_E_INVALID_STATE},
+                     [&](MethodRun &run) { return run.put_row(to_value(row), std::nullopt); });
+}
+
+int32_t motet_context_put(motet_context_t *context, const char *id, const motet_value_t *row) {
+    return code_in_method(context, {{"id", id}},
+                          [&](MethodRun &run) { return static_cast<Code>(run.put_row(to_value(row), id)); });
+}
+
+// ---- Requests
+
+motet_request_t *motet_request_new(motet_system_t *system, const char *method, const char *key) {
+    return new_request(system, {"method", method},
+                       [&](motet::System &own) { return Request::call(own, method, optional_text(key)); });
+}
+
+motet_request_t *motet_request_follow(motet_system_t *system, const char *what, const char *key) {
+    return new_request(system, {"what", what},
+                       [&](motet::System &own) { return Request::follow(own, what, optional_text(key)); });
+}
+
+motet_request_t *motet_request_rows(motet_context_t *context, const char *collection) {
+    return in_method<motet_request_t *>(context, {{"collection", collection}}, nullptr,
+                                        [&](MethodRun &run) { return new motet_request(run.read_rows(collection)); });
+}
+
+void motet_request_free(motet_request_t *request) {
+    if (request != nullptr && !request->inherited()) {
+        on_request(request, {}, false, [](Request &own) { return own.cancel(), true; });
+        delete request;
+    }
+}
+
+motet_value_t *motet_request_arguments(motet_request_t *request) {
+    return to_handle(on_request<Value *>(request, {}, nullptr, [](Request &own) { return own.arguments(); }));
+}
+
+motet_value_t *motet_request_done(motet_request_t *request, const char *method) {
+    return to_handle(on_request<Value *>(request, {{"method", method}}, nullptr,
+                                         [&](Request &own) { return own.set_done(method); }));
+}
+
+motet_value_t *motet_request_failed(motet_request_t *request, const char *method) {
+    return to_handle(on_request<Value *>(request, {{"method", method}}, nullptr,
+                                         [&](Request &own) { return own.set_failed(method); }));
+}
+
+int32_t motet_request_target(motet_request_t *request, const motet_ref_t *actor) {
+    return to_number(on_request(request, {{"actor", actor}}, Code::INVALID,
+                                [&](Request &own) { return own.set_target(*to_ref(actor)); }));
+}
+
+int32_t motet_request_set(motet_request_t *request, const char *option, const char *value) {
+    return to_number(on_request(request, {{"option", option}}, Code::INVALID,
+                                [&](Request &own) { return own.set_option(option, optional_text(value)); }));
+}
+
+motet_error_t *motet_request_wait(motet_request_t *request, const motet_value_t **out) {
+    if (out != nullptr) {
+        *out = nullptr;
+    }
+    return guard({{"request", request}}, [&]() -> Status {
+        request->check();
+        Result<Value *> value = request->request->wait();
+        if (value.ok() && out != nullptr) {
+            *out = to_handle(value.value());
+        }
+        return std::move(value.status());
+    });
+}
+
+int32_t motet_request_next(motet_request_t *request, const char *loop, motet_result_fn function, void *argument) {
+    const auto deliver = [=](Result<Value *> value) {
+        motet_error_t *error = to_error(value.status());
+        function(request, error, value.ok() ? to_handle(value.value()) : nullptr, argument);
+        motet_error_free(error);
+    };
+    return to_number(on_request(request, {{"loop", loop}, {"function", function}}, Code::INVALID,
+                                [&](Request &own) { return own.deliver_in(loop, deliver); }));
+}
+
+// ---- Requests in a method
+
+int32_t motet_context_post(motet_context_t *context, motet_request_t *request) {
+    return add_to_step(context, request, {}, true,
+                       [&](Request &own, const StepRef &step) { return own.post(step, context->context.trace()); });
+}
+
+int32_t motet_context_start(motet_context_t *context, const char *name, motet_request_t *request) {
+    return add_to_step(context, request, {{"name", name}}, false, [&](Request &own, const StepRef &step) {
+        return own.start(step, optional_text(name).value_or(""), context->context.trace());
+    });
+}
+
+int32_t motet_context_remind(motet_context_t *context, const char *name, const char *schedule,
+                             motet_request_t *request) {
+    return add_to_step(
+        context, request, {{"name", name}, {"schedule", schedule}}, true, [&](Request &own, const StepRef &step) {
+            return own.remind(step, optional_text(name).value_or(""), optional_text(schedule).value_or(""));
+        });
+}
+
+const char *motet_context_error(const motet_context_t *context) {
+    const motet::ColdState *cold = context == nullptr ? nullptr : context->context.self().state().cold_if_any();
+    return cold == nullptr ? "" : cold->explanation.c_str();
+}
+
+int32_t motet_context_call(motet_context_t *context, motet_request_t *request, motet_method_fn then) {
+    const std::unique_ptr<motet_request_t> taken(request);
+    return code_in_method(context, {{"request", request}, {"then", then}},
+                          [&](MethodRun &run) { return run.call(request->request, to_body(then)); });
+}
+
+const motet_value_t *motet_context_result(motet_context_t *context, motet_error_t **error) {
+    Status failure;
+    Value *result = in_method<Value *>(context, {}, nullptr,
+                                       [&](MethodRun &run) { return run.called(error ? &failure : nullptr); });
+    if (error != nullptr) {
+        *error = to_error(failure);
+    }
+    return to_handle(result);
+}

@@ -1,0 +1,63 @@
+#include <motet/method.h>
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+static int32_t say(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    motet_value_t *line = motet_context_new_row(context, "lines");
+    motet_value_set_text(line, "author", motet_value_text(in, "author"));
+    motet_value_set_text(line, "text", motet_value_text(in, "text"));
+    return motet_value_set_int(out, NULL, motet_context_append(context, line));
+}
+
+static const motet_member_t chat[] = {
+    {"record Line(author: text, text: text)", NULL},
+    {"lines: row-list of Line", NULL},
+    {"say(author: text, text: text) -> i64", say},
+    {NULL, NULL},
+};
+
+static void check(motet_error_t *error) {
+    if (error != NULL) {
+        fprintf(stderr, "%s\n", motet_error_message(error));
+        exit(1);
+    }
+}
+
+static void speak(motet_system_t *system, const char *author, const char *text) {
+    motet_request_t *request = motet_request_new(system, "chats.say", "lobby");
+    motet_value_set_text(motet_request_arguments(request), "author", author);
+    motet_value_set_text(motet_request_arguments(request), "text", text);
+    check(motet_request_wait(request, NULL));
+    motet_request_free(request);
+}
+
+int main(void) {
+    motet_system_t *system = NULL;
+    motet_props_t *props = NULL;
+    check(motet_system_start(NULL, &system));
+    check(motet_system_declare_class(system, "chats", chat, NULL, &props));
+    check(motet_props_set(props, "durable.followed", "lines"));
+    check(motet_system_host(system, "chats", props, NULL));
+    motet_props_free(props);
+    speak(system, "ada", "Hello");
+    speak(system, "bob", "Hi");
+
+    motet_request_t *lines = motet_request_follow(system, "chats.lines", "lobby");
+    motet_value_set_int(motet_request_arguments(lines), "after", 1);
+    for (;;) {
+        const motet_value_t *row = NULL;
+        check(motet_request_wait(lines, &row));
+        const motet_value_t *line = motet_value_part(row, "value");
+        int64_t id = motet_value_int(row, "id");
+        printf("%" PRId64 " %s: %s\n", id, motet_value_text(line, "author"), motet_value_text(line, "text"));
+        if (id == 3) {
+            break;
+        }
+        speak(system, "ada", "Lunch?");
+    }
+    motet_request_free(lines);
+    check(motet_system_close(system, 10000));
+    motet_system_free(system);
+}

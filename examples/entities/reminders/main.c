@@ -1,0 +1,76 @@
+#include <motet/method.h>
+
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static int32_t reserve(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    motet_value_set_text(self, "status", "reserved");
+    motet_request_t *expiry = motet_request_new(motet_context_system(context), "seats.release", NULL);
+    motet_context_remind(context, "expiry", "after 1s", expiry);
+    return motet_value_set_text(out, NULL, "reserved");
+}
+
+static int32_t release(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set_text(self, "status", "free");
+}
+
+static int32_t get_status(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set_text(out, NULL, motet_value_text(self, "status"));
+}
+
+static const motet_member_t seat[] = {
+    {"status: text = \"free\"", NULL},
+    {"reserve() -> text", reserve},
+    {"release()", release},
+    {"get_status() -> text", get_status},
+    {NULL, NULL},
+};
+
+static void check(motet_error_t *error) {
+    if (error != NULL) {
+        fprintf(stderr, "%s\n", motet_error_message(error));
+        exit(1);
+    }
+}
+
+static motet_system_t *start(void) {
+    motet_system_t *system = NULL;
+    motet_props_t *props = NULL;
+    check(motet_system_start(NULL, &system));
+    check(motet_system_declare_class(system, "seats", seat, NULL, &props));
+    check(motet_system_host(system, "seats", props, NULL));
+    motet_props_free(props);
+    return system;
+}
+
+/* Prints the status of a seat, as soon as that differs from an earlier one. */
+static void print_status(motet_system_t *system, const char *key, const char *earlier) {
+    for (int is_new = 0; !is_new; poll(NULL, 0, 10)) {
+        motet_request_t *request = motet_request_new(system, "seats.get_status", key);
+        const motet_value_t *status = NULL;
+        check(motet_request_wait(request, &status));
+        is_new = strcmp(motet_value_text(status, NULL), earlier) != 0;
+        if (is_new) {
+            printf("The seat is %s\n", motet_value_text(status, NULL));
+        }
+        motet_request_free(request);
+    }
+}
+
+int main(void) {
+    motet_system_t *system = start();
+    motet_request_t *request = motet_request_new(system, "seats.reserve", "12A");
+    const motet_value_t *status = NULL;
+    check(motet_request_wait(request, &status));
+    printf("The seat is %s\n", motet_value_text(status, NULL));
+    motet_request_free(request);
+    check(motet_system_close(system, 10000));
+    motet_system_free(system);
+
+    motet_system_t *restarted = start();
+    print_status(restarted, "12A", "reserved");
+    check(motet_system_close(restarted, 10000));
+    motet_system_free(restarted);
+}

@@ -1,0 +1,86 @@
+#include <motet/method.h>
+
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static int32_t send_mail(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    char receipt[300];
+    snprintf(receipt, sizeof receipt, "sent to %s", motet_value_text(in, "to"));
+    return motet_value_set_text(out, NULL, receipt);
+}
+
+static const motet_member_t mailer[] = {
+    {"send(to: text) -> text", send_mail},
+    {NULL, NULL},
+};
+
+static int32_t sign_up(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    motet_value_set_text(self, "status", "mailing");
+    motet_request_t *mail = motet_request_new(motet_context_system(context), "mailers.send", NULL);
+    motet_value_set_text(motet_request_arguments(mail), "to", motet_context_key(context));
+    motet_request_done(mail, "signups.mailed");
+    motet_request_failed(mail, "signups.gave_up");
+    return motet_context_start(context, "welcome", mail);
+}
+
+static int32_t mailed(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set_text(self, "status", motet_value_text(in, "outcome"));
+}
+
+static int32_t gave_up(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set_text(self, "status", "failed");
+}
+
+static int32_t get_status(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    return motet_value_set_text(out, NULL, motet_value_text(self, "status"));
+}
+
+static const motet_member_t signup[] = {
+    {"status: text = \"new\"", NULL},     {"register()", sign_up},
+    {"mailed(outcome: text)", mailed},    {"gave_up()", gave_up},
+    {"get_status() -> text", get_status}, {NULL, NULL},
+};
+
+static void check(motet_error_t *error) {
+    if (error != NULL) {
+        fprintf(stderr, "%s\n", motet_error_message(error));
+        exit(1);
+    }
+}
+
+/* Prints the status of a signup, as soon as that differs from an earlier one. */
+static void print_status(motet_system_t *system, const char *key, const char *earlier) {
+    for (int is_new = 0; !is_new; poll(NULL, 0, 10)) {
+        motet_request_t *request = motet_request_new(system, "signups.get_status", key);
+        const motet_value_t *status = NULL;
+        check(motet_request_wait(request, &status));
+        is_new = strcmp(motet_value_text(status, NULL), earlier) != 0;
+        if (is_new) {
+            puts(motet_value_text(status, NULL));
+        }
+        motet_request_free(request);
+    }
+}
+
+int main(void) {
+    motet_system_t *system = NULL;
+    motet_props_t *signups = NULL, *mailers = NULL;
+    check(motet_system_start(NULL, &system));
+    check(motet_system_declare_class(system, "mailers", mailer, NULL, &mailers));
+    check(motet_system_declare_class(system, "signups", signup, NULL, &signups));
+    check(motet_system_host(system, "signups", signups, NULL));
+    motet_request_t *request = motet_request_new(system, "signups.register", "ada");
+    check(motet_request_wait(request, NULL));
+    motet_request_free(request);
+    print_status(system, "ada", "new"); /* the task waits, because no node serves it yet */
+
+    check(motet_props_set(mailers, "tasks", "10"));
+    check(motet_system_spawn(system, mailers, "mailers", NULL, 0, NULL));
+    print_status(system, "ada", "mailing");
+    motet_props_free(signups);
+    motet_props_free(mailers);
+    check(motet_system_close(system, 10000));
+    motet_system_free(system);
+}
