@@ -92,7 +92,7 @@
 %include <motet/map.h>
 %include <motet/topic.h>
 %include <motet/load.h>
-%include <motet/dispatcher.h>
+%include <motet/binding/polled.h>
 %include <motet/binding/dispatcher.h>
 %include <motet/binding/direct.h>
 %include <motet/binding/meter.h>

@@ -16,7 +16,7 @@ const maxBatch = 1024
 // spareBatches is the number of batches that are kept for reuse.
 const spareBatches = 4
 
-// delivery is one record of a batch, motet_delivery_t of motet/dispatcher.h, in the memory of the batch.
+// delivery is one record of a batch, motet_delivery_t of motet/binding/polled.h, in the memory of the batch.
 type delivery struct {
 	kind        int32
 	number      int32

@@ -2,8 +2,8 @@
 // Knows: the types of the engine. Must never know: policy.
 #pragma once
 
+#include <motet/binding/polled.h>
 #include <motet/codec.h>
-#include <motet/dispatcher.h>
 
 #include <algorithm>
 #include <memory>

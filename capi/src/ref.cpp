@@ -7,6 +7,7 @@
 #include "capi/src/gate.h"
 #include "capi/src/objects.h"
 #include "capi/src/send.h"
+#include "capi/src/step.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/mailbox/local_writable.h"
 #include "core/local/actor/monitor/meter.h"
@@ -92,6 +93,9 @@ int32_t motet_ref_tell(const motet_ref_t *target, const motet_ref_t *sender, mot
 
 int32_t motet_ref_reply(const motet_ref_t *self, const motet_ref_t *asker, motet_type_t type, const uint8_t *data,
                         size_t size, const uint8_t *trace, size_t trace_size) {
+    if (self != nullptr && !inherited(self) && to_durable(self) != nullptr) [[unlikely]] {
+        return motet_step_reply(self, MOTET_STEP_CURRENT, asker, type, data, size, trace, trace_size);
+    }
     return replied(
         send_checked(self, type, data, size, trace, trace_size, [&](motet::Bytes payload, const auto &context) {
             return reply_through_gate(*to_ref(self), to_ref(asker), type, payload, context);

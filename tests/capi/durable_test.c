@@ -393,6 +393,7 @@ static void holding(const world_t *world) {
     CHECK_CODE(MOTET_OK, motet_testkit_store_away(world->kit, 1));
     save_first(world, runner.actor);
     CHECK_CODE(MOTET_OK, motet_step_tell(runner.actor, NOW, probe, NULL, world->word, TEXT("1"), NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_reply(runner.actor, probe, world->word, TEXT("reply"), NULL, 0));
     CHECK_CODE(MOTET_OK, motet_step_reply(runner.actor, NOW, NULL, world->word, TEXT("x"), NULL, 0));
     CHECK_OK(motet_step_publish(runner.actor, NOW, world->system, world->other, TEXT("2"), NULL, 0));
     complete(&runner, 1, MOTET_OK);
@@ -409,6 +410,7 @@ static void holding(const world_t *world) {
 
     CHECK_CODE(MOTET_OK, motet_testkit_store_away(world->kit, 0));
     expect(world, world->word, "1");
+    expect(world, world->word, "reply");
     expect(world, world->other, "2");
     expect(world, world->word, "3");
     expect(world, world->word, "4");

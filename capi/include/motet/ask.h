@@ -27,7 +27,7 @@
  *
  * Threads: every function that takes no context may be called from any thread. Only one thread may free a future or
  * pass it to a function that takes it. A thread that waits for the reply of another node receives the messages of all
- * nodes meanwhile, in place of the engine's thread, and so does one in motet_dispatcher_poll(). It may then call the
+ * nodes meanwhile, in place of the engine's thread, and so does one that polls for a binding. It may then call the
  * motet_reply_fn of other futures. So do not wait while you hold a lock that such a function needs.
  */
 #ifndef MOTET_ASK_H

@@ -174,7 +174,8 @@ MOTET_API int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const 
                                   MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_NULLABLE const uint8_t *trace,
                                   size_t trace_size);
 
-/* Does the same for motet_ref_reply(). Any result but MOTET_OK drops the step. Since 0.1. */
+/* Does the same for a reply to the sender of a message, which is NULL if it had none. Any result but MOTET_OK drops the
+ * step. Since 0.1. */
 MOTET_API int32_t motet_step_reply(const motet_ref_t *actor, int64_t step, MOTET_NULLABLE const motet_ref_t *asker,
                                    motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
                                    MOTET_NULLABLE const uint8_t *trace, size_t trace_size);

@@ -35,7 +35,7 @@
  *   distribution of work         router.h, call.h
  *   state in a store             durable.h, rows.h, task.h
  *   operation                    shutdown.h, log.h, trace.h, dead_letters.h, remoting.h, control.h, keys.h
- *   embedding, and tools         event_loop.h, dispatcher.h, codec.h, wire.h, version.h
+ *   embedding, and tools         event_loop.h, codec.h, wire.h, version.h
  *   tests                        testkit.h
  *   bindings of other languages  binding/binding.h, which has no promise of compatibility
  */
@@ -53,7 +53,6 @@
 #include <motet/control.h>
 #include <motet/dead_letters.h>
 #include <motet/discovery.h>
-#include <motet/dispatcher.h>
 #include <motet/durable.h>
 #include <motet/entity.h>
 #include <motet/error.h>

@@ -67,12 +67,6 @@ MOTET_API int32_t motet_ref_tell(const motet_ref_t *target, MOTET_NULLABLE const
                                  MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_NULLABLE const uint8_t *trace,
                                  size_t trace_size);
 
-/* Replies to a message, as motet_context_reply() does, but for actors of a polled dispatcher (motet/dispatcher.h).
- * self: the actor that replies. asker: the sender of the message; NULL if it had none. Since 0.1. */
-MOTET_API int32_t motet_ref_reply(const motet_ref_t *self, MOTET_NULLABLE const motet_ref_t *asker, motet_type_t type,
-                                  MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_NULLABLE const uint8_t *trace,
-                                  size_t trace_size);
-
 /* Waits until the target can accept a message with a payload of size bytes. An actor of this node needs free space in
  * its mailbox. An actor of another node needs free space in the queue to that node.
  *

@@ -104,7 +104,6 @@
  *
  * - The properties supervision.* of the props apply to the routees of a pool. By default, only the routee that failed
  *   is restarted. If it escalates the failure, the router restarts with new routees.
- * - Routees of a polled dispatcher each have their own number: see motet_props_new_polled().
  * - A broadcast-group may have no paths. Then actors join it with MOTET_TYPE_ADD_ROUTEE. While it is empty, its
  *   messages are dropped and are not dead letters.
  * - The router chooses the routee on the thread of the sender. Routees see the original sender, except with

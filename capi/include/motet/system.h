@@ -65,10 +65,6 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_start(MOTET_NUL
  * Further calls join the first one. If a later call has less time left, its time applies. In a handler or a shutdown
  * task the call only starts the close, and returns at once.
  *
- * Polled dispatchers: the close wakes every thread that polls. Their actors stop only while a thread polls. If the
- * thread that polls is the one that closes, call motet_dispatcher_close() before. Otherwise the close waits for these
- * actors until its time is over.
- *
  * Errors: INVALID (a negative time), TIMEOUT, FORKED, and the error of a failed phase whose setting "recover" is off.
  * Since 0.1.
  */
@@ -146,8 +142,7 @@ motet_system_resolve(motet_system_t *system, const char *path, int64_t timeout_m
  *
  *   "default", "blocking", "internal"  a dispatcher of the engine
  *   "pinned"                           the longest value of all threads of pinned actors
- *   "polled"                           for how long no thread has polled a polled dispatcher (motet/dispatcher.h) that
- *                                      has work
+ *   "polled"                           for how long Python, Java or Go has not polled for work that waits
  *   another name                       a dispatcher from the configuration
  *
  * Errors: INVALID, NOT_FOUND (the dispatcher has run no actor yet, or there is no pinned actor), CLOSED, FORKED. Since

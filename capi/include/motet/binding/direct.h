@@ -2,8 +2,8 @@
  * bindings for Python, Java and Go are built on this. Programs in C and C++ do not need it.
  *
  * The language keeps these messages in a direct mailbox, and runs their handlers without a call of the engine. All
- * other messages still arrive as deliveries (motet/dispatcher.h). docs/internals/direct-messages.md explains how the
- * language merges both, so that messages stay in order.
+ * other messages still arrive as deliveries (motet/binding/polled.h). docs/internals/direct-messages.md explains how
+ * the language merges both, so that messages stay in order.
  *
  * Threads: all functions may be called from any thread.
  */

@@ -1,14 +1,14 @@
-/* The polled dispatcher for a binding. motet/dispatcher.h is enough to run actors in an event loop. A binding also
+/* The rest of the polled dispatcher. motet/binding/polled.h is enough to run actors, but a binding also
  * offers everything else that a handler in C can do: stash, timers, streams, and requests of the engine. The engine
  * never calls another language, so each function with a context or a callback has a form with deliveries here.
  *
- * Threads: as in motet/dispatcher.h.
+ * Threads: as in motet/binding/polled.h.
  */
 #ifndef MOTET_BINDING_DISPATCHER_H
 #define MOTET_BINDING_DISPATCHER_H
 
+#include <motet/binding/polled.h>
 #include <motet/discovery.h>
-#include <motet/dispatcher.h>
 #include <motet/shutdown.h>
 
 #ifdef __cplusplus

@@ -55,7 +55,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // Returns the living actor with a number; nullptr if there is none.
     Ptr<Cell> find(uint64_t actor) const;
 
-    // See motet/dispatcher.h and motet/binding/dispatcher.h.
+    // See motet/binding/polled.h and motet/binding/dispatcher.h.
     int64_t poll(Batch &batch, int64_t max, Nanos timeout) noexcept;
     int64_t await(Batch &batch, uint64_t correlation, Nanos timeout);
     Result<bool> complete(uint64_t actor, int64_t handled, Code code, std::string text);  // true: the turn is delegated

@@ -33,7 +33,7 @@ class PolledReplies final : public Runnable {
     // Runnable
     bool run(int) override { return false; }
 
-    // See motet/dispatcher.h.
+    // See motet/binding/polled.h.
     Code ask(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, const AskOptions &options,
              const TraceContext &trace);
     Code stream(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, AskOptions options,

@@ -1,5 +1,5 @@
-/* Polled dispatcher: runs actors on threads of the program. Use it if a program has its own event loop
- * (docs/event-loops.md). The bindings for Python, Java and Go add motet/binding/dispatcher.h.
+/* Polled dispatcher: runs actors on the threads of another language. motet/binding/dispatcher.h adds the rest of what a
+ * binding needs. A program in C or C++ with its own loop uses motet/event_loop.h instead.
  *
  * The engine never calls the program here. It queues work for these actors. The program polls a batch of deliveries,
  * handles them, and reports the results:
@@ -29,11 +29,14 @@
  * To complete all actors of a batch, call motet_batch_complete(). To complete a single one, call
  * motet_dispatcher_complete(). An asynchronous handler can do this long after the batch was filled again.
  *
+ * motet_system_close() wakes every thread that polls, and the actors stop only while a thread polls. So if that thread
+ * is the one that closes, call motet_dispatcher_close() before.
+ *
  * Threads: a dispatcher may be used from any thread, and several threads may poll it. Use a batch in one thread at a
  * time.
  */
-#ifndef MOTET_DISPATCHER_H
-#define MOTET_DISPATCHER_H
+#ifndef MOTET_BINDING_POLLED_H
+#define MOTET_BINDING_POLLED_H
 
 #include <motet/call.h>
 #include <motet/payload.h>
@@ -45,7 +48,7 @@ extern "C" {
 typedef struct motet_dispatcher motet_dispatcher_t;
 typedef struct motet_batch motet_batch_t;
 
-/* The kind of a delivery. Ignore all other numbers: they are for the bindings of other languages.
+/* The kind of a delivery. motet/binding/dispatcher.h has further ones.
  *
  *   MESSAGE  a message or signal for an actor. type is the type of the message
  *   REPLY    the reply to motet_dispatcher_ask(). correlation is the number of the ask
@@ -55,7 +58,7 @@ typedef struct motet_batch motet_batch_t;
 #define MOTET_DELIVERY_REPLY 2
 #define MOTET_DELIVERY_FAILURE 3
 
-/* The flags of a MESSAGE. Only bindings need them (motet/binding/binding.h).
+/* The flags of a MESSAGE.
  *
  *   ASK      its sender is a call (motet/call.h). Call motet_call_begin() before you handle it
  *   STREAM   the caller reads a stream
@@ -133,6 +136,12 @@ MOTET_API int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint
  *
  * Returns MOTET_OK, or NOT_FOUND if the actor has no such delivery. Since 0.1. */
 MOTET_API int32_t motet_dispatcher_fail_batch(motet_dispatcher_t *dispatcher, uint64_t actor, int32_t first);
+
+/* Replies to a message, as motet_context_reply() does. The reply of a durable actor waits for its open step.
+ * self: the actor that replies. asker: the sender of the message; NULL if it had none. Since 0.1. */
+MOTET_API int32_t motet_ref_reply(const motet_ref_t *self, MOTET_NULLABLE const motet_ref_t *asker, motet_type_t type,
+                                  MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_NULLABLE const uint8_t *trace,
+                                  size_t trace_size);
 
 /* Sends a message as motet_ref_ask() does. The reply is a delivery of this dispatcher with this correlation number.
  * within: the call whose deadline and cancellation it inherits, as after motet_call_enter(); NULL: none. Since 0.1. */
