@@ -229,7 +229,7 @@ void add_check(CLI::App &command, CheckOptions &options) {
 
 void add_generate(CLI::App *command, GenerateOptions &options) {
     CLI::Option *language = add_option(command, "--generate", "LANGUAGE", options.language,
-                                       "instead, print classes for the types: in cpp, go, java or python")
+                                       "instead, print classes for the types: in c, cpp, go, java or python")
                                 ->excludes("--check");
     add_option(command, "FILE", "", options.files, "for --generate: files with types, instead of a node")
         ->needs(language);

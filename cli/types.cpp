@@ -50,10 +50,14 @@ void mark_tasks(generate::Model &model, const std::string &name) {
 }  // namespace
 
 ExitCode generate_types(const GenerateOptions &options, ControlOptions control) {
-    const std::map<std::string, const generate::Language *> languages = {
-        {"cpp", &generate::kCpp}, {"go", &generate::kGo}, {"java", &generate::kJava}, {"python", &generate::kPython}};
+    const std::map<std::string, const generate::Language *> languages = {{"c", &generate::kC},
+                                                                         {"cpp", &generate::kCpp},
+                                                                         {"go", &generate::kGo},
+                                                                         {"java", &generate::kJava},
+                                                                         {"python", &generate::kPython}};
     if (!languages.contains(options.language)) {
-        throw UsageError("--generate: expected cpp, go, java or python, and not " + quote_argument(options.language));
+        throw UsageError("--generate: expected c, cpp, go, java or python, and not " +
+                         quote_argument(options.language));
     }
     std::map<std::string, std::string> files;
     for (const std::string &file : options.files) {

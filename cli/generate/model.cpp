@@ -223,11 +223,15 @@ class ModelMaker {
     // A caller never sends a row, but it needs the types in its value to follow the collection.
     void add_value_of_rows(const Json &schema) {
         const std::string collection = after_last_dot(before_last_dot(schema["name"]));
-        resolve(nearest((*fields_of(schema))[0]["type"]), {&schema, {}, class_name(class_with_rows(schema))},
-                collection + "_row");
+        Type value = resolve(nearest((*fields_of(schema))[0]["type"]),
+                             {&schema, {}, class_name(class_with_rows(schema))}, collection + "_row");
+        const auto of = std::ranges::find(model_.classes, class_with_rows(schema), &Class::hosted_as);
+        if (of != model_.classes.end()) {
+            of->collections.push_back({collection, {}, std::move(value), {}});
+        }
     }
 
-    // A program in C writes its schemas by hand, and some languages allow any letter in the name of a method.
+    // A program can write its schemas by hand, and some languages allow any letter in the name of a method.
     static const char *obstacle_to_method(const Json &call, const Json *reply, const std::string &name) {
         const std::string type = call["name"], identifier = styled(name, Style::pascal);
         if (type.find('.') == type.npos || folded(identifier) != after_last_dot(type)) {

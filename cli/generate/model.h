@@ -58,6 +58,7 @@ struct Class {
     std::string hosted_as;  // its declared name, with which the names of its message types begin
     std::vector<Method> methods;
     bool serves_tasks = false;  // otherwise it is an entity; the schemas do not say which
+    std::vector<Field> collections = {};  // each with the type of its rows
 };
 
 // An enum or a union.
@@ -85,7 +86,7 @@ struct Language {
     // Returns the source file. name: that of its package, namespace or class.
     std::string (*write)(const Model &model, const std::string &name);
 };
-extern const Language kCpp, kGo, kJava, kPython;
+extern const Language kC, kCpp, kGo, kJava, kPython;
 
 // REQUIRES: the engine accepts each schema, and their names differ.
 Model make_model(const std::vector<Json> &schemas, const Language &language);

@@ -2,6 +2,7 @@
 if(NOT MOTET_SANITIZE)
     add_test(NAME cli COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/cli_test.py $<TARGET_FILE:motet-command>)
     add_test(NAME cli/console COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/console_test.py $<TARGET_FILE:motet-command>)
+    add_test(NAME cli/generate/c COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_c_test.py ${PROJECT_BINARY_DIR})
     set_tests_properties(cli cli/console PROPERTIES TIMEOUT 600 COST 60)
 endif()
 if(MOTET_BINDINGS)

@@ -44,7 +44,7 @@ class Usage(Scratch):
             (["ask", "orders", "pay"], "expected an entity such as orders/4711"),
             (["node", "--set", "nonsense"], "KEY=VALUE"),
             (["status", "--events"], "--events"),
-            (["types", "--generate", "rust", "f"], "cpp, go, java or python"),
+            (["types", "--generate", "rust", "f"], "c, cpp, go, java or python"),
             (["types", "f"], "--generate"),
             (["ask", "rooms/a"], "METHOD is required"),
         ):
