@@ -184,13 +184,13 @@ enum motet_constants {
     MOTET_METER_WORDS = 320,
     MOTET_METER_WAITING = (-1),
     MOTET_METER_BACKLOG_INTERVAL = 64,
+    MOTET_STEP_CURRENT = 0,
     MOTET_LOG_DEBUG = 0,
     MOTET_LOG_INFO = 1,
     MOTET_LOG_WARNING = 2,
     MOTET_LOG_ERROR = 3,
     MOTET_INITIAL_STATE_AS_SNAPSHOT = 1,
     MOTET_INITIAL_STATE_AS_EVENTS = 2,
-    MOTET_STEP_CURRENT = 0,
     MOTET_ROWS_MAX_READ = 10000,
     MOTET_TRACE_SIZE = 26,
     MOTET_TRACEPARENT_SIZE = 55,
@@ -419,6 +419,26 @@ motet_error_t *motet_json_to_msgpack(const uint8_t *data, size_t size, motet_byt
 const uint8_t *motet_bytes_data(const motet_bytes_t *bytes);
 size_t motet_bytes_size(const motet_bytes_t *bytes);
 void motet_bytes_free(motet_bytes_t *bytes);
+int64_t motet_step_number(const motet_ref_t *actor);
+motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t step);
+motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step, motet_bytes_t **out);
+int32_t motet_step_must_load(const motet_ref_t *actor, int64_t step);
+int32_t motet_step_must_save(const motet_ref_t *actor, int64_t step);
+motet_error_t *motet_step_reject_state(const motet_ref_t *actor, int64_t step, const char *reason);
+motet_error_t *motet_step_save(const motet_ref_t *actor, int64_t step, motet_type_t type, const uint8_t *data, size_t size);
+motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
+motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_remind(const motet_ref_t *actor, int64_t step, const char *name, const char *schedule, motet_type_t type, const uint8_t *data, size_t size);
+motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step, const char *name);
+const char *motet_step_message_id(const motet_ref_t *actor, int64_t step);
+int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step);
+void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason);
+int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int32_t motet_step_reply(const motet_ref_t *actor, int64_t step, const motet_ref_t *asker, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_publish(const motet_ref_t *actor, int64_t step, motet_system_t *system, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, motet_ref_t **out);
+motet_error_t *motet_step_post_call(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, motet_type_t done_type, const uint8_t *done, size_t done_size, motet_type_t failed_type, const uint8_t *failed, size_t failed_size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_start_task(const motet_ref_t *actor, int64_t step, const char *name, const char *kind, int32_t is_stream, const char *options, motet_type_t type, const uint8_t *data, size_t size, motet_type_t done_type, const uint8_t *done, size_t done_size, motet_type_t failed_type, const uint8_t *failed, size_t failed_size, const uint8_t *trace, size_t trace_size);
 typedef struct motet_log motet_log_t;
 typedef struct motet_log_line motet_log_line_t;
 motet_log_t *motet_log_new(void);
@@ -489,25 +509,6 @@ uint64_t motet_dead_letters_total(const motet_dead_letters_t *letters, int32_t c
 int64_t motet_dead_letters_count(const motet_dead_letters_t *letters);
 int64_t motet_dead_letters_body(const motet_dead_letters_t *letters, int64_t index, uint8_t *buffer, size_t capacity);
 void motet_dead_letters_free(motet_dead_letters_t *letters);
-int64_t motet_step_number(const motet_ref_t *actor);
-motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t step);
-motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step, motet_bytes_t **out);
-int32_t motet_step_must_load(const motet_ref_t *actor, int64_t step);
-int32_t motet_step_must_save(const motet_ref_t *actor, int64_t step);
-motet_error_t *motet_step_reject_state(const motet_ref_t *actor, int64_t step, const char *reason);
-motet_error_t *motet_step_save(const motet_ref_t *actor, int64_t step, motet_type_t type, const uint8_t *data, size_t size);
-motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
-motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-motet_error_t *motet_step_post_call(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, motet_type_t done_type, const uint8_t *done, size_t done_size, motet_type_t failed_type, const uint8_t *failed, size_t failed_size, const uint8_t *trace, size_t trace_size);
-motet_error_t *motet_step_remind(const motet_ref_t *actor, int64_t step, const char *name, const char *schedule, motet_type_t type, const uint8_t *data, size_t size);
-motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step, const char *name);
-const char *motet_step_message_id(const motet_ref_t *actor, int64_t step);
-int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step);
-void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason);
-int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-int32_t motet_step_reply(const motet_ref_t *actor, int64_t step, const motet_ref_t *asker, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-motet_error_t *motet_step_publish(const motet_ref_t *actor, int64_t step, motet_system_t *system, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, motet_ref_t **out);
 motet_error_t *motet_system_host(motet_system_t *system, const char *name, const motet_props_t *props, motet_ref_t **out);
 motet_error_t *motet_system_entity(motet_system_t *system, const char *name, const uint8_t *data, size_t size, motet_ref_t **out);
 motet_error_t *motet_event_loop_add(motet_system_t *system, const char *name, int32_t *fd);
@@ -522,7 +523,6 @@ motet_error_t *motet_step_delete_row(const motet_ref_t *actor, int64_t step, con
 motet_error_t *motet_step_clear_rows(const motet_ref_t *actor, int64_t step, const char *collection, int64_t through);
 motet_error_t *motet_step_get_row(const motet_ref_t *actor, int64_t step, const char *collection, const char *id, motet_ref_t **out);
 motet_error_t *motet_step_read_rows(const motet_ref_t *actor, int64_t step, const char *collection, const char *after, const char *before, int32_t limit, motet_ref_t **out);
-motet_error_t *motet_step_start_task(const motet_ref_t *actor, int64_t step, const char *name, const char *kind, const char *retry_of, int32_t is_stream, int32_t attempts, int64_t delay_ms, int64_t timeout_ms, motet_type_t type, const uint8_t *data, size_t size, motet_type_t done_type, const uint8_t *done, size_t done_size, motet_type_t failed_type, const uint8_t *failed, size_t failed_size, const uint8_t *trace, size_t trace_size);
 motet_error_t *motet_step_cancel_task(const motet_ref_t *actor, int64_t step, const char *name);
 const char *motet_step_task_id(const motet_ref_t *actor, int64_t step, const char *name);
 motet_error_t *motet_step_task_progress(const motet_ref_t *actor, int64_t step, const char *name, motet_ref_t **out);

@@ -88,6 +88,7 @@
 %include <motet/durable.h>
 %include <motet/rows.h>
 %include <motet/task.h>
+%include <motet/binding/step.h>
 %include <motet/router.h>
 %include <motet/map.h>
 %include <motet/topic.h>

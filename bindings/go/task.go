@@ -3,6 +3,7 @@ package motet
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -68,9 +69,11 @@ func (c *Context) StartTask(name string, task TaskCall, options ...TaskOption) (
 			if task.call.method.send != nil {
 				isStream = 1
 			}
+			lines := fmt.Sprintf("attempts=%d\ndelay=%dms\ntimeout=%dms\nretry-of=%s", plan.Attempts, signedMilliseconds(plan.Delay),
+				signedMilliseconds(plan.Timeout), plan.RetryOf)
 			err := callWithText("the name or id of a task", name+plan.RetryOf, func() uintptr {
-				return raw.Step_start_task(actor, step, name, task.kind, plan.RetryOf, isStream, plan.Attempts, signedMilliseconds(plan.Delay),
-					signedMilliseconds(plan.Timeout), numbers[0], data[0], numbers[1], data[1], numbers[2], data[2], c.trace.bytes())
+				return raw.Step_start_task(actor, step, name, task.kind, isStream, lines,
+					numbers[0], data[0], numbers[1], data[1], numbers[2], data[2], c.trace.bytes())
 			})
 			if err == nil {
 				id = raw.Step_task_id(actor, step, name)

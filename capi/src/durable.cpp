@@ -1,3 +1,4 @@
+#include <motet/binding/step.h>
 #include <motet/durable.h>
 
 #include "capi/src/send.h"

@@ -1,24 +1,28 @@
+#include <motet/binding/step.h>
 #include <motet/task.h>
 
 #include "capi/src/send.h"
 #include "capi/src/step.h"
+#include "core/classes/task_options.h"
 
 using namespace motet::capi;
 
 motet_error_t *motet_step_start_task(const motet_ref_t *actor, int64_t step, const char *name, const char *kind,
-                                     const char *retry_of, int32_t is_stream, int32_t attempts, int64_t delay_ms,
-                                     int64_t timeout_ms, motet_type_t type, const uint8_t *data, size_t size,
-                                     motet_type_t done_type, const uint8_t *done, size_t done_size,
+                                     int32_t is_stream, const char *options, motet_type_t type, const uint8_t *data,
+                                     size_t size, motet_type_t done_type, const uint8_t *done, size_t done_size,
                                      motet_type_t failed_type, const uint8_t *failed, size_t failed_size,
                                      const uint8_t *trace, size_t trace_size) {
     const char *missing = name == nullptr                     ? "name"
                           : kind == nullptr                   ? "kind"
-                          : retry_of == nullptr               ? "retry_of"
+                          : options == nullptr                ? "options"
                           : missing_data(done, done_size)     ? "done"
                           : missing_data(failed, failed_size) ? "failed"
                                                               : missing_data(data, size);
     return in_step(actor, step, missing, [&](const StepRef &own) {
-        const StepRef::TaskStart start{name, kind, retry_of, is_stream != 0, attempts, delay_ms, timeout_ms};
+        StepRef::TaskStart start{name, kind, {}, is_stream != 0};
+        if (motet::Status set = motet::classes::set_task_options(start, options); !set.ok()) {
+            return set;
+        }
         const StepRef::Callbacks callbacks{{done_type, to_bytes(done, done_size)},
                                            {failed_type, to_bytes(failed, failed_size)}};
         return is_trace(trace, trace_size)

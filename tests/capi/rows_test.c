@@ -191,8 +191,8 @@ static void read_progress(const world_t *world, const motet_ref_t *self) {
 }
 
 static void start_answer(const world_t *world, const motet_ref_t *self) {
-    CHECK_OK(motet_step_start_task(self, NOW, "answer", "models", "", 1, 0, 0, 0, world->other, (const uint8_t *)"\x80",
-                                   1, 0, NULL, 0, 0, NULL, 0, NULL, 0));
+    CHECK_OK(motet_step_start_task(self, NOW, "answer", "models", 1, "", world->other, (const uint8_t *)"\x80", 1, 0,
+                                   NULL, 0, 0, NULL, 0, NULL, 0));
 }
 
 static void reporting(const world_t *world) {

@@ -11,8 +11,10 @@ static char started[64];
 
 static motet_error_t *start(const world_t *world, const motet_ref_t *self, const char *name, const char *retry_of,
                             int64_t timeout_ms, const char *data) {
-    return motet_step_start_task(self, NOW, name, "mail", retry_of, 0, 1, 0, timeout_ms, world->word, TEXT(data),
-                                 world->other, TEXT("done"), world->other, TEXT("failed"), NULL, 0);
+    char options[100];
+    snprintf(options, sizeof options, "attempts=1\ntimeout=%dms\nretry-of=%s", (int)timeout_ms, retry_of);
+    return motet_step_start_task(self, NOW, name, "mail", 0, options, world->word, TEXT(data), world->other,
+                                 TEXT("done"), world->other, TEXT("failed"), NULL, 0);
 }
 
 /* A Word says what to do. The calls that get an outcome go to the probe. */

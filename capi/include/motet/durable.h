@@ -102,23 +102,6 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_post(const motet_
                                                                     MOTET_NULLABLE const uint8_t *trace,
                                                                     size_t trace_size);
 
-/* Posts a call of a method (docs/methods.md), as motet_step_post() does. Instead of the reply, the actor gets one of
- * two calls of its own methods as a post: done after a success, and failed if the call was refused, parked or
- * discarded. After failed, the call can never run. The type 0 stands for none; a failure is then logged.
- *
- * The engine adds the entry "outcome" to the map of that call, unless its schema has no such parameter. For done, it is
- * the result. For failed, it is a map with "code" and "error", as in a motet.Failure.
- *
- * Errors: those of motet_step_post(), TOO_LARGE if done or failed has more than 16 KiB, and TYPE_MISMATCH if its
- * outcome is declared with another type. Since 0.1.
- */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_step_post_call(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type,
-                     MOTET_NULLABLE const uint8_t *data, size_t size, motet_type_t done_type,
-                     MOTET_NULLABLE const uint8_t *done, size_t done_size, motet_type_t failed_type,
-                     MOTET_NULLABLE const uint8_t *failed, size_t failed_size, MOTET_NULLABLE const uint8_t *trace,
-                     size_t trace_size);
-
 /* Stores a message that the actor gets later, also if all nodes were down at that time. It replaces a reminder with the
  * same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time stays as it was. The schedules:
  *

@@ -16,6 +16,7 @@
 #include <motet/duration.hpp>
 #include <motet/exception.hpp>
 #include <motet/invocation.hpp>
+#include <motet/method.h>
 #include <motet/row.hpp>
 #include <motet/stored_fields.hpp>
 #include <motet/system.hpp>
@@ -286,11 +287,9 @@ class Context {
         const auto &[done, failed] = options;
         expect_own(done, "done");
         expect_own(failed, "failed");
-        const Trace current = trace();
-        detail::check(motet_step_post_call(motet_context_self(context_), MOTET_STEP_CURRENT, posted.target.get(),
-                                           posted.type, posted.data(), posted.payload.size(), done.type, done.data(),
-                                           done.payload.size(), failed.type, failed.data(), failed.payload.size(),
-                                           current.data(), current.size()));
+        motet_request_t *request = new_request(posted.name, detail::as_bytes(posted.payload), done, failed);
+        motet_request_target(request, posted.target.get());
+        check_added(motet_context_post(context_, request));
     }
 
     // Starts a task when this step is committed (motet/task_call.hpp), and returns its id. It replaces a task with the
@@ -300,18 +299,21 @@ class Context {
         const detail::PostedCall &done = options.done, &failed = options.failed;
         expect_own(done, "done");
         expect_own(failed, "failed");
-        const motet_ref_t *actor = motet_context_self(context_);
-        const Trace current = trace();
-        const Bytes payload = detail::as_bytes(task.payload_);
         or_drop_step([&] {
-            const motet_type_t type = detail::check_number(task.type_(motet_context_system(context_)), name.c_str());
-            detail::check(motet_step_start_task(
-                actor, MOTET_STEP_CURRENT, detail::to_text(name), task.kind_.c_str(), detail::to_text(options.retry_of),
-                task.is_stream_ ? 1 : 0, options.attempts, options.delay.milliseconds(), options.timeout.milliseconds(),
-                type, payload.data(), payload.size(), done.type, done.data(), done.payload.size(), failed.type,
-                failed.data(), failed.payload.size(), current.data(), current.size()));
+            motet_system_t *own = motet_context_system(context_);
+            const char *method = motet_system_type_name(own, detail::check_number(task.type_(own), name.c_str()));
+            const char *text = detail::to_text(name), *retry_of = detail::to_text(options.retry_of);
+            const std::string attempts = std::to_string(options.attempts);
+            const std::string delay = std::to_string(options.delay.milliseconds()) + "ms";
+            const std::string timeout = std::to_string(options.timeout.milliseconds()) + "ms";
+            motet_request_t *request = new_request(method, detail::as_bytes(task.payload_), done, failed);
+            motet_request_set(request, "attempts", attempts.c_str());
+            motet_request_set(request, "delay", delay.c_str());
+            motet_request_set(request, "timeout", timeout.c_str());
+            motet_request_set(request, "retry-of", retry_of);
+            check_added(motet_context_start(context_, text, request));
         });
-        return motet_step_task_id(actor, MOTET_STEP_CURRENT, name.c_str());
+        return motet_step_task_id(motet_context_self(context_), MOTET_STEP_CURRENT, name.c_str());
     }
 
     // Cancels a task, if there is one. The call() of its method is canceled, and neither done nor failed runs after
@@ -393,6 +395,26 @@ class Context {
         if (own.type != 0 && own.target != self()) {
             reject(Code::invalid, what + (" is a call of " + own.target.path()) +
                                       ", but must be one of this actor; use context().self<Class>()");
+        }
+    }
+
+    motet_request_t *new_request(const char *method, Bytes payload, const detail::PostedCall &done,
+                                 const detail::PostedCall &failed) noexcept {
+        motet_request_t *request = motet_request_new(motet_context_system(context_), method, nullptr);
+        motet_value_set_msgpack(motet_request_arguments(request), payload.data(), payload.size());
+        if (done.type != 0) {
+            motet_value_set_msgpack(motet_request_done(request, done.name), done.data(), done.payload.size());
+        }
+        if (failed.type != 0) {
+            motet_value_set_msgpack(motet_request_failed(request, failed.name), failed.data(), failed.payload.size());
+        }
+        return request;
+    }
+
+    template <class = void> void check_added(std::int32_t code) const {
+        if (code != MOTET_OK) {
+            throw Error(static_cast<Code>(code),
+                        context_ == nullptr ? "no handler is running" : motet_context_error(context_));
         }
     }
 

@@ -58,9 +58,7 @@ class [[nodiscard]] TaskCall {
 
     TaskCall() = default;
 
-    std::string kind_;
     motet_type_t (*type_)(motet_system_t *) = nullptr;
-    bool is_stream_ = false;
     std::string payload_;
 };
 
@@ -113,9 +111,7 @@ template <auto method, class... Argument> TaskCall task(Argument &&...arguments)
         using M = detail::Arguments<Class, detail::MethodsOf<Class>::template find<method>()>;
         M message;
         message.assign(std::index_sequence_for<Argument...>(), std::forward<Argument>(arguments)...);
-        made.kind_ = Class::motet_name;
         made.type_ = &detail::type_of<M>;
-        made.is_stream_ = M::motet_is_stream;
         made.payload_ =
             detail::encode_message(message, [](Bytes bytes) { return std::string(detail::as_text(bytes)); });
     }

@@ -1024,35 +1024,6 @@ intgo _wrap_ref_tell_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo
 }
 
 
-intgo _wrap_ref_reply_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
-  motet_type_t arg3 ;
-  uint8_t *arg4 = (uint8_t *) 0 ;
-  size_t arg5 ;
-  uint8_t *arg6 = (uint8_t *) 0 ;
-  size_t arg7 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = *(motet_ref_t **)&_swig_go_1; 
-  arg3 = (motet_type_t)_swig_go_2; 
-  
-  arg4 = (uint8_t *)_swig_go_3.array;
-  arg5 = (size_t)_swig_go_3.len;
-  
-  
-  arg6 = (uint8_t *)_swig_go_4.array;
-  arg7 = (size_t)_swig_go_4.len;
-  
-  
-  result = (int32_t)motet_ref_reply((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
 intgo _wrap_ref_wait_writable_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, long long _swig_go_2) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   size_t arg2 ;
@@ -1947,53 +1918,6 @@ motet_error_t *_wrap_step_post_raw(motet_ref_t *_swig_go_0, long long _swig_go_1
 }
 
 
-motet_error_t *_wrap_step_post_call_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_ref_t *_swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, intgo _swig_go_5, _goslice_ _swig_go_6, intgo _swig_go_7, _goslice_ _swig_go_8, _goslice_ _swig_go_9) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  int64_t arg2 ;
-  motet_ref_t *arg3 = (motet_ref_t *) 0 ;
-  motet_type_t arg4 ;
-  uint8_t *arg5 = (uint8_t *) 0 ;
-  size_t arg6 ;
-  motet_type_t arg7 ;
-  uint8_t *arg8 = (uint8_t *) 0 ;
-  size_t arg9 ;
-  motet_type_t arg10 ;
-  uint8_t *arg11 = (uint8_t *) 0 ;
-  size_t arg12 ;
-  uint8_t *arg13 = (uint8_t *) 0 ;
-  size_t arg14 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  arg3 = *(motet_ref_t **)&_swig_go_2; 
-  arg4 = (motet_type_t)_swig_go_3; 
-  
-  arg5 = (uint8_t *)_swig_go_4.array;
-  arg6 = (size_t)_swig_go_4.len;
-  
-  arg7 = (motet_type_t)_swig_go_5; 
-  
-  arg8 = (uint8_t *)_swig_go_6.array;
-  arg9 = (size_t)_swig_go_6.len;
-  
-  arg10 = (motet_type_t)_swig_go_7; 
-  
-  arg11 = (uint8_t *)_swig_go_8.array;
-  arg12 = (size_t)_swig_go_8.len;
-  
-  
-  arg13 = (uint8_t *)_swig_go_9.array;
-  arg14 = (size_t)_swig_go_9.len;
-  
-  
-  result = (motet_error_t *)motet_step_post_call((struct motet_ref const *)arg1,arg2,(struct motet_ref const *)arg3,arg4,(unsigned char const *)arg5,arg6,arg7,(unsigned char const *)arg8,arg9,arg10,(unsigned char const *)arg11,arg12,(unsigned char const *)arg13,arg14);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
 motet_error_t *_wrap_step_remind_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, intgo _swig_go_4, _goslice_ _swig_go_5) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int64_t arg2 ;
@@ -2431,82 +2355,6 @@ motet_error_t *_wrap_step_read_rows_raw(motet_ref_t *_swig_go_0, long long _swig
 }
 
 
-motet_error_t *_wrap_step_start_task_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, _gostring_ _swig_go_4, intgo _swig_go_5, intgo _swig_go_6, long long _swig_go_7, long long _swig_go_8, intgo _swig_go_9, _goslice_ _swig_go_10, intgo _swig_go_11, _goslice_ _swig_go_12, intgo _swig_go_13, _goslice_ _swig_go_14, _goslice_ _swig_go_15) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  int64_t arg2 ;
-  char *arg3 = (char *) 0 ;
-  char *arg4 = (char *) 0 ;
-  char *arg5 = (char *) 0 ;
-  int32_t arg6 ;
-  int32_t arg7 ;
-  int64_t arg8 ;
-  int64_t arg9 ;
-  motet_type_t arg10 ;
-  uint8_t *arg11 = (uint8_t *) 0 ;
-  size_t arg12 ;
-  motet_type_t arg13 ;
-  uint8_t *arg14 = (uint8_t *) 0 ;
-  size_t arg15 ;
-  motet_type_t arg16 ;
-  uint8_t *arg17 = (uint8_t *) 0 ;
-  size_t arg18 ;
-  uint8_t *arg19 = (uint8_t *) 0 ;
-  size_t arg20 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
-  
-  arg4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
-  arg4[_swig_go_3.n] = '\0';
-  
-  
-  arg5 = (char *)malloc(_swig_go_4.n + 1);
-  memcpy(arg5, _swig_go_4.p, _swig_go_4.n);
-  arg5[_swig_go_4.n] = '\0';
-  
-  arg6 = (int32_t)_swig_go_5; 
-  arg7 = (int32_t)_swig_go_6; 
-  arg8 = (int64_t)_swig_go_7; 
-  arg9 = (int64_t)_swig_go_8; 
-  arg10 = (motet_type_t)_swig_go_9; 
-  
-  arg11 = (uint8_t *)_swig_go_10.array;
-  arg12 = (size_t)_swig_go_10.len;
-  
-  arg13 = (motet_type_t)_swig_go_11; 
-  
-  arg14 = (uint8_t *)_swig_go_12.array;
-  arg15 = (size_t)_swig_go_12.len;
-  
-  arg16 = (motet_type_t)_swig_go_13; 
-  
-  arg17 = (uint8_t *)_swig_go_14.array;
-  arg18 = (size_t)_swig_go_14.len;
-  
-  
-  arg19 = (uint8_t *)_swig_go_15.array;
-  arg20 = (size_t)_swig_go_15.len;
-  
-  
-  result = (motet_error_t *)motet_step_start_task((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6,arg7,arg8,arg9,arg10,(unsigned char const *)arg11,arg12,arg13,(unsigned char const *)arg14,arg15,arg16,(unsigned char const *)arg17,arg18,(unsigned char const *)arg19,arg20);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free(arg3);
-  free(arg4); 
-  free(arg5); 
-  return _swig_go_result;
-}
-
-
 motet_error_t *_wrap_step_cancel_task_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int64_t arg2 ;
@@ -2577,6 +2425,123 @@ motet_error_t *_wrap_step_task_progress_raw(motet_ref_t *_swig_go_0, long long _
   result = (motet_error_t *)motet_step_task_progress((struct motet_ref const *)arg1,arg2,(char const *)arg3,arg4);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   free(arg3);
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_post_call_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_ref_t *_swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, intgo _swig_go_5, _goslice_ _swig_go_6, intgo _swig_go_7, _goslice_ _swig_go_8, _goslice_ _swig_go_9) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  motet_ref_t *arg3 = (motet_ref_t *) 0 ;
+  motet_type_t arg4 ;
+  uint8_t *arg5 = (uint8_t *) 0 ;
+  size_t arg6 ;
+  motet_type_t arg7 ;
+  uint8_t *arg8 = (uint8_t *) 0 ;
+  size_t arg9 ;
+  motet_type_t arg10 ;
+  uint8_t *arg11 = (uint8_t *) 0 ;
+  size_t arg12 ;
+  uint8_t *arg13 = (uint8_t *) 0 ;
+  size_t arg14 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = *(motet_ref_t **)&_swig_go_2; 
+  arg4 = (motet_type_t)_swig_go_3; 
+  
+  arg5 = (uint8_t *)_swig_go_4.array;
+  arg6 = (size_t)_swig_go_4.len;
+  
+  arg7 = (motet_type_t)_swig_go_5; 
+  
+  arg8 = (uint8_t *)_swig_go_6.array;
+  arg9 = (size_t)_swig_go_6.len;
+  
+  arg10 = (motet_type_t)_swig_go_7; 
+  
+  arg11 = (uint8_t *)_swig_go_8.array;
+  arg12 = (size_t)_swig_go_8.len;
+  
+  
+  arg13 = (uint8_t *)_swig_go_9.array;
+  arg14 = (size_t)_swig_go_9.len;
+  
+  
+  result = (motet_error_t *)motet_step_post_call((struct motet_ref const *)arg1,arg2,(struct motet_ref const *)arg3,arg4,(unsigned char const *)arg5,arg6,arg7,(unsigned char const *)arg8,arg9,arg10,(unsigned char const *)arg11,arg12,(unsigned char const *)arg13,arg14);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_start_task_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, intgo _swig_go_4, _gostring_ _swig_go_5, intgo _swig_go_6, _goslice_ _swig_go_7, intgo _swig_go_8, _goslice_ _swig_go_9, intgo _swig_go_10, _goslice_ _swig_go_11, _goslice_ _swig_go_12) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  int32_t arg5 ;
+  char *arg6 = (char *) 0 ;
+  motet_type_t arg7 ;
+  uint8_t *arg8 = (uint8_t *) 0 ;
+  size_t arg9 ;
+  motet_type_t arg10 ;
+  uint8_t *arg11 = (uint8_t *) 0 ;
+  size_t arg12 ;
+  motet_type_t arg13 ;
+  uint8_t *arg14 = (uint8_t *) 0 ;
+  size_t arg15 ;
+  uint8_t *arg16 = (uint8_t *) 0 ;
+  size_t arg17 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  {
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
+    }
+  }
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  arg5 = (int32_t)_swig_go_4; 
+  
+  arg6 = (char *)malloc(_swig_go_5.n + 1);
+  memcpy(arg6, _swig_go_5.p, _swig_go_5.n);
+  arg6[_swig_go_5.n] = '\0';
+  
+  arg7 = (motet_type_t)_swig_go_6; 
+  
+  arg8 = (uint8_t *)_swig_go_7.array;
+  arg9 = (size_t)_swig_go_7.len;
+  
+  arg10 = (motet_type_t)_swig_go_8; 
+  
+  arg11 = (uint8_t *)_swig_go_9.array;
+  arg12 = (size_t)_swig_go_9.len;
+  
+  arg13 = (motet_type_t)_swig_go_10; 
+  
+  arg14 = (uint8_t *)_swig_go_11.array;
+  arg15 = (size_t)_swig_go_11.len;
+  
+  
+  arg16 = (uint8_t *)_swig_go_12.array;
+  arg17 = (size_t)_swig_go_12.len;
+  
+  
+  result = (motet_error_t *)motet_step_start_task((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,arg5,(char const *)arg6,arg7,(unsigned char const *)arg8,arg9,arg10,(unsigned char const *)arg11,arg12,arg13,(unsigned char const *)arg14,arg15,(unsigned char const *)arg16,arg17);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3);
+  free(arg4); 
+  free(arg6); 
   return _swig_go_result;
 }
 
@@ -2736,6 +2701,35 @@ intgo _wrap_dispatcher_fail_batch_raw(motet_dispatcher_t *_swig_go_0, long long 
   arg3 = (int32_t)_swig_go_2; 
   
   result = (int32_t)motet_dispatcher_fail_batch(arg1,arg2,arg3);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_ref_reply_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  motet_type_t arg3 ;
+  uint8_t *arg4 = (uint8_t *) 0 ;
+  size_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (motet_type_t)_swig_go_2; 
+  
+  arg4 = (uint8_t *)_swig_go_3.array;
+  arg5 = (size_t)_swig_go_3.len;
+  
+  
+  arg6 = (uint8_t *)_swig_go_4.array;
+  arg7 = (size_t)_swig_go_4.len;
+  
+  
+  result = (int32_t)motet_ref_reply((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
   _swig_go_result = result; 
   return _swig_go_result;
 }

@@ -11,6 +11,7 @@
 #include <motet/binding/direct.h>
 #include <motet/binding/dispatcher.h>
 #include <motet/binding/meter.h>
+#include <motet/binding/step.h>
 #include <motet/binding/support.h>
 #include <motet/motet.h>
 

@@ -383,8 +383,11 @@ class Context(_native.ContextBase):
                 raise make_error(
                     Code.BAD_VALUE, f"task {name!r} has timeout={timeout} and attempts={attempts}: use None, or above 0"
                 )
-            options = retry_of or "", int(is_stream), attempts or 0, milliseconds(delay, "delay"), limit
-            step.call(_native.step_start_task, name, kind, *options, *messages, node.trace() or self._trace)
+            wait = milliseconds(delay, "delay")
+            options = f"attempts={attempts or 0}\ndelay={wait}ms\ntimeout={limit}ms\nretry-of={retry_of or ''}"
+            step.call(
+                _native.step_start_task, name, kind, int(is_stream), options, *messages, node.trace() or self._trace
+            )
             return step.call(_native.step_task_id, name)
 
     def cancel(self, name: str) -> None:

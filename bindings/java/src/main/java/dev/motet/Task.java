@@ -87,11 +87,9 @@ public final class Task {
                 step.number(),
                 name,
                 methods.name,
-                retryOf,
                 call.method().isStream ? 1 : 0,
-                attempts,
-                delayMillis,
-                timeoutMillis,
+                "attempts=" + attempts + "\ndelay=" + delayMillis + "ms\ntimeout=" + timeoutMillis + "ms\nretry-of="
+                        + retryOf,
                 encoded.type(),
                 encoded.payload(),
                 done.type(),
