@@ -22,9 +22,8 @@ class Chat(motet.Entity, name="chats"):
         await self.stop()
         self.lines.append({"role": "user", "content": text, "status": "whole"})
         answer = motet.task(Model).generate([row.value for row in await self.lines.last(20)])
-        self.context.start(
-            "answer", answer, done=self.answered(motet.OUTCOME), failed=self.stop(), attempts=3
-        )
+        done, failed = self.answered(motet.OUTCOME), self.stop()
+        self.context.start("answer", answer, done=done, failed=failed, attempts=3)
         self.answering = True
 
     async def answered(self, outcome: list[str]) -> None:
