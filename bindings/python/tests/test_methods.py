@@ -665,6 +665,8 @@ def test_a_client_reaches_only_the_open_methods():
             assert await motet.call(ada.deposit(5), timeout=60) == 5
             with pytest.raises(motet.Error, match="not open to clients"):
                 await ada.withdraw(1)
+            with pytest.raises(motet.Error, match="only the attempt of a task"):
+                await motet.untyped(ada).ask(motet.Message("accounts.deposit", {"$task": "own", "amount": 1}))
             assert await ada.deposit(0) == 5
 
     simulate(story)

@@ -9,7 +9,7 @@ namespace motet {
 
 class MethodRules {
   public:
-    // Returns whether a message of this type can run whoever has sent it, so that check() is not needed. It takes no
+    // Returns whether a message of this type can run from any sender, so that check() is not needed. It takes no
     // lock after the first time. of_class: see PropsFields::class_type.
     virtual bool always_runs(TypeId of_class, TypeId type) const = 0;
 

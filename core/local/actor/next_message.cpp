@@ -138,7 +138,7 @@ static void show_skipped(Cell &cell, const Envelope &message) {
     }
 }
 
-// An actor gets the result of its own method if it has told itself the call, as a timer does. Nobody waits for that.
+// An actor gets the result of its own method if it has told itself the call, as a timer does. No caller waits for it.
 static bool admit_call(Cell &cell, const MethodRules &rules, Envelope *message) {
     const TypeId of_class = cell.props().class_type;
     const Status refusal = rules.check(of_class, *message, false);

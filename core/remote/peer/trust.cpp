@@ -36,6 +36,10 @@ bool Trust::is_open(std::string_view path) const {
 constexpr std::string_view kClosedMethod = "a client sent it, and its method or type is not open to clients; the host "
                                            "must list it in entities.open-to-clients";
 
+// A method takes the id of its task as the idempotency key for a provider, so a client must not choose it.
+constexpr std::string_view kPosesAsTask = "a client sent it with the field $task, which only the attempt of a task has";
+static bool has_task_id(Bytes payload) { return !find_folded_field(payload, "$task").is(Field::Kind::absent); }
+
 // REQUIRES: is_open(path).
 bool Trust::is_closed_method(std::string_view type, std::string_view path) const {
     const Result<ActorPath> parsed = ActorPath::parse(path);
@@ -60,6 +64,9 @@ std::string_view Trust::why_refused(const Address &client, TypeId type, Bytes pa
     }
     if (type == types::follow && !may_follow(payload, path)) {
         return "a client may follow only what the host lists in entities.open-to-clients, such as follow.lines";
+    }
+    if (has_task_id(payload)) {
+        return kPosesAsTask;
     }
     if (!has_open_sender) {
         return "a client sent it in the name of an actor that is not open to clients";
@@ -87,7 +94,7 @@ std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper
     if (!may_name_all(client, content->type, content->payload)) {
         return "a client sent it, and the message inside has a reference to an actor that is not open to clients";
     }
-    return {};
+    return has_task_id(content->payload) ? kPosesAsTask : std::string_view();
 }
 
 // The three actors below /system decide themselves what they tell a client.

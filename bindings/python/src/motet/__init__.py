@@ -44,7 +44,6 @@ from motet._features.keys import create_keys
 from motet._features.shutdown import Shutdown, ShutdownReason, ShutdownTask
 from motet._features.trace import Span, TraceBridge, current_traceparent
 from motet._handlers.results import UNHANDLED
-from motet._messages.methods import OUTCOME
 from motet._messages.arrays import Array
 from motet._messages.codecs import Codec, register_codec
 from motet._messages.fields import (
@@ -64,6 +63,7 @@ from motet._messages.fields import (
     field,
 )
 from motet._messages.messages import Message, message, register_message
+from motet._messages.methods import OUTCOME
 from motet._messages.pages import Row
 from motet._refs.invocations import call, post, stream, tell, typed, untyped
 from motet._refs.refs import ActorRef
