@@ -22,6 +22,7 @@ MEMBERS = [
 ]
 PROGRAM = """
 #include "tables.h"
+#include <motet/motet.h>
 #include <stdio.h>
 
 int main(void) {
