@@ -76,7 +76,7 @@ static int32_t write_row(motet_context_t *context, motet_value_t *self, const mo
     return motet_value_set_int(out, NULL, motet_context_append(context, sale));
 }
 
-static int32_t return_price(motet_context_t *context, motet_value_t *self, const motet_value_t *in,
+static int32_t return_first(motet_context_t *context, motet_value_t *self, const motet_value_t *in,
                             motet_value_t *out) {
     return motet_value_set_int(out, NULL,
                                motet_value_int(motet_value_at(motet_context_result(context, NULL), 0), "value"));
@@ -85,7 +85,7 @@ static int32_t return_price(motet_context_t *context, motet_value_t *self, const
 static int32_t read_price(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     motet_request_t *read = motet_request_rows(context, "prices");
     motet_value_set_text(motet_request_arguments(read), "id", "tea");
-    return motet_context_call(context, read, return_price);
+    return motet_context_call(context, read, return_first);
 }
 
 static int32_t sum_sales(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
@@ -143,6 +143,25 @@ static int32_t work(motet_context_t *context, motet_value_t *self, const motet_v
                                                : count(context, self, in, out);
 }
 
+/* No node hosts the workers as entities, so this waits until its task is canceled. */
+static int32_t wait_long(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    motet_request_t *request = with_amount(motet_context_system(context), "workers.hold", "absent", 0);
+    motet_request_set(request, "timeout", "1h");
+    return motet_context_call(context, request, do_nothing);
+}
+
+static int32_t report(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    motet_value_set_int(out, NULL, motet_value_int(in, "amount"));
+    return motet_context_yield(context, wait_long);
+}
+
+static int32_t cancel_work(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    motet_request_t *read = motet_request_rows(context, "progress");
+    motet_value_set_text(motet_request_arguments(read), "task", "work");
+    CHECK_OK(motet_step_cancel_task(motet_context_self(context), MOTET_STEP_CURRENT, "work"));
+    return motet_context_call(context, read, return_first);
+}
+
 /* It begins with the members that need a store. */
 static const motet_member_t TILL[] = {
     {"record Sale(amount: i64)", NULL},
@@ -163,12 +182,18 @@ static const motet_member_t TILL[] = {
     {"read_price(amount: i64) -> i64", read_price},
     {"read_sales(amount: i64) -> i64", read_sales},
     {"send_on(how: text, method: text, amount: i64, option: optional text)", send_on},
+    {"cancel_work(amount: i64) -> i64", cancel_work},
     {"receive", receive},
     {NULL, NULL},
 };
 enum { MEMBERS_FOR_STORE = 6 };
 
-static const motet_member_t WORKER[] = {{"work(amount: i64) -> stream of i64", work}, {NULL, NULL}};
+static const motet_member_t WORKER[] = {
+    {"work(amount: i64) -> stream of i64", work},
+    {"report(amount: i64) -> stream of i64", report},
+    {"hold(amount: i64)", do_nothing},
+    {NULL, NULL},
+};
 
 /* ---- The caller */
 
@@ -180,7 +205,7 @@ static void host(const world_t *world, const motet_member_t *members, const char
     motet_props_free(props);
 }
 
-static void host_durable(const world_t *world) { host(world, TILL, "durable.followed", "sales,state"); }
+static void host_durable(const world_t *world) { host(world, TILL, "durable.followed", "sales,state,progress"); }
 
 static motet_request_t *with(motet_request_t *request, const char *option, const char *value) {
     CHECK_CODE(MOTET_OK, motet_request_set(request, option, value));
@@ -343,6 +368,15 @@ static void storing_calls(const world_t *world) {
     await_state(world, 3, "listed");
     CHECK_OK(pass_on(world, "remind", "tills.add", 5, NULL));
     await_state(world, 8, "listed");
+
+    CHECK_OK(pass_on(world, "task", "workers.report", 42, NULL));
+    motet_request_t *events = with(motet_request_follow(world->system, "tills.progress", "a b"), "timeout", "60s");
+    motet_value_set_text(motet_request_arguments(events), "task", "work");
+    for (const motet_value_t *event = NULL; motet_value_int(event, "value") != 42;) {
+        CHECK_OK(motet_request_wait(events, &event));
+    }
+    motet_request_free(events);
+    CHECK_CODE(42, number_of(to_till(world, "tills.cancel_work", 0)));
 
     CHECK_ERROR(MOTET_E_FAILED, "a task has no option \"wait\"", pass_on(world, "task", "workers.work", 1, "wait"));
     CHECK_ERROR(MOTET_E_FAILED, "the post of a step has none", pass_on(world, "post", "tills.add", 1, "attempts"));
