@@ -268,6 +268,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     if (Status fits =
             Contracts::of(system()).methods().check_call(row.value().type, false, origin.done.type, origin.failed.type);
         !fits.ok()) {
+        drop(fits.message());  // as a bug, because TYPE_MISMATCH would tell the caller that the state does not fit
         return fits;
     }
     row.value().origin = origin.encode();

@@ -144,6 +144,7 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
     if (Status fits = Contracts::of(system()).methods().check_call(call.value().type, start.is_stream, terms.done.type,
                                                                    terms.failed.type);
         !fits.ok()) {
+        drop(fits.message());  // see post()
         return fits;
     }
     task.kind = start.kind;

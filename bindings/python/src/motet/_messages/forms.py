@@ -42,6 +42,7 @@ from typing import Any
 
 from msgpack import Timestamp
 
+from motet._base.codes import Code
 from motet._messages.arrays import DTYPES, Array, borrow, is_packed_array, number_of, read_array, untyped, write_array
 from motet._messages.values import (
     TypeMismatch,
@@ -215,6 +216,24 @@ class Integer(Form):
 
     def shape(self) -> Shape:
         return {int: None if self.word in ("int", "i64") else range(self._least, self._most + 1)}
+
+
+class StatusCode(Form):
+    """A motet.Code. Unlike another enum, it also reads the codes of later releases."""
+
+    word, what = "i32", "a motet.Code"
+    encodings = frozenset({int})
+
+    def read(self, value: Any) -> Any:
+        return Code(value) if WORDS["i32"].read(value) in Code._value2member_map_ else Code.INTERNAL
+
+    def write(self, value: Any) -> Any:
+        if not isinstance(value, Code):
+            raise expected(self.what, value)
+        return int(value)
+
+    def shape(self) -> Shape:
+        return {Code: None}
 
 
 class Float(Form):

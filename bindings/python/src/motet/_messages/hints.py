@@ -19,6 +19,7 @@ from collections import abc
 from collections.abc import Callable, Iterator, Mapping
 from typing import Annotated, Any
 
+from motet._base.codes import Code
 from motet._messages.arrays import DTYPES, HIGHEST_RANK, Array, dtype_of
 from motet._messages.classes import (
     ANNOTATED,
@@ -44,6 +45,7 @@ from motet._messages.forms import (
     Items,
     Optional,
     Refined,
+    StatusCode,
 )
 from motet._messages.records import Field, Record, Tagged, new_record
 from motet._messages.values import fold, plain_member
@@ -260,6 +262,8 @@ class Hints:
             return WORDS[_OF_PYDANTIC[cls.__name__]]
         if package == "pydantic" and hasattr(cls, "unicode_string"):
             return AsText("text", "a URL", cls)
+        if cls is Code:
+            return StatusCode()
         if issubclass(cls, enum.Enum):
             if issubclass(cls, enum.Flag) or not list(cls):
                 raise TypeError(
