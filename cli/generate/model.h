@@ -57,7 +57,7 @@ struct Class {
     std::string name;
     std::string hosted_as;  // its declared name, with which the names of its message types begin
     std::vector<Method> methods;
-    bool serves_tasks = false;  // otherwise it is an entity; the schemas do not say which
+    bool serves_tasks = false;            // otherwise it is an entity; the schemas do not say which
     std::vector<Field> collections = {};  // each with the type of its rows
 };
 

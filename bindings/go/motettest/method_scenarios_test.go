@@ -102,7 +102,9 @@ func (s *subject) Plus(_ *motet.Context, given sum) (int, error) {
 func (s *subject) Count(*motet.Context, none, func(int) error) error { return errorOf(s.note("count")) }
 func (s *subject) Ended(*motet.Context, outcome[none]) (none, error) { return s.note("ended") }
 
-func (s *subject) Got(_ *motet.Context, o outcome[int]) (none, error) { return s.note("got ", o.Outcome) }
+func (s *subject) Got(_ *motet.Context, o outcome[int]) (none, error) {
+	return s.note("got ", o.Outcome)
+}
 
 func (s *subject) Served(_ *motet.Context, o outcome[course]) (none, error) {
 	return s.note("served ", o.Outcome.Name)

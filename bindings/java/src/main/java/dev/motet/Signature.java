@@ -48,7 +48,10 @@ final class Signature {
                 Arrays.stream(method.getParameters()).map(this::parameter).toList();
         Map<String, Object> keys = Map.of("reply", name + ".reply", "method", title, "stream", isStream);
         call = new Layout(name, source, parameters, keys, false);
-        outcome = parameters.stream().map(part -> Names.fold(part.name())).toList().indexOf("outcome");
+        outcome = parameters.stream()
+                .map(part -> Names.fold(part.name()))
+                .toList()
+                .indexOf("outcome");
         sent = outcome < 0 ? call : new Layout(name, source, withoutOutcome(parameters), keys, false);
         if (outcome >= 0 && method.getParameterTypes()[outcome].isPrimitive()) {
             throw MotetException.of(

@@ -89,17 +89,18 @@ class MethodScenariosTest {
                 case "delete" -> context().deleteState();
                 case "refuse" -> throw new NoFunds();
                 case "post-plus" -> postPlus().done(self -> self.got(outcome())).failed(self -> self.lost(outcome()));
-                case "post-run", "post-refusal" -> context()
-                        .post(context().self(), self -> self.run(word.equals("post-run") ? "" : "refuse", ""))
-                        .done(self -> self.ended(outcome()))
-                        .failed(self -> self.lost(outcome()));
+                case "post-run", "post-refusal" ->
+                    context()
+                            .post(context().self(), self -> self.run(word.equals("post-run") ? "" : "refuse", ""))
+                            .done(self -> self.ended(outcome()))
+                            .failed(self -> self.lost(outcome()));
                 case "post-unfit" -> postPlus().done(self -> self.listed(outcome()));
                 case "post-unfit-failed" -> postPlus().failed(self -> self.got(outcome()));
                 case "post-callback" -> context().post(context().self(), self -> self.got(1L));
-                case "cook" -> context()
-                        .start("meal", Task.of(Cook.class, Cook::cook), self -> self.served(outcome()), null);
-                case "recite" -> context()
-                        .start("meal", Task.of(Cook.class, Cook::recite), self -> self.listed(outcome()), null);
+                case "cook" ->
+                    context().start("meal", Task.of(Cook.class, Cook::cook), self -> self.served(outcome()), null);
+                case "recite" ->
+                    context().start("meal", Task.of(Cook.class, Cook::recite), self -> self.listed(outcome()), null);
                 default -> throw new IllegalStateException(word);
             }
         }
@@ -130,7 +131,8 @@ class MethodScenariosTest {
         }
 
         public void listed(List<Dish> outcome) {
-            log.add("listed " + String.join(",", outcome.stream().map(Dish::name).toList()));
+            log.add("listed "
+                    + String.join(",", outcome.stream().map(Dish::name).toList()));
         }
 
         public void lost(Failure outcome) {
@@ -192,7 +194,9 @@ class MethodScenariosTest {
             try {
                 result = send(columns[0], columns[1]);
             } catch (MotetException error) {
-                result = error instanceof Refusal refusal ? refusal.name() : error.code().name();
+                result = error instanceof Refusal refusal
+                        ? refusal.name()
+                        : error.code().name();
             }
             kit.advance(Duration.ofSeconds(5));
             if (result != null) {

@@ -106,7 +106,8 @@ class TaskTest {
         }
 
         public void failed(Failure outcome) {
-            outcomes.append(context().taskId() + " " + (outcome.isRefusal(Declined.class) ? "Declined" : outcome.code()));
+            outcomes.append(
+                    context().taskId() + " " + (outcome.isRefusal(Declined.class) ? "Declined" : outcome.code()));
         }
     }
 
