@@ -186,7 +186,8 @@ void give_default(Json &field) {
     }
     if (!numbers.contains(word) && word != "bool" && word != "text" && word != "list" && word != "set" &&
         word != "map" && word != "record") {
-        throw BadDeclaration{"a new entity would have no value for this field; make it optional, or give it a default"};
+        throw BadDeclaration{"a new entity would have no value for this field; make it optional, or give it a default. "
+                             "A time, bytes and a ref can have none"};
     }
     field["default"] = numbers.contains(word)            ? Json(0)
                        : word == "bool"                  ? Json(false)

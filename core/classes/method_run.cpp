@@ -257,7 +257,11 @@ Code MethodRun::finish() {
         return Code::OK;
     }
     const Bytes result = bytes_in(result_->payload());
-    return step_ ? step_->reply(asker, method_->reply, result, context.trace()) : context.reply(method_->reply, result);
+    if (!step_) {
+        return context.reply(method_->reply, result);
+    }
+    const Code sent = step_->reply(asker, method_->reply, result, context.trace());
+    return asker ? sent : Code::OK;  // a result that cannot be stored has dropped the step, with a better reason
 }
 
 // ---- For the function that runs

@@ -64,8 +64,24 @@ std::string_view take_whole(Scanner &scanner) {
 
 Field head_of(std::string_view packed) { return packed.empty() ? Field() : Scanner(bytes_in(packed)).next(); }
 
-// A collection begins empty, and a record with its defaults. Any other value must be set, unless it can be nil.
-std::string blank_of(const Type &type) {
+std::string default_of(const contract::Schema &schema, const contract::Field &field, size_t depth = 0);
+
+// A collection begins empty, and a record with its defaults. Any other value must be set, unless it can be nil. The
+// defaults are written out, so that they keep their values if a later release declares other ones.
+std::string blank_of(const contract::Schema &schema, const Type &type, size_t depth = 0) {
+    constexpr size_t kMaxDepth = 4;  // a record can require itself
+    if (type.kind == TypeKind::record && depth < kMaxDepth) {
+        std::string entries, head;
+        uint32_t count = 0;
+        for (const contract::Field &field : schema.records[type.record].fields) {
+            if (const std::string value = default_of(schema, field, depth + 1); !value.empty()) {
+                entries += packed_value(field.name) + value;
+                ++count;
+            }
+        }
+        pack_into(head, [count](TextPacker &packer) { packer.pack_map(count); });
+        return head + entries;
+    }
     const Encoding encoding = encoding_of(type.kind);
     return std::string(type.kind == TypeKind::optional || type.kind == TypeKind::any ? kPackedNil
                        : encoding == Encoding::list                                  ? "\x90"
@@ -74,12 +90,12 @@ std::string blank_of(const Type &type) {
 }
 
 // Only the engine sends an outcome.
-std::string default_of(const contract::Field &field) {
+std::string default_of(const contract::Schema &schema, const contract::Field &field, size_t depth) {
     if (field.is_outcome) {
         return "";
     }
     Result<std::string> preset = field.preset.empty() ? Status(Code::NOT_FOUND) : json_to_msgpack(field.preset);
-    return preset.ok() ? std::move(preset.value()) : blank_of(field.type);
+    return preset.ok() ? std::move(preset.value()) : blank_of(schema, field.type, depth);
 }
 
 std::string key_as_text(const Field &key) {
@@ -183,7 +199,9 @@ void Value::open_record(Scanner &scanner, uint32_t count) {
     }
     for (size_t index = 0; index < fields.size(); ++index) {
         const contract::Field &field = fields[index];
-        adopt(field.type, field.name, found[index].empty() ? default_of(field) : std::string(found[index]));
+        const bool is_missing = found[index].empty();
+        adopt(field.type, field.name, is_missing ? default_of(document_.schema_, field) : std::string(found[index]))
+            .is_missing_ = is_missing;
     }
 }
 
@@ -263,7 +281,7 @@ Value *Value::add(std::optional<std::string_view> key) {
         return *found;
     }
     const Type &of_parts = is_untyped() ? any_type() : own_type().parts.back();
-    Value &added = adopt(of_parts, std::move(name), blank_of(of_parts));
+    Value &added = adopt(of_parts, std::move(name), blank_of(document_.schema_, of_parts));
     added.key_ = std::move(packed_key);
     added.note_change();
     return &added;
@@ -374,7 +392,7 @@ void Value::note_change() {
 }
 
 Code Value::assign(std::string bytes) {
-    if (bytes == packed()) {
+    if (!std::exchange(is_missing_, false) && bytes == packed()) {
         return Code::OK;
     }
     for (Value *part : std::exchange(parts_, {})) {
@@ -456,7 +474,7 @@ Code Value::set_packed(std::string_view packed) {
 Document::Document(const contract::Schema &schema, FirstError &errors, Bytes payload)
     : schema_(schema), errors_(errors) {
     values_.emplace_back(*this, schema.type, nullptr, "",
-                         payload.empty() ? blank_of(schema.type) : std::string(text_in(payload)));
+                         payload.empty() ? blank_of(schema, schema.type) : std::string(text_in(payload)));
 }
 
 Value &Document::content() {
@@ -466,7 +484,7 @@ Value &Document::content() {
 }
 
 void Document::reset(bool counts_as_change) {
-    root().assign(blank_of(schema_.type));
+    root().assign(blank_of(schema_, schema_.type));
     has_changed_ = counts_as_change;
     is_set_as_whole_ = false;
 }

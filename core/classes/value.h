@@ -102,7 +102,8 @@ class Value {
     std::string packed_;  // out of date if is_edited_
     std::vector<Value *> parts_;
     Shape shape_ = Shape::closed;
-    bool is_edited_ = false;  // one of its parts has changed
+    bool is_edited_ = false;   // one of its parts has changed
+    bool is_missing_ = false;  // its record lacks it, so setting it to its default is a change too
 };
 
 class Document {

@@ -46,6 +46,16 @@ static void values_begin_with_their_defaults(void) {
     CHECK(!motet_value_has(all, "point"));
 }
 
+/* A default that is left out would change with that of a later release. */
+static void a_record_is_written_with_its_defaults(void) {
+    motet_value_t *all = fresh();
+    motet_value_t *added = motet_value_add(motet_value_part(all, "points"), NULL);
+    motet_value_set_int(added, "y", 7);
+    check_json("[{\"y\":7}]", motet_value_part(all, "points"));
+    motet_value_set_int(motet_value_part(all, "point"), "y", 7);
+    check_json("{\"y\":7}", motet_value_part(all, "point"));
+}
+
 static void each_single_value_reads_as_it_was_set(void) {
     motet_value_t *all = fresh();
     CHECK_CODE(MOTET_OK, motet_value_set_int(all, "Small", 255));
@@ -180,6 +190,7 @@ int main(int argc, char **argv) {
         TEST(values_begin_with_their_defaults),
         TEST(each_single_value_reads_as_it_was_set),
         TEST(parts_change_the_value_that_has_them),
+        TEST(a_record_is_written_with_its_defaults),
         TEST(a_value_without_a_type_takes_any_shape),
         TEST(the_first_mistake_fails_the_request),
         TEST(the_whole_payload_is_checked_before_it_leaves),

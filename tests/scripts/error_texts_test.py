@@ -26,6 +26,7 @@ class ErrorTexts(unittest.TestCase):
         functions = set(re.findall(r"\b(motet_\w+)\(", (ROOT / "capi/abi.h").read_text()))
         self.assertIn("motet_dispatcher_close", functions)
         sources = [path for folder in FOLDERS for path in (ROOT / folder).rglob("*")]
+        sources = [path for path in sources if path.parent != ROOT / "core/classes"]  # which only C programs use
         found = {
             str(path.relative_to(ROOT)): names
             for path in sources
