@@ -201,6 +201,18 @@ bool TableUpkeep::delays(const store::Receipt &receipt) {
     return found != clears_.end();
 }
 
+void TableUpkeep::delay_replies(const store::Recall &request, std::span<store::Recalled> answers) {
+    for (size_t index = 0; !clears_.empty() && index < answers.size(); ++index) {
+        if (std::optional<store::Receipt> &known = answers[index].receipt; known && !known->type.empty()) {
+            known->actor = request.ids[index].actor;
+            known->once = request.ids[index].once;
+            if (delays(*known)) {
+                known->type.clear();
+            }
+        }
+    }
+}
+
 bool TableUpkeep::delays_load(const Ptr<Cell> &cell) {
     const auto found = clears_.empty() ? clears_.end() : clears_.find(DurableActor::of(cell.get())->id);
     if (found != clears_.end()) {

@@ -40,6 +40,9 @@ class TableUpkeep {
     bool delays(const store::Receipt &receipt);
     bool delays_load(const Ptr<Cell> &actor);
 
+    // Does the same for the stored replies that repeated calls have found, and lets them look as if they had none yet.
+    void delay_replies(const store::Recall &request, std::span<store::Recalled> answers);
+
     // Learns which clears are unfinished, if that may have changed. It must come before the loads.
     Status list_clears(Hosted &all, store::StoreCommits &store);
 

@@ -232,6 +232,7 @@ Status Writer::recall() {
         std::span<store::Recalled> answers;
         if (status.ok()) {
             answers = found.value();
+            upkeep_.delay_replies(request, answers);
         }
         for (PartitionWriter *hosted : waiting) {
             status.ok() ? hosted->settle(answers, round_.now) : hosted->put_back_unstored();
