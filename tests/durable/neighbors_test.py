@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import dataclasses
+import os
 import pathlib
 import subprocess
 import sys
@@ -37,6 +38,26 @@ class Chat(motet.Entity, name="chats"):
 
     async def read(self) -> list[str]:
         return [row.value.text for row in await self.lines.last(100)]
+
+    async def fill(self, count: int) -> None:
+        for _ in range(count):
+            self.lines.append(Line(""))
+
+    async def clear(self) -> None:
+        self.lines.clear()
+
+
+KILLED_NODE = """import asyncio, sys, motet
+class Chat(motet.Entity, name="chats"):
+    lines: motet.RowList[dict[str, str]]
+    async def say(self) -> None:
+        self.lines.append({})
+async def main():
+    async with motet.System({"log.level": "off", "cluster.url": sys.argv[1]}) as system:
+        system.host(Chat, partitions=4)
+        await motet.call(system.entity(Chat, "other").say(), timeout=600)
+asyncio.run(main())
+"""
 
 
 class Account(motet.Entity, name="accounts"):
@@ -174,6 +195,31 @@ class Neighbors(unittest.IsolatedAsyncioTestCase):
         await self.sql("CREATE OR REPLACE FUNCTION own() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RETURN NEW; END$$")
         self.assertEqual(await calls, [1] * 5)
         await self.until(SLEEPING, "0")
+
+    async def test_a_trigger_that_hangs_ends_with_its_killed_node(self):
+        await self.start()
+        await self.add_trigger("PERFORM pg_sleep(3600)")
+        await self.system.close()
+        command = [sys.executable, "-c", KILLED_NODE, self.server.url]
+        with subprocess.Popen(command, env=os.environ | {"PYTHONPATH": str(BUILD / "python")}) as node:
+            try:
+                await self.until(SLEEPING, "1")
+            finally:
+                node.kill()
+        await self.until(SLEEPING, "0")
+
+    async def test_a_repeated_call_gets_no_reply_before_its_clear_has_ended(self):
+        await self.start()
+        chat, rows = self.system.entity(Chat, "long"), "FROM motet.rows_chats_lines WHERE key = 'long'"
+        await motet.call(chat.fill(12_000), timeout=PATIENCE)
+        async with self.holding(f"SELECT {rows} AND id = 11000 FOR UPDATE"):
+            first = asyncio.ensure_future(motet.call(chat.clear(), idempotency_key="k", timeout=PATIENCE))
+            await self.until(f"SELECT count(*) < 12000 {rows}", "t")
+            with self.assertRaises(motet.TimeoutError):
+                await motet.call(chat.clear(), idempotency_key="k", timeout=2)
+            self.assertFalse(first.done())
+        await first
+        self.assertEqual(await self.sql(f"SELECT count(*) {rows}"), "0")
 
     async def test_a_step_that_needs_longer_than_a_commit_waits_is_stored_once(self):
         await self.start()

@@ -169,11 +169,21 @@ void SetAside::review(Nanos now) {
     });
 }
 
+// A lock and an error in the same tables are two problems, and each is named with a key that has met it.
 void SetAside::add_waits(std::vector<StoreReport::TableWait> &waits) const {
     for (const auto &[tables, line] : lines_) {
-        if (const size_t count = line.untried.size() + line.failed.size(); count > 0 && !line.why.empty()) {
-            const Waiter &first = *(line.failed.empty() ? line.untried : line.failed).front();
-            waits.push_back({tables, actor_of(first.steps.front()).id, static_cast<int64_t>(count - 1), line.why,
+        const auto is_locked_out = [](const Waiter *waiter) { return waiter->errors == 0; };
+        int64_t untried = std::ssize(line.untried);
+        for (const bool is_lock : {true, false}) {
+            const auto fits = [&](const Waiter *waiter) { return is_locked_out(waiter) == is_lock; };
+            if (const auto first = std::ranges::find_if(line.failed, fits); first != line.failed.end()) {
+                const int64_t count = std::ranges::count_if(line.failed, fits) + std::exchange(untried, 0);
+                waits.push_back(
+                    {tables, actor_of((*first)->steps.front()).id, count - 1, (*first)->why, is_lock, line.since});
+            }
+        }
+        if (untried > 0 && !line.why.empty()) {
+            waits.push_back({tables, actor_of(line.untried.front()->steps.front()).id, untried - 1, line.why,
                              line.is_lock, line.since});
         }
     }
@@ -340,6 +350,7 @@ void SetAside::fail(Waiter &waiter, const Trial &trial, const Status &why) {
     waiter.steps.front().is_suspect = true;
     waiter.line = &line;
     waiter.has_failed = true;
+    waiter.why = why.message();
     waiter.place = line.failed.insert(line.failed.end(), &waiter);
     waiter.retry_at = trial.sent_at + std::clamp(age / 2, 100 * kMillisecond, kSecond);
 }

@@ -57,6 +57,7 @@ class SetAside {
         int32_t errors = 0;                   // without those that blame no step
         Nanos first_error = 0;
         Nanos retry_at = 0;
+        std::string why = {};
     };
     struct Line {
         std::string tables;  // for people

@@ -60,6 +60,7 @@ struct Libpq {
     MOTET_LIBPQ(sendQuery);
     MOTET_LIBPQ(sendQueryParams);
     MOTET_LIBPQ(serverVersion);
+    MOTET_LIBPQ(backendPID);
     MOTET_LIBPQ(setNoticeReceiver);
     MOTET_LIBPQ(setnonblocking);
     MOTET_LIBPQ(socket);
@@ -266,6 +267,13 @@ void PostgresConnection::start_connecting(const Options &options) {
     libpq().setNoticeReceiver(connection_, on_notice, this);
 }
 
+// A server notices the death of its client only when it answers, so a trigger that hangs would keep its locks for ever.
+// This expression lets it look each second. It changes no session of a pooler, whose greeting has another process id.
+static std::string pg_watch_of_client(int process) {
+    return "CASE WHEN pg_backend_pid() = " + std::to_string(process) +
+           " AND version() ~ 'linux' THEN set_config('client_connection_check_interval', '1s', false) END";
+}
+
 // libpq can look for a host that accepts writes, but it believes the greeting, and PgBouncer repeats the first greeting
 // of its server for ever. So this tries the hosts itself. Each gets a share of the time, because a pooler accepts
 // connections and does not answer while its server is down.
@@ -292,7 +300,8 @@ Status PostgresConnection::connect() {
         }
         status = finish_connecting();
         if (status.ok()) {
-            const std::string query = pg_on_primary("SELECT extract(epoch FROM pg_postmaster_start_time()) AS start");
+            const std::string query = pg_on_primary("SELECT extract(epoch FROM pg_postmaster_start_time()) AS start, " +
+                                                    pg_watch_of_client(libpq().backendPID(connection_)));
             status = end_request(libpq().sendQuery(connection_, query.c_str()) == 1,
                                  [this](const PgRow &row) { server_ = row.view("start"); });
         }
