@@ -438,7 +438,7 @@ TEST_F(SetAsideTest, TableThatIsDownStopsNoOtherAndBlamesNoStep) {
 TEST_F(SetAsideTest, PostThatIsGivenBackUsesNoAttemptAndItsIdStaysUnused) {
     run("");
     break_lines(std::nullopt, TableFault::fails);
-    EXPECT_EQ(notes.request({"b", "say once"}, "id"), "FAILED");
+    EXPECT_EQ(notes.request({"b", "say once"}, "id"), "NOT_STORED");
     EXPECT_EQ(notes.stored({"a", "say posted"}), Code::OK);
     notes.run_for(300 * kSecond);
     EXPECT_EQ(notes.rows().at(0).message.attempts, 0);

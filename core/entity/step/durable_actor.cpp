@@ -48,7 +48,8 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
     step.frees_id = origin.is_awaited() && code != Code::REFUSAL && (!step.is_excused || step.is_rejection);
     const bool is_unnoticed = step.is_rejection && code == Code::REFUSAL && !reports_failure(message);
     if ((code == Code::REFUSAL && !is_unnoticed) || step.frees_id) {
-        const Code told = is_declined(code) ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
+        const bool keeps_code = is_declined(code) || (step.is_rejection && code == Code::NOT_STORED);
+        const Code told = keeps_code ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
         step.reply = std::make_unique<store::Message>(make_failure(told, failure.message()));
     } else if (!step.ignores_reply) {
         step.error = printable(std::string_view(failure.message()).substr(0, kMaxError));
@@ -373,7 +374,8 @@ void DurableActor::end(Code code, std::string_view text) {
         } else {
             OpenStep::Conclusion conclusion = open_.conclude();
             conclude(*held, conclusion.failure);
-            if (conclusion.is_unreported) {
+            // A declined message restarts nothing, so no other line of the log would show that it is stuck.
+            if (conclusion.is_unreported || (held->step && held->step->error && is_declined(code))) {
                 unreported = std::move(conclusion.failure);
             }
             step = held->step;
