@@ -41,21 +41,27 @@ func (m *method) callWith(parameters reflect.Value) any {
 	if m.sent == nil {
 		return wrapped(m.call.goType, parameters)
 	}
-	sent := reflect.New(m.sent).Elem()
-	for i := 0; i < sent.NumField(); i++ {
-		sent.Field(i).Set(parameters.FieldByName(m.sent.Field(i).Name))
+	if m.sent != parameters.Type() {
+		all := parameters
+		parameters = reflect.New(m.sent).Elem()
+		for i := 0; i < m.sent.NumField(); i++ {
+			parameters.Field(i).Set(all.FieldByName(m.sent.Field(i).Name))
+		}
 	}
-	return Message{Type: m.call.name, Value: sent.Interface()}
+	return Message{Type: m.call.name, Value: parameters.Interface()}
 }
 
-// withoutOutcome returns the type for method.sent.
+// withoutOutcome returns the type for method.sent. Not every zero value can be encoded, which is why the field is left out. Reflection
+// cannot copy an embedded struct, so such parameters stay whole, and the engine replaces their Outcome.
 func withoutOutcome(parameters reflect.Type) reflect.Type {
 	if _, found := parameters.FieldByName("Outcome"); !found {
 		return nil
 	}
 	var others []reflect.StructField
-	for _, field := range reflect.VisibleFields(parameters) {
-		if field.IsExported() && !field.Anonymous && field.Name != "Outcome" {
+	for i := 0; i < parameters.NumField(); i++ {
+		if field := parameters.Field(i); field.Anonymous {
+			return parameters
+		} else if field.IsExported() && field.Name != "Outcome" {
 			others = append(others, reflect.StructField{Name: field.Name, Type: field.Type, Tag: field.Tag})
 		}
 	}

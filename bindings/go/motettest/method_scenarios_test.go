@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	subjects = motet.NewEntity[*subject]("subjects")
+	subjects = motet.NewEntity[*player]("subjects")
 	ledgers  = motet.NewEntity[*ledger]("ledgers")
 	chefs    = motet.NewEntity[*chef]("chefs")
 )
@@ -25,7 +25,7 @@ type (
 	sentence       struct{ Words, Padding string }
 	chef           struct{}
 	ledger         struct{ Lines motet.RowList[int] }
-	subject        struct {
+	player         struct {
 		Total int
 		log   *[]string
 	}
@@ -42,15 +42,15 @@ func (l *ledger) Append(ctx *motet.Context, _ none) (none, error) {
 	return none{}, errorOf(l.Lines.Append(ctx, 1))
 }
 
-func (s *subject) note(parts ...any) (none, error) {
+func (s *player) note(parts ...any) (none, error) {
 	*s.log = append(*s.log, fmt.Sprint(parts...))
 	return none{}, nil
 }
 
-func (s *subject) PreStart(*motet.Context) error     { return errorOf(s.note("start")) }
-func (s *subject) Receive(*motet.Context, any) error { return errorOf(s.note("receive")) }
+func (s *player) PreStart(*motet.Context) error     { return errorOf(s.note("start")) }
+func (s *player) Receive(*motet.Context, any) error { return errorOf(s.note("receive")) }
 
-func (s *subject) Run(ctx *motet.Context, given sentence) (none, error) {
+func (s *player) Run(ctx *motet.Context, given sentence) (none, error) {
 	for _, word := range strings.Fields(given.Words) {
 		if err := s.act(ctx, word); err != nil {
 			return none{}, err
@@ -59,11 +59,11 @@ func (s *subject) Run(ctx *motet.Context, given sentence) (none, error) {
 	return none{}, nil
 }
 
-func (s *subject) act(ctx *motet.Context, word string) error {
+func (s *player) act(ctx *motet.Context, word string) error {
 	self := subjects.Self(ctx)
-	plus, got := motet.Call(self, (*subject).Plus, sum{5}), motet.Call(self, (*subject).Got, outcome[int]{})
-	listed := motet.Done(motet.Call(self, (*subject).Listed, outcome[[]course]{}))
-	lost := motet.Failed(motet.Call(self, (*subject).Lost, outcome[motet.Failure]{}))
+	plus, got := motet.Call(self, (*player).Plus, sum{5}), motet.Call(self, (*player).Got, outcome[int]{})
+	listed := motet.Done(motet.Call(self, (*player).Listed, outcome[[]course]{}))
+	lost := motet.Failed(motet.Call(self, (*player).Lost, outcome[motet.Failure]{}))
 	switch word {
 	case "add":
 		s.Total++
@@ -77,8 +77,8 @@ func (s *subject) act(ctx *motet.Context, word string) error {
 	case "post-plus":
 		return ctx.PostCall(plus, motet.Done(got), lost)
 	case "post-run", "post-refusal":
-		run := motet.Call(self, (*subject).Run, sentence{Words: map[string]string{"post-refusal": "refuse"}[word]})
-		return ctx.PostCall(run, motet.Done(motet.Call(self, (*subject).Ended, outcome[none]{})), lost)
+		run := motet.Call(self, (*player).Run, sentence{Words: map[string]string{"post-refusal": "refuse"}[word]})
+		return ctx.PostCall(run, motet.Done(motet.Call(self, (*player).Ended, outcome[none]{})), lost)
 	case "post-unfit":
 		return ctx.PostCall(plus, listed)
 	case "post-unfit-failed":
@@ -86,7 +86,7 @@ func (s *subject) act(ctx *motet.Context, word string) error {
 	case "post-callback":
 		return ctx.PostCall(got)
 	case "cook":
-		served := motet.Done(motet.Call(self, (*subject).Served, outcome[course]{}))
+		served := motet.Done(motet.Call(self, (*player).Served, outcome[course]{}))
 		return errorOf(ctx.StartTask("meal", motet.Task(chefs, (*chef).Cook, none{}), served))
 	case "recite":
 		return errorOf(ctx.StartTask("meal", motet.StreamTask(chefs, (*chef).Recite, none{}), listed))
@@ -94,23 +94,23 @@ func (s *subject) act(ctx *motet.Context, word string) error {
 	return errors.New(word)
 }
 
-func (s *subject) Plus(_ *motet.Context, given sum) (int, error) {
+func (s *player) Plus(_ *motet.Context, given sum) (int, error) {
 	s.Total += given.Amount
 	return s.Total, nil
 }
 
-func (s *subject) Count(*motet.Context, none, func(int) error) error { return errorOf(s.note("count")) }
-func (s *subject) Ended(*motet.Context, outcome[none]) (none, error) { return s.note("ended") }
+func (s *player) Count(*motet.Context, none, func(int) error) error { return errorOf(s.note("count")) }
+func (s *player) Ended(*motet.Context, outcome[none]) (none, error) { return s.note("ended") }
 
-func (s *subject) Got(_ *motet.Context, o outcome[int]) (none, error) {
+func (s *player) Got(_ *motet.Context, o outcome[int]) (none, error) {
 	return s.note("got ", o.Outcome)
 }
 
-func (s *subject) Served(_ *motet.Context, o outcome[course]) (none, error) {
+func (s *player) Served(_ *motet.Context, o outcome[course]) (none, error) {
 	return s.note("served ", o.Outcome.Name)
 }
 
-func (s *subject) Listed(_ *motet.Context, o outcome[[]course]) (none, error) {
+func (s *player) Listed(_ *motet.Context, o outcome[[]course]) (none, error) {
 	var names []string
 	for _, each := range o.Outcome {
 		names = append(names, each.Name)
@@ -118,7 +118,7 @@ func (s *subject) Listed(_ *motet.Context, o outcome[[]course]) (none, error) {
 	return s.note("listed ", strings.Join(names, ","))
 }
 
-func (s *subject) Lost(_ *motet.Context, o outcome[motet.Failure]) (none, error) {
+func (s *player) Lost(_ *motet.Context, o outcome[motet.Failure]) (none, error) {
 	return s.note("lost ", nameOfResult(o.Outcome.Err()))
 }
 
@@ -141,7 +141,7 @@ type methodScenario struct {
 
 func (s *methodScenario) start() {
 	s.restart()
-	s.must(subjects.Host(s.system, func() *subject { return &subject{log: &s.log} }, motet.EntityOptions{Partitions: 1}, s.option))
+	s.must(subjects.Host(s.system, func() *player { return &player{log: &s.log} }, motet.EntityOptions{Partitions: 1}, s.option))
 	s.must(ledgers.Host(s.system, nil, motet.EntityOptions{Partitions: 1}))
 	s.kit.Advance(time.Minute)
 }
@@ -149,7 +149,7 @@ func (s *methodScenario) start() {
 // send returns the result of a command, or "".
 func (s *methodScenario) send(command, words string) string {
 	ada := subjects.Get(s.system, "ada")
-	run, message := motet.Call(ada, (*subject).Run, sentence{words, s.padding}), motet.Message{Type: words, Value: map[string]int{"outcome": 1}}
+	run, message := motet.Call(ada, (*player).Run, sentence{words, s.padding}), motet.Message{Type: words, Value: map[string]int{"outcome": 1}}
 	switch command {
 	case "call":
 		return nameOfResult(errorOf(run.Ask(s.ctx)))

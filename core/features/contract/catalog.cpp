@@ -20,7 +20,8 @@ Result<Catalog> Catalog::parse(std::string_view file) {
 
 Result<bool> Catalog::add(Schema schema) {
     if (const Schema *known = find(schema.name)) {
-        if (known->canonical == schema.canonical) {
+        const bool may_change_outcome = schema.replaces && schema.outcome() && known->json != schema.json;
+        if (known->canonical == schema.canonical && !may_change_outcome) {
             return false;
         }
         if (!schema.replaces) {

@@ -147,7 +147,8 @@ Methods::Role Methods::find_role(std::string_view of_class, std::string_view typ
                : schema->is_stream ? Role::stream
                                    : Role::runs;
     }
-    if (type.ends_with(kReply) && member_of(of_class, type.substr(0, type.size() - kReply.size()))) {
+    if (const Schema *call = type.ends_with(kReply) ? contracts_.reader_of(type.substr(0, type.rfind('.'))) : nullptr;
+        call && call->is_method) {
         return Role::result;
     }
     if (schema || !member) {

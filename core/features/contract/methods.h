@@ -26,7 +26,7 @@ class Methods final : public MethodRules {
 
     bool always_runs(TypeId of_class, TypeId type) const override { return role(of_class, type) == Role::runs; }
     Status check(TypeId of_class, const Envelope &message, bool is_outcome) const override;
-    bool is_result(TypeId of_class, TypeId type) const override { return role(of_class, type) == Role::result; }
+    bool is_result(TypeId type) const override { return role(0, type) == Role::result; }
 
     // Checks a call that is about to be stored as a post, reminder or task, and that its callbacks can take its
     // outcome. An empty type stands for no callback, and a type that is not declared fits everything. Errors: UNTRUSTED

@@ -50,6 +50,10 @@ class CanonicalWriter {
         }
         std::vector<std::string> fields;
         for (const auto &[key, field] : sorted) {
+            if (field->is_outcome) {  // it is never sent, so its type concerns only this program
+                fields.push_back(json_text(key) + ":null");
+                continue;
+            }
             const std::string preset = field->required         ? ""
                                        : field->preset.empty() ? ",\"computed-default\":true"
                                                                : ",\"default\":" + field->preset;

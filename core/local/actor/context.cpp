@@ -1,6 +1,6 @@
 #include "core/local/actor/context.h"
 
-#include "core/local/actor/next_message.h"
+#include "core/local/actor/method_rules.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 
@@ -11,9 +11,7 @@ constinit thread_local OutputGate *CurrentGate::current_ __attribute__((tls_mode
 
 // A method always gives its result, also if its call was told without a sender. That loses nothing.
 static Code drop_answer(const ActorRef &self, TypeId type, Bytes payload, const TraceContext &trace) {
-    const Cell *cell = Cell::from(const_cast<ActorRef *>(&self));
-    if (const MethodRules *rules = cell ? method_rules_of(*cell) : nullptr;
-        rules && rules->is_result(cell->props().class_type, type)) {
+    if (const MethodRules *rules = self.system().extensions().methods(); rules && rules->is_result(type)) {
         return Code::OK;
     }
     Envelope *envelope = Envelope::make(type, payload, &self, trace);

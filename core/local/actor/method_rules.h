@@ -17,8 +17,8 @@ class MethodRules {
     // Errors: UNHANDLED, INVALID_STATE (a stream was asked for one reply), UNTRUSTED.
     virtual Status check(TypeId of_class, const Envelope &message, bool is_outcome) const = 0;
 
-    // Returns whether a type is the result of a method of the class.
-    virtual bool is_result(TypeId of_class, TypeId type) const = 0;
+    // Returns whether a type is the result of a declared method.
+    virtual bool is_result(TypeId type) const = 0;
 
   protected:
     ~MethodRules() = default;

@@ -140,9 +140,8 @@ static void show_skipped(Cell &cell, const Envelope &message) {
 
 // An actor gets the result of its own method if it has told itself the call, as a timer does. No caller waits for it.
 static bool admit_call(Cell &cell, const MethodRules &rules, Envelope *message) {
-    const TypeId of_class = cell.props().class_type;
-    const Status refusal = rules.check(of_class, *message, false);
-    if (refusal.ok() && !(message->sender() == &cell && rules.is_result(of_class, message->type()))) {
+    const Status refusal = rules.check(cell.props().class_type, *message, false);
+    if (refusal.ok() && !(message->sender() == &cell && rules.is_result(message->type()))) {
         return true;
     }
     show_skipped(cell, *message);

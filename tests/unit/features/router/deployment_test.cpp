@@ -127,7 +127,7 @@ TEST_F(RouterDeploymentTest, InvalidDeploymentFailsAtStart) {
          Code::BAD_VALUE,
          {"router.hash-key", "a consistent-hashing or affinity router"}},
         {{{"\"/a\".router.speed", "9"}}, Code::UNKNOWN_KEY, {"router.speed", "router.instances"}},
-        {{{"\"/a\".colour", "red"}}, Code::UNKNOWN_KEY, {"colour", "dispatcher, mailbox"}},
+        {{{"\"/a\".colour", "red"}}, Code::UNKNOWN_KEY, {"colour", "dispatcher, class, mailbox"}},
         {{{"\"/a\".supervision.directive", "ignore"}},
          Code::BAD_VALUE,
          {"ignore", "restart, stop, resume or escalate"}},

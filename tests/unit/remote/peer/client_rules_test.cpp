@@ -179,5 +179,12 @@ TEST_F(ClientRules, RefuseAPostWhoseContentIsAmbiguousOrMissing) {
     }
 }
 
+TEST_F(ClientRules, RefuseACallThatPosesAsATask) {
+    const ClientMessage harmless = message_of_row(kRuleRows[0], 0), posing{harmless.type, "\x81\xa5$task\xa3own"};
+    EXPECT_NE(outcome(Carrier::tell, kRuleRows[0], harmless), "refused");
+    EXPECT_EQ(outcome(Carrier::tell, kRuleRows[0], posing), "refused");
+    EXPECT_EQ(outcome(Carrier::tell, kRuleRows[0], wrapped_in("motet.Post", posing)), "refused");
+}
+
 }  // namespace
 }  // namespace motet
