@@ -606,6 +606,66 @@ def customer_class(has_code):
     return Customer
 
 
+def cart_class(has_code):
+    @dataclasses.dataclass
+    class Item:
+        name: str
+        if has_code:
+            code: uuid.UUID = dataclasses.field(default_factory=uuid.uuid4)
+
+    class Cart(motet.Entity, name="carts"):
+        items: list[Item] = []
+
+        async def add(self) -> None:
+            self.items.append(Item("tea"))
+
+        async def look(self) -> str:
+            return repr(self.items)
+
+    return Cart
+
+
+def test_a_computed_default_that_a_release_adds_to_a_record_is_stored():
+    async def whole():
+        seen = []
+        for has_code in False, True, True:
+            async with motet.System(MEMBER) as system:
+                system.host(cls := cart_class(has_code), partitions=1)
+                cart = system.entity(cls, "ada")
+                seen.append(await (cart.look() if has_code else cart.add()))
+        assert seen[1] == seen[2] and "code" in seen[1]
+
+    TestKit(1).run(whole())
+
+
+def test_a_follower_sees_no_computed_default_before_it_is_stored():
+    async def story(kit, system):
+        system.host(motet.durable(cls := customer_class(True), followed=["state"]))
+        ada = system.entity(cls, "ada")
+        states = motet.follow_state(ada)
+        assert (await anext(states)).code is None
+        assert await ada.look() == str((await anext(states)).code)
+
+    simulate(story)
+
+
+def test_an_outcome_that_its_method_cannot_read_is_logged(caplog):
+    class Small(motet.Entity, name="smalls"):
+        async def begin(self) -> None:
+            self.context.post(self.large(), done=self.got(motet.OUTCOME))
+
+        async def large(self) -> int:
+            return 300
+
+        async def got(self, outcome: motet.Int8) -> None: ...
+
+    async def story(kit, system):
+        await (await hosted(system, Small)).begin()
+        await await_until(lambda: "smalls.got" in caplog.text and "300" in caplog.text, 5)
+
+    simulate(story, MEMBER | {"log.level": "warning"})
+
+
 def test_a_computed_default_is_stored_before_a_caller_sees_it():
     kit = TestKit(1)
 
@@ -665,8 +725,6 @@ def test_a_client_reaches_only_the_open_methods():
             assert await motet.call(ada.deposit(5), timeout=60) == 5
             with pytest.raises(motet.Error, match="not open to clients"):
                 await ada.withdraw(1)
-            with pytest.raises(motet.Error, match="only the attempt of a task"):
-                await motet.untyped(ada).ask(motet.Message("accounts.deposit", {"$task": "own", "amount": 1}))
             assert await ada.deposit(0) == 5
 
     simulate(story)

@@ -269,9 +269,9 @@ async def test_a_served_class_declares_no_state(system):
     assert "providers.work" in names and "providers" not in names
 
 
-async def test_a_caller_cannot_choose_the_id_of_a_task(system):
+async def test_a_caller_cannot_run_the_method_of_a_task(system):
     server = system.serve(motet.Props(Provider, log := []), limit=1)
-    with pytest.raises(motet.Error, match="only the attempt of a task"):
+    with pytest.raises(motet.Error, match="only the attempts of tasks"):
         await server.ask(motet.Message("providers.work", {"$task": "own", "$attempt": 7, "text": ""}), PATIENCE)
     assert not log
 

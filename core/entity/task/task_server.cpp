@@ -6,13 +6,12 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/system.h"
-#include "core/local/message/fields.h"
 
 namespace motet::durable {
 
 namespace {
 
-// Other messages go to a child, so that a pool can still be asked to replace its workers.
+// Requests of the engine go to a child, so that a pool can still be asked to replace its workers.
 class ServingActor final : public Behavior {
   public:
     explicit ServingActor(std::function<void()> on_stop) : on_stop_(std::move(on_stop)) {}
@@ -24,8 +23,8 @@ class ServingActor final : public Behavior {
         if (is_signal(envelope.type())) {
             return Code::OK;
         }
-        if (!find_folded_field(envelope.payload(), "$task").is(Field::Kind::absent)) {
-            context.drop(Code::UNTRUSTED, "only the attempt of a task has the field $task; start one from an entity");
+        if (envelope.type() >= types::first_user) {
+            context.drop(Code::UNTRUSTED, "it runs only the attempts of tasks; start one from an entity");
             return Code::OK;
         }
         const std::vector<Ptr<Cell>> children = context.self().children().all();

@@ -49,6 +49,7 @@ class Instance(Actor):
         self._is_loaded = False
         #: The fields whose defaults must be stored, because the next instance could compute other ones.
         self._computed = frozenset[str]()
+        self._has_computed_parts = context._step is not None and self._codec.has_computed_parts
         if context._step is not None:
             self._computed = self._codec.computed_fields(self.entity, self._initial)
         #: Whether the stored state lacks one of them.
@@ -117,7 +118,7 @@ class Instance(Actor):
 
     def _hook(self, context: Context, name: str, *arguments: Any, saves: bool = True) -> Any:
         hook = getattr(type(self.entity), name)
-        if hook is getattr(Entity, name) and not (name == "pre_start" and self._computed):
+        if hook is getattr(Entity, name) and not (name == "pre_start" and (self._computed or self._has_computed_parts)):
             return UNHANDLED if arguments else None
         if not self._begin(context):
             return None
@@ -184,6 +185,7 @@ class Instance(Actor):
             return False
         self._is_loaded = True
         self._lacks_default = bool(self._computed) and (not number or self._codec.lacks_any(data, self._computed))
+        self._lacks_default |= self._has_computed_parts and data != self._saved
         return True
 
     def _end(self, context: Context, method: Method | None = None, result: Any = None) -> None:

@@ -14,8 +14,10 @@ from typing import Any, Generic, Literal, TypeVar
 from motet._entities.entity import Entity
 from motet._entities.rows import RowList
 from motet._messages import methods
+from motet._messages.classes import is_computed
 from motet._messages.messages import completed
 from motet._messages.pages import Row, read_row, read_value
+from motet._messages.values import fold
 from motet._refs.invocations import untyped
 from motet._refs.streams import Stream
 from motet.store import Follow
@@ -59,8 +61,8 @@ def follow(rows: RowList[_T], /, *, after: int = 0) -> Stream[Row[int, _T]]:
 def follow_state(entity: _E, /) -> Stream[_E]:
     """Returns the endless stream of the committed states of an entity, beginning with the present one.
 
-    Each item is a new object of its class that has only the stored fields. A slow reader skips states. The host must
-    have "state" in `followed`, as `follow` describes.
+    Each item is a new object of its class that has only the stored fields. A field with a computed default is None
+    until its entity has stored it. A slow reader skips states. The host must have "state" in `followed`, as `follow` describes.
     """
     untyped(entity)
     cls: type[Entity] = entity._class  # type: ignore[attr-defined]
@@ -68,9 +70,18 @@ def follow_state(entity: _E, /) -> Stream[_E]:
     record = completed(description.state, declare=False).record
     assert record is not None
 
+    made_by_function = {each.name for each in dataclasses.fields(description.state.cls) if is_computed(each)}
+    computed = {
+        each.attribute: [*map(fold, (each.name, *each.was))]
+        for each in record.fields
+        if each.attribute in made_by_function
+    }
+
     def read(value: Any) -> Entity:
+        stored = set(map(fold, value))
         state, made = record.read(value), cls.__new__(cls)
         vars(made).update(vars(state))
+        vars(made).update({name: None for name, keys in computed.items() if stored.isdisjoint(keys)})
         return made
 
     return _open(entity, Follow("state"), read)

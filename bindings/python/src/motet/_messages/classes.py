@@ -179,3 +179,12 @@ def _of_pydantic(cls: Any) -> Iterator[Declared]:
         hint = typing.cast(Any, Annotated)[field.annotation, *field.metadata] if field.metadata else field.annotation
         parameter = None if field.init is False and not is_model else aliases[0]
         yield Declared(attribute, field.serialization_alias or attribute, parameter, default, hint, tuple(aliases))
+
+
+def is_computed(field: dataclasses.Field[Any]) -> bool:
+    """Whether a function makes its default. Comparing two of its results would miss one such as date.today."""
+    make = field.default_factory
+    if make is dataclasses.MISSING or isinstance(make, type | Copies):
+        return False
+    code = getattr(make, "__code__", None)
+    return code is None or bool(code.co_names or code.co_freevars)  # not for a mere constant, as in lambda: ["new"]

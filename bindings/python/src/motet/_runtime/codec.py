@@ -23,7 +23,7 @@ from motet._base.codes import Code
 from motet._base.errors import ClosedError, Error, InvalidError, make_error
 from motet._messages import payloads
 from motet._messages.arrays import borrow, is_array, is_packed_array, number_of, write_array
-from motet._messages.classes import Copies, is_record
+from motet._messages.classes import is_computed, is_record
 from motet._messages.codecs import BUILT_IN, codec_of, registered
 from motet._messages.forms import ANY, Unreadable
 from motet._messages.messages import (
@@ -378,7 +378,16 @@ class StateCodec:
         self._layout = known.layout and ([cls, *known.layout[0][1:]], *known.layout[1:])
         self._record_fields = known.record.fields  # type: ignore[union-attr]
         self._sample = known.cls()
-        self._made_by_function = frozenset(each.name for each in dataclasses.fields(known.cls) if _is_computed(each))
+        self._made_by_function = frozenset(each.name for each in dataclasses.fields(known.cls) if is_computed(each))
+        records = json.loads(known.schema)
+        root = records["type"]["record"]
+        #: Whether a record inside the state has a computed default, which a state of an earlier release can lack.
+        self.has_computed_parts = any(
+            field.get("computed-default")
+            for name, fields in records["records"].items()
+            if name != root
+            for field in fields
+        )
 
     @functools.cached_property
     def _usual(self) -> bytes | None:
@@ -428,15 +437,6 @@ class StateCodec:
             return bytes(pack(write(getattr(entity, name)))) == bytes(pack(write(getattr(state, name))))
         except Exception:
             return False
-
-
-def _is_computed(field: dataclasses.Field[Any]) -> bool:
-    """Whether a function makes its default. Comparing two of its results would miss one such as date.today."""
-    make = field.default_factory
-    if make is dataclasses.MISSING or isinstance(make, type | Copies):
-        return False
-    code = getattr(make, "__code__", None)
-    return code is None or bool(code.co_names or code.co_freevars)  # not for a mere constant, as in lambda: ["new"]
 
 
 def _new_packer() -> tuple[Any, list[Any]]:
