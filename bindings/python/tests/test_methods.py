@@ -661,9 +661,10 @@ def test_an_outcome_that_its_method_cannot_read_is_logged(caplog):
 
     async def story(kit, system):
         await (await hosted(system, Small)).begin()
-        await await_until(lambda: "smalls.got" in caplog.text and "300" in caplog.text, 5)
+        await asyncio.sleep(5)
 
     simulate(story, MEMBER | {"log.level": "warning"})
+    assert "smalls.got" in caplog.text and "300" in caplog.text
 
 
 def test_a_computed_default_is_stored_before_a_caller_sees_it():

@@ -139,12 +139,18 @@ template <class M> auto read_result(const Message &reply) {
     }
 }
 
+// The engine compares the result of a call with the outcome of its callback, so that type must be declared too.
+template <class M> motet_type_t type_of_call(motet_system_t *system) {
+    const motet_type_t reply = type_of<ReplyTo<M>>(system);
+    return reply <= 0 ? reply : type_of<M>(system);
+}
+
 template <class M> EncodedCall encode_call(const Ref &target, const M &message) {
     const char *name = message_name<M>::value;
     if (!target) {
         throw Error(Code::invalid, std::string(name) + ": the reference is empty");
     }
-    const motet_type_t type = check_number(type_of<M>(motet_ref_system(target.get())), name);
+    const motet_type_t type = check_number(type_of_call<M>(motet_ref_system(target.get())), name);
     const auto keep = [&](Bytes bytes) { return EncodedCall{target, type, name, std::string(as_text(bytes))}; };
     if constexpr (outcome_at<M> >= 0) {
         return encode(WithoutOutcome<M>{&message}, name, keep);

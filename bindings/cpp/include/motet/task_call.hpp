@@ -111,7 +111,7 @@ template <auto method, class... Argument> TaskCall task(Argument &&...arguments)
         using M = detail::Arguments<Class, detail::MethodsOf<Class>::template find<method>()>;
         M message;
         message.assign(std::index_sequence_for<Argument...>(), std::forward<Argument>(arguments)...);
-        made.type_ = &detail::type_of<M>;
+        made.type_ = &detail::type_of_call<M>;
         made.payload_ =
             detail::encode_message(message, [](Bytes bytes) { return std::string(detail::as_text(bytes)); });
     }

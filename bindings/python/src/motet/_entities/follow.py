@@ -62,7 +62,8 @@ def follow_state(entity: _E, /) -> Stream[_E]:
     """Returns the endless stream of the committed states of an entity, beginning with the present one.
 
     Each item is a new object of its class that has only the stored fields. A field with a computed default is None
-    until its entity has stored it. A slow reader skips states. The host must have "state" in `followed`, as `follow` describes.
+    until its entity has stored it. A slow reader skips states. The host must have "state" in `followed`, as
+    `follow` describes.
     """
     untyped(entity)
     cls: type[Entity] = entity._class  # type: ignore[attr-defined]
