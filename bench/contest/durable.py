@@ -165,15 +165,23 @@ def row_bytes(build, _turns, seconds, _other):
     yield f"figure durable.rows.bytes {max(results)[1]}"
 
 
-def methods(name, program, build, turns, seconds, _other):
-    """Yields the calls per second of an entity with methods, against a handler that reads, saves and replies itself."""
-    command = program(build)
+def methods(name, program, build, turns, seconds, other):
+    """Yields the calls per second of an entity with methods, against a handler that reads, saves and replies itself.
 
-    def rate(kind, size, store):
+    With another build, it yields only the first figure, against the same method there.
+    """
+    own = program(build)
+
+    def rate(kind, size, store, command=own):
         with store() as urls:
             settings = [f"MOTET_CLUSTER__URL={urls[0]}", "MOTET_LOG__LEVEL=off"]
             return float(programs.execute("env", *settings, *command, kind, size, str(max(round(seconds), 2))))
 
+    if other:
+        sides = (functools.partial(rate, "method", "100", sqlite, command) for command in (own, program(other[1])))
+        value, ratio = console.in_turns(*sides, turns or 5)
+        yield f"figure {name} {value:.0f} calls/s ratio {ratio:.2f} of {other[0]}"
+        return
     for suffix, size, store in ("", "100", sqlite), (".large", "10000", sqlite), (".postgres", "100", postgres):
         sides = (functools.partial(rate, kind, size, store) for kind in ("method", "handler"))
         value, ratio = console.in_turns(*sides, turns or 5)
