@@ -140,7 +140,7 @@ TEST_F(CppTaskCall, OutcomeOfAGeneratorHasAllItems) {
 TEST_F(CppTaskCall, CancelKeepsTheProgressAndTellsTheMethodAndTheFollowers) {
     system.serve<Provider>(1);
     motet::Probe probe(system);
-    start(motet::task<&Provider::speak>(Texts{"a", "b"}, probe.ref().path()));
+    start(motet::task<&Provider::speak>(Texts{"a", "b"}, probe.ref().path()), {.done = order.call<&Order::spoken>()});
     probe.expect<Ping>(patience);
     auto parts = motet::follow_progress<std::string>(order, "job");
     using Kind = motet::ProgressKind;

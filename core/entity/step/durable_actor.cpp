@@ -375,7 +375,8 @@ void DurableActor::end(Code code, std::string_view text) {
             OpenStep::Conclusion conclusion = open_.conclude();
             conclude(*held, conclusion.failure);
             // A declined message restarts nothing, so no other line of the log would show that it is stuck.
-            if (conclusion.is_unreported || (held->step && held->step->error && is_declined(code))) {
+            const bool is_stuck = held->step && held->step->error && is_declined(conclusion.failure.code());
+            if (conclusion.is_unreported || is_stuck) {
                 unreported = std::move(conclusion.failure);
             }
             step = held->step;
