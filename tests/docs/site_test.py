@@ -19,13 +19,16 @@ class Site(unittest.TestCase):
     def setUpClass(cls):
         subprocess.run([ROOT / "scripts/site/make", sys.argv[1], "build", "--strict"], check=True)
 
-    def test_each_program_has_four_tabs(self):
+    def test_each_program_has_a_tab_for_each_language(self):
         docs = ROOT / "docs"
         counts = {page: page.read_text().count("\nSource: [C++]") for page in docs.rglob("*.md")}
         self.assertGreater(sum(counts.values()), 20)
         for page, count in counts.items():
             name = str(page.relative_to(docs).with_suffix(".html")).replace("README", "index")
             tabs = re.findall(r'<label for="__tabbed_\d+_\d">(.*?)<', (SITE / name).read_text())
+            in_c = len(re.findall(r"\[C\]\(\S+/main\.c\)", page.read_text()))
+            self.assertEqual(tabs.count("C"), in_c, name)
+            tabs = [tab for tab in tabs if tab != "C"]
             self.assertEqual(tabs, ["C++", "Python", "Java", "Go"] * max(count, len(tabs) // 4), name)
 
     def test_front_page_has_a_program_the_console_and_all_parts_in_order(self):
