@@ -265,9 +265,8 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
             }
         }
     }
-    if (Status fits =
-            Contracts::of(system()).methods().check_call(row.value().type, false, origin.done.type, origin.failed.type);
-        !fits.ok()) {
+    const contract::Methods &methods = Contracts::of(system()).methods();
+    if (Status fits = methods.check_call(row.value().type, false, origin.done.type, origin.failed.type); !fits.ok()) {
         drop(fits.message());  // as a bug, because TYPE_MISMATCH would tell the caller that the state does not fit
         return fits;
     }
