@@ -47,7 +47,7 @@ typedef int32_t (*motet_method_fn)(motet_context_t *context, motet_value_t *self
 
 /* A member of a class. Only methods and receive have a function.
  *
- *   status: text = "new"                        a field. Its default is JSON; without one, it starts as 0, empty or nil
+ *   status: text = "new"                        a field. Its default is JSON, and capi/README.md says which need one
  *   total was sum: i64                          a field or parameter with a former name
  *   lines: row-list of Line                     rows, also as a row-map
  *   say(text: text, to: optional text) -> i64   a method. Without the arrow, it has no result
