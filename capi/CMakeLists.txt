@@ -18,11 +18,15 @@ add_custom_command(OUTPUT ${page_source} VERBATIM
     COMMAND ${CMAKE_COMMAND} -D FOLDER=${page_folder} -D "NAMES=${page_names}" -D OUTPUT=${page_source} -P ${PROJECT_SOURCE_DIR}/cmake/embed.cmake
     DEPENDS ${PROJECT_SOURCE_DIR}/cmake/embed.cmake ${page_files})
 
+# Generated files have a target of their own. As a part of a library they would wait for all that it links, and so would its sources.
+add_custom_target(motet_capi_generated DEPENDS ${page_source} ${export_map})
+
 # Objects first, so that unit tests reach what the library hides.
 add_library(motet_capi OBJECT ${capi_sources} ${page_source})
 set(MOTET_COMMIT "" CACHE STRING "The commit that is built, for motet_version_commit()")
 set_source_files_properties(src/version.cpp PROPERTIES COMPILE_DEFINITIONS MOTET_COMMIT="${MOTET_COMMIT}")
 motet_unity(motet_capi)
+add_dependencies(motet_capi motet_capi_generated)
 target_include_directories(motet_capi PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/include)
 target_link_libraries(motet_capi PUBLIC motet_core PRIVATE motet_warnings motet_msgpack ${plugin_libraries})
 

@@ -5,7 +5,7 @@
 enum motet_constants {
     MOTET_OK = 0,
     MOTET_E_INVALID = (-1),
-    MOTET_E_UNKNOWN_KEY = (-2),
+    MOTET_E_UNKNOWN_SETTING = (-2),
     MOTET_E_BAD_VALUE = (-3),
     MOTET_E_BAD_NAME = (-4),
     MOTET_E_ALREADY_EXISTS = (-5),
@@ -21,7 +21,7 @@ enum motet_constants {
     MOTET_E_BAD_ADDRESS = (-15),
     MOTET_E_ADDRESS_IN_USE = (-16),
     MOTET_E_TRANSPORT = (-17),
-    MOTET_E_REFUSED = (-18),
+    MOTET_E_PEER_REFUSED = (-18),
     MOTET_E_VERSION_MISMATCH = (-19),
     MOTET_E_QUARANTINED = (-20),
     MOTET_E_GATED = (-21),
@@ -221,6 +221,7 @@ void motet_system_free(motet_system_t *system);
 motet_error_t *motet_system_wait(motet_system_t *system, int64_t timeout_ms);
 int64_t motet_system_address(const motet_system_t *system, char *buffer, size_t capacity);
 uint64_t motet_system_uid(const motet_system_t *system);
+int64_t motet_system_now(const motet_system_t *system);
 motet_type_t motet_system_type(motet_system_t *system, const char *name);
 const char *motet_system_type_name(const motet_system_t *system, motet_type_t type);
 motet_error_t *motet_system_ref(motet_system_t *system, const char *path, motet_ref_t **out);
@@ -430,6 +431,7 @@ motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
 motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 motet_error_t *motet_step_remind(const motet_ref_t *actor, int64_t step, const char *name, const char *schedule, motet_type_t type, const uint8_t *data, size_t size);
 motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step, const char *name);
+int64_t motet_step_now(const motet_ref_t *actor, int64_t step);
 const char *motet_step_message_id(const motet_ref_t *actor, int64_t step);
 int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step);
 void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason);
@@ -457,6 +459,7 @@ void motet_log_add(motet_log_t *log, int32_t level, const char *system, const ch
 int64_t motet_log_line_tag(const motet_log_line_t *line);
 int32_t motet_log_level_override(const motet_system_t *system, const char *category);
 int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
+motet_error_t *motet_log_failed_actor(const motet_ref_t *actor, motet_bytes_t **out);
 int64_t motet_public_path(const char *path, char *buffer, size_t capacity);
 int32_t motet_system_is_worker(const motet_system_t *system);
 const char *motet_type_codec(const char *type_name);
@@ -550,13 +553,15 @@ typedef struct motet_member {
     const char *declaration;
     motet_method_fn function;
 } motet_member_t;
-motet_error_t *motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members, void *state, motet_props_t **out);
-void *motet_context_state(const motet_context_t *context);
+motet_error_t *motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members, void *user_data, motet_props_t **out);
+void *motet_context_user_data(const motet_context_t *context);
 void *motet_context_memory(motet_context_t *context, size_t size);
 const char *motet_context_key(const motet_context_t *context);
 const char *motet_context_task_id(const motet_context_t *context);
+int64_t motet_context_now(const motet_context_t *context);
 int32_t motet_context_attempt(const motet_context_t *context);
 int32_t motet_context_refuse(motet_context_t *context, const char *refusal, const char *format, ...);
+int32_t motet_context_retry_after(motet_context_t *context, int64_t delay_ms);
 const char *motet_error_refusal(const motet_error_t *error, const char *refusal);
 int32_t motet_context_delete_state(motet_context_t *context);
 int32_t motet_context_yield(motet_context_t *context, motet_method_fn then);
@@ -602,7 +607,8 @@ motet_error_t *motet_trace_baggage_header(motet_system_t *system, const uint8_t 
 motet_error_t *motet_span_hand_off(motet_span_t *span, motet_bytes_t **out);
 int64_t motet_trace_format(const uint8_t *trace, size_t trace_size, char *buffer, size_t capacity);
 int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capacity);
-motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent, const char *baggage, motet_bytes_t **out);
+motet_error_t *motet_trace_state(motet_system_t *system, const uint8_t *trace, size_t trace_size, motet_bytes_t **out);
+motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent, const char *tracestate, const char *baggage, motet_bytes_t **out);
 const char *motet_version_string(void);
 const char *motet_version_commit(void);
 int32_t motet_version_abi(void);
@@ -622,6 +628,10 @@ typedef struct motet_probe motet_probe_t;
 typedef struct motet_dead_letter_watch motet_dead_letter_watch_t;
 motet_testkit_t *motet_testkit_new(uint64_t seed);
 void motet_testkit_free(motet_testkit_t *kit);
+motet_error_t *motet_testkit_start_at(motet_testkit_t *kit, int64_t time_ms);
+motet_error_t *motet_testkit_store_in(motet_testkit_t *kit, const char *file);
+void motet_testkit_skip_idle(motet_testkit_t *kit, int32_t skips);
+const char *motet_testkit_activity(motet_testkit_t *kit);
 motet_error_t *motet_testkit_start(motet_testkit_t *kit, int32_t node, const motet_config_t *config, motet_system_t **out);
 int32_t motet_testkit_step(motet_testkit_t *kit);
 int64_t motet_testkit_run(motet_testkit_t *kit, int64_t most);

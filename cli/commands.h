@@ -122,6 +122,16 @@ struct StateOptions {
 // Runs `motet state VERB`, and prints all pages of its result.
 ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options);
 
+struct TaskOptions {  // an empty one selects all
+    std::string kind;
+    std::string status;
+    std::string group;
+    std::string entity;
+    std::string name;
+};
+// Runs `motet tasks VERB`; without a verb, it shows the kinds.
+ExitCode control_tasks(const std::string &verb, const TaskOptions &tasks, const ControlOptions &options);
+
 struct PutOptions {
     std::string target;
     std::string json;  // "-" is standard input

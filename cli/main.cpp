@@ -124,15 +124,38 @@ void add_control(CLI::App &program, const ControlCommand &row, ControlOptions &o
     add_access(command, options);
 }
 
+CLI::App *with_store(CLI::App *command, ControlOptions &options) {
+    add_access(command, options);
+    add_option(command, "--store", "URL", options.store, "default: store.url, or else cluster.url")->excludes("--node");
+    return command;
+}
+
+void add_tasks(CLI::App &program, TaskOptions &tasks, ControlOptions &options) {
+    CLI::App *all =
+        with_store(program.add_subcommand("tasks", "each kind of tasks, with what waits, runs and fails"), options);
+    const auto add = [&](const std::string &verb, const char *meaning) {
+        CLI::App *command = with_store(all->add_subcommand(verb, meaning), options);
+        add_option(command, "KIND", "", tasks.kind, "the name of a class, such as mailers")->required(verb != "list");
+        return command;
+    };
+    for (CLI::App *command :
+         {add("list", "serial, path, key, name, type, group, status, due, attempts, crashes, error"),
+          add("retry", "run parked tasks again, and end the pauses after errors"),
+          add("cancel", "end tasks; their entities get `failed` with CANCELED")}) {
+        add_option(command, "--status", "STATUS", tasks.status, "waiting, delayed, running, failing or parked");
+        add_option(command, "--group", "GROUP", tasks.group, "only those that were started with this group");
+        add_option(command, "--entity", "PATH", tasks.entity, "only those of orders/4711, or of all orders");
+        add_option(command, "--name", "NAME", tasks.name, "only those that were started with this name");
+    }
+    add("pause", "begin no further attempts, also after a restart");
+    add("resume", "end the pause of a kind");
+}
+
 void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) {
     CLI::App *all =
         program.add_subcommand("state", "read and change the store of durable actors")->require_subcommand(1);
     const auto add = [&](const char *verb, const char *meaning) {
-        CLI::App *command = all->add_subcommand(verb, meaning);
-        add_access(command, options);
-        add_option(command, "--store", "URL", options.store, "default: store.url, or else cluster.url")
-            ->excludes("--node");
-        return command;
+        return with_store(all->add_subcommand(verb, meaning), options);
     };
     const auto with_path = [&](CLI::App *command, bool is_required) {
         add_option(command, "PATH", "", state.path, "such as orders, orders/4711 or /user/orders")
@@ -150,8 +173,8 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
                               add("parked", "those of them that have failed too often")}) {
         with_key(with_path(command, false))->add_flag("--values", state.values, "JSON with their payloads");
     }
-    for (CLI::App *command :
-         {add("retry", "deliver parked messages again"), add("discard", "delete one message, or all parked ones")}) {
+    for (CLI::App *command : {add("retry", "deliver parked messages again"),
+                              add("discard", "delete one message, or all parked messages and tasks")}) {
         add_option(command, "ID", "", state.id, "the id of one, or the word all")->required();
     }
     with_path(add("purge", "delete all posts and reminders of a path"), true);
@@ -291,6 +314,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     CheckOptions check;
     GenerateOptions generate;
     StateOptions state;
+    TaskOptions tasks;
     PutOptions put;
     KeygenOptions keygen;
     WireOptions wire;
@@ -312,6 +336,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     add_generate(program.get_subcommand("types"), generate);
     add_ask(program, ask);
     add_state(program, state, control);
+    add_tasks(program, tasks, control);
     add_edits(program, put, control);
     add_keygen(program, keygen);
     add_wire(program, wire);
@@ -323,12 +348,13 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     }
     const CLI::App &chosen = *program.get_subcommands().front();
     const std::string &command = chosen.get_name();
-    const ExitCode code = command == "node"     ? run_node(node)
-                          : command == "ask"    ? ask_actor(ask)
-                          : command == "keygen" ? make_keys(keygen)
-                          : command == "wire"   ? print_frames(wire)
-                          : command == "state"
-                              ? control_state(chosen.get_subcommands().front()->get_name(), state, control)
+    const std::string verb = chosen.get_subcommands().empty() ? "" : chosen.get_subcommands().front()->get_name();
+    const ExitCode code = command == "node"            ? run_node(node)
+                          : command == "ask"           ? ask_actor(ask)
+                          : command == "keygen"        ? make_keys(keygen)
+                          : command == "wire"          ? print_frames(wire)
+                          : command == "state"         ? control_state(verb, state, control)
+                          : command == "tasks"         ? control_tasks(verb, tasks, control)
                           : command == "put"           ? put_state(put, control)
                           : command == "erase"         ? erase_key(put.target, control)
                           : command == "drain"         ? drain_node(control)

@@ -237,6 +237,21 @@ Table stores_of(const std::vector<Item> &nodes) {
     return table;
 }
 
+// Each node counts the tasks of the whole store.
+Table kinds_of(const std::vector<Item> &nodes) {
+    Table table({"TASKS", "STATUS", ">WAITING", ">DELAYED", ">RUNNING", ">FAILING", ">PARKED", ">WAIT", "ERROR"});
+    const auto latest = std::ranges::max_element(nodes, {}, [](const Item &node) { return node.number("tasks_ms"); });
+    for (const Item &kind : latest == nodes.end() ? std::vector<Item>() : latest->list("tasks")) {
+        const auto count = [&](const char *name) { return whole(kind.number(name)); };
+        const double failed = kind.number("failing") + kind.number("parked");
+        table.add({failed, kind.number("waiting"), kind.number("running")},
+                  {kind.text("kind"), kind.text("status"), count("waiting"), count("delayed"), count("running"),
+                   count("failing"), count("parked"), duration(kind.number("wait")), kind.text("error")},
+                  failed > 0 || kind.raw("status") != "served" ? Tone::warning : Tone::plain);
+    }
+    return table;
+}
+
 Table groups_of(const std::vector<Item> &nodes) {
     struct Group {
         double actors = 0, rate = 0, waiting = 0, failure_rate = 0, p99 = 0, oldest = 0;
@@ -496,8 +511,9 @@ std::vector<Line> overview_lines(const json &value, size_t rows) {
     for (size_t i = 1; i < lines.size(); ++i) {
         lines[i].wraps = true;  // an error ends with its cause
     }
-    for (const Table &table : {places_of(snapshot), nodes_of(snapshot), stores_of(answering), groups_of(answering),
-                               actors_of(answering), history_of(snapshot), lost_of(snapshot), events_of(snapshot)}) {
+    for (const Table &table :
+         {places_of(snapshot), nodes_of(snapshot), stores_of(answering), kinds_of(answering), groups_of(answering),
+          actors_of(answering), history_of(snapshot), lost_of(snapshot), events_of(snapshot)}) {
         table.print(lines, rows);
     }
     return lines;

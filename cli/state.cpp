@@ -1,9 +1,12 @@
-// The command `motet state`: reads and changes the store of durable actors.
+// The commands `motet state` and `motet tasks`, which read and change the store of durable actors.
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <iostream>
+#include <nlohmann/json.hpp>
+#include <sstream>
 #include <thread>
+#include <utility>
 
 #include "commands.h"
 
@@ -52,6 +55,87 @@ ExitCode run_when_unused(const std::string &command, const ControlOptions &optio
     }
 }
 
+ExitCode read_pages(const std::string &command, ControlOptions options, const auto &use) {
+    while (std::cout) {
+        Reply reply;
+        motet_error_t *error = call_node(command, options, reply);
+        if (error != nullptr || !reply.done || reply.text.empty()) {
+            return print_reply(error, reply, options.json);
+        }
+        const size_t end = reply.text.find('\n');
+        options.argument = reply.text.substr(0, end);
+        use(reply.text.substr(end + 1));
+    }
+    return kRefused;
+}
+
+void print_page(const std::string &page) { std::cout << page; }
+
+ExitCode show_kinds(const ControlOptions &options) {
+    Reply reply;
+    motet_error_t *error = call_node("state kinds", options, reply);
+    if (reply.done && !options.json) {
+        std::cout << "KIND\tSTATUS\tWAITING\tDELAYED\tRUNNING\tFAILING\tPARKED\tWAIT\tERROR\n";
+    }
+    return print_reply(error, reply, options.json);
+}
+
+// An operator reads this list before `discard all`, which also deletes the parked tasks. So it must not hide them.
+ExitCode show_parked(const std::string &command, ControlOptions options) {
+    if (const ExitCode listed = read_pages(command, options, print_page); listed != kDone) {
+        return listed;
+    }
+    const bool is_json = std::exchange(options.json, true);
+    Reply reply;
+    if (motet_error_t *error = call_node("state kinds", options, reply); error != nullptr || !reply.done) {
+        return print_reply(error, reply, is_json);
+    }
+    int64_t parked = 0;
+    std::istringstream kinds(reply.text);
+    for (std::string line; std::getline(kinds, line);) {
+        parked += nlohmann::json::parse(line).value("parked", int64_t{0});
+    }
+    if (parked > 0) {
+        std::cerr << "motet: `retry all` and `discard all` also apply to the parked tasks (" << parked
+                  << "), which `motet tasks list --status parked` shows\n";
+    }
+    return kDone;
+}
+
+// It lists all tasks before it changes any. Otherwise it would never end beside entities whose `failed` starts another.
+ExitCode change_tasks(const std::string &verb, const std::string &listing, const ControlOptions &options) {
+    constexpr size_t kRound = 4000;  // bytes of serials, which fit into one command
+    std::vector<std::string> rounds;
+    const ExitCode listed = read_pages(listing, options, [&](const std::string &page) {
+        std::istringstream lines(page);
+        for (std::string line; std::getline(lines, line);) {
+            if (rounds.empty() || rounds.back().size() >= kRound) {
+                rounds.emplace_back();
+            }
+            // The serial is the first number of a line, also in JSON.
+            rounds.back() += std::to_string(std::stoll(line.substr(line.find_first_of("0123456789")))) + ",";
+        }
+    });
+    if (listed != kDone) {
+        return listed;
+    }
+    if (rounds.empty()) {
+        return report(Failure(MOTET_E_NOT_FOUND, "there is no such task; `motet tasks list` shows all"), options.json,
+                      kRefused);
+    }
+    int64_t count = 0;
+    for (const std::string &serials : rounds) {
+        Reply reply;
+        motet_error_t *error = call_node("state " + verb + "-tasks serials=" + serials, options, reply);
+        if (error != nullptr || !reply.done) {
+            return print_reply(error, reply, options.json);
+        }
+        count += std::stoll(reply.text);
+    }
+    std::cout << (options.json ? "{\"tasks\":" + std::to_string(count) + "}" : std::to_string(count)) << '\n';
+    return kDone;
+}
+
 }  // namespace
 
 ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options) {
@@ -76,19 +160,26 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     if (verb == "move" || verb == "fork" || verb == "copy") {
         return run_when_unused(command, options);
     }
-    const bool has_pages =
-        verb == "list" || verb == "export" || verb == "messages" || verb == "parked" || verb == "paths";
-    while (std::cout) {
-        Reply reply;
-        motet_error_t *error = call_node(command, options, reply);
-        if (error != nullptr || !reply.done || !has_pages || reply.text.empty()) {
-            return print_reply(error, reply, options.json);
-        }
-        const size_t end = reply.text.find('\n');
-        options.argument = reply.text.substr(0, end);
-        std::cout << std::string_view(reply.text).substr(end + 1);
+    if (verb == "parked") {
+        return show_parked(command, options);
     }
-    return kRefused;
+    const bool has_pages = verb == "list" || verb == "export" || verb == "messages" || verb == "paths";
+    return has_pages ? read_pages(command, options, print_page) : control_node(command, options);
+}
+
+ExitCode control_tasks(const std::string &verb, const TaskOptions &tasks, const ControlOptions &options) {
+    if (verb.empty()) {
+        return show_kinds(options);
+    }
+    const std::string kind = command_argument("kind", tasks.kind);
+    if (verb == "pause" || verb == "resume") {
+        return control_node("state " + verb + kind, options);
+    }
+    const Target entity = parse_target(tasks.entity);
+    const std::string listing = "state tasks" + kind + command_argument("status", tasks.status) +
+                                command_argument("group", tasks.group) + command_argument("path", entity.path) +
+                                command_argument("key", entity.key.value_or("")) + command_argument("name", tasks.name);
+    return verb == "list" ? read_pages(listing, options, print_page) : change_tasks(verb, listing, options);
 }
 
 }  // namespace motet::cli

@@ -23,6 +23,9 @@ std::vector<generate::Json> merged_schemas(const std::map<std::string, std::stri
             throw std::runtime_error(name + ": the JSON of `motet types --json` is expected, with the list \"types\"");
         }
         for (const generate::Json &schema : file["types"]) {
+            if (schema.contains("host")) {  // the options of a host, which differ between programs and need no class
+                continue;
+            }
             throw_if(motet_config_declare(config.get(), schema.dump().c_str()), name + ": ");
             by_name.emplace(schema["name"].get<std::string>(), schema);
         }

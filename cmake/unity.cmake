@@ -6,7 +6,6 @@
 # CMake cannot do that. They also name their sources by relative paths, so that ccache shares them between clones.
 option(MOTET_UNITY "Compile many sources as one unit" OFF)
 option(MOTET_WHOLE_UNITS "Keep edited sources in their units, so that names which clash there are found as in a fresh clone" OFF)
-set(MOTET_UNIT_SIZE 1000 CACHE STRING "The most sources in a unit of the engine. The first edit of a source compiles its unit once more")
 
 # Returns the sources that were edited since their unit was compiled, and those that have left it before.
 function(find_edited_sources result target unit)
@@ -24,8 +23,8 @@ function(find_edited_sources result target unit)
     set(${result} ${edited} PARENT_SCOPE)
 endfunction()
 
-# motet_unity(TARGET [BY_FOLDER]): replaces the sources of a target by one unit, or by some for each of its top folders. A source with
-# options of its own stays alone.
+# motet_unity(TARGET [UNIT ...]): replaces the sources of a target by one unit, or by those that are named. Such a name consists of top
+# folders, as in base_local. A source with options of its own, or with SKIP_UNITY_BUILD_INCLUSION, stays alone.
 function(motet_unity target)
     if(NOT MOTET_UNITY)
         return()
@@ -36,19 +35,19 @@ function(motet_unity target)
         get_source_file_property(options ${source} COMPILE_OPTIONS)
         get_source_file_property(definitions ${source} COMPILE_DEFINITIONS)
         get_source_file_property(is_generated ${source} GENERATED)
-        if(options OR definitions OR is_generated)
+        get_source_file_property(is_alone ${source} SKIP_UNITY_BUILD_INCLUSION)
+        if(options OR definitions OR is_generated OR is_alone)
             list(APPEND compiled ${source})
             continue()
         endif()
         set(unit units/${target}.cpp)
-        if(BY_FOLDER IN_LIST ARGN)
-            file(RELATIVE_PATH path ${CMAKE_CURRENT_SOURCE_DIR} ${source})
-            string(REGEX MATCH "^[a-z]+" folder ${path})
-            list(APPEND sources_in_${folder} ${source})
-            list(LENGTH sources_in_${folder} count)
-            math(EXPR number "(${count} - 1) / ${MOTET_UNIT_SIZE} + 1")
-            set(unit units/${folder}_${number}.cpp)
-        endif()
+        file(RELATIVE_PATH path ${CMAKE_CURRENT_SOURCE_DIR} ${source})
+        string(REGEX MATCH "^[a-z]+" folder ${path})
+        foreach(name ${ARGN})
+            if(name MATCHES "(^|_)${folder}(_|$)")
+                set(unit units/${name}.cpp)
+            endif()
+        endforeach()
         list(APPEND units ${unit})
         list(APPEND sources_of_${unit} ${source})
     endforeach()

@@ -21,15 +21,24 @@ if(MOTET_SANITIZE MATCHES "undefined")
     set_source_files_properties(base/config/file.cpp PROPERTIES COMPILE_OPTIONS -fno-sanitize=unreachable)
 endif()
 
-motet_unity(motet_core BY_FOLDER)
+# Tests count the blocks by wrapping its functions, and the linker can do that only between objects.
+set_source_files_properties(base/block_pool.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+# Each unit spends about ten seconds on the same headers, so there are only a few, of similar size.
+motet_unity(motet_core base_local classes_features cluster_store entity node remote)
+
+# Nearly all units include these. Only the demo precompiles them, because ccache could not share the results between clones.
+option(MOTET_PRECOMPILE "Precompile the headers that the units of the engine share" OFF)
+if(MOTET_PRECOMPILE)
+    target_precompile_headers(motet_core PRIVATE <msgpack.hpp> <condition_variable> <filesystem> <ranges> <thread> <variant>
+        local/actor/system.h local/actor/ask/ask.h local/actor/context.h local/message/codec.h)
+endif()
 
 get_target_property(store_sources motet_core SOURCES)
-list(FILTER store_sources INCLUDE REGEX "(^|/)store[/_].*\\.cpp$")
+list(FILTER store_sources INCLUDE REGEX "(^|/)store/|_store\\.cpp$")
 set_source_files_properties(${store_sources} PROPERTIES INCLUDE_DIRECTORIES ${generated})
 
-# The simulations spend more than half of their time in these two folders.
-get_target_property(hot_units motet_core SOURCES)
-list(FILTER hot_units INCLUDE REGEX "/units/(cluster|local)_")
-if(hot_units)
-    set_source_files_properties(${hot_units} PROPERTIES COMPILE_FLAGS "${more_inlining}")
-endif()
+# The simulations spend more than half of their time in these two units.
+foreach(unit base_local cluster_store)
+    set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/units/${unit}.cpp PROPERTIES COMPILE_FLAGS "${more_inlining}")
+endforeach()

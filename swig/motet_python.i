@@ -309,6 +309,7 @@ class TYPE: ...
 %nothread motet_ref_stop;
 %nothread motet_trace_import;
 %nothread motet_trace_baggage_header;
+%nothread motet_trace_state;
 %nothread motet_quorum_lease_epoch;
 %nothread motet_system_type;
 %nothread motet_system_type_name;
@@ -351,6 +352,7 @@ class TYPE: ...
 %nothread motet_step_cancel_reminder;
 %nothread motet_step_message_id;
 %nothread motet_step_attempt;
+%nothread motet_step_now;
 %nothread motet_step_abort;
 %nothread motet_step_tell;
 %nothread motet_step_reply;

@@ -10,6 +10,7 @@ import runpy
 import statistics
 import sys
 import tempfile
+import time
 import urllib.parse
 
 from . import console, contests, programs
@@ -18,6 +19,8 @@ LEAST_TURN = 1  # seconds, so that a turn has many commits
 UNITS = {"saves": "saves/s", "scattered": "saves/s", "posts": "steps/s", "replies": "replies/s", "single": "us"}
 UNITS |= {"few-replies": "replies/s", "large": "us", "memory": "bytes"}
 UNITS |= {"tasks": "us", "asks-beside-tasks": "asks/s"}
+UNITS |= {"calls": "calls/s", "keyed": "calls/s", "busy": "calls/s", "first": "us", "wait": "us"}
+UNITS |= {"pages": "reads/s", "crowd": "lines/s"}
 UNITS |= {f"rows-{count}": "appends/s" for count in (10_000, 100_000)}
 TESTS = programs.SOURCES.parents[1] / "tests/durable"
 tempfile.tempdir = os.environ.get("TMPDIR", "/var/tmp")  # /tmp can be in memory, where a commit costs nothing.
@@ -25,6 +28,7 @@ tempfile.tempdir = os.environ.get("TMPDIR", "/var/tmp")  # /tmp can be in memory
 # The path is absolute, so that an older commit runs the present scenarios too.
 motet_cpp = functools.partial(programs.motet_cpp, path=programs.SOURCES / "cpp/durable.cpp")
 motet_chats = functools.partial(programs.motet_cpp, path=programs.SOURCES / "cpp/rows_and_tasks.cpp")
+motet_service = functools.partial(programs.motet_cpp, path=programs.SOURCES / "cpp/service.cpp")
 motet_java = functools.partial(programs.motet_java, path="java/DurableSaves.java")
 
 
@@ -57,7 +61,29 @@ def far():
             yield [url.replace(f":{port}/", f":{entrance}/") for url in urls]
 
 
-def measure(contest, store, build, turns, seconds, other):
+def psql(url, statement):
+    return programs.execute(runpy.run_path(TESTS / "postgres.py")["find_programs"]() / "psql", "-XAtc", statement, url)
+
+
+def own_figure(side, _url, seconds):
+    return side.measure(seconds)
+
+
+def server_time(side, url, seconds):
+    """Returns the microseconds of processor time that all processes of PostgreSQL spend on each call of a side."""
+
+    def spent():
+        return sum(int(pathlib.Path(f"/proc/{pid}/schedstat").read_text().split()[0]) for pid in pids)
+
+    pids = psql(
+        url, "SELECT pid FROM pg_stat_activity WHERE backend_type !~ 'worker' AND pid <> pg_backend_pid()"
+    ).split()
+    before, began = spent(), time.monotonic()
+    rate = side.measure(seconds)
+    return (spent() - before) / 1000 / (rate * (time.monotonic() - began))
+
+
+def measure(contest, store, build, turns, seconds, other, meter=own_figure, unit=None):
     """Returns the ratio, and the line behind the name of the figure."""
     ours = (contests.command_of(contest.program, build), contest.scenario)
     if other:
@@ -70,12 +96,10 @@ def measure(contest, store, build, turns, seconds, other):
             for (command, scenario), url in zip((ours, theirs), urls, strict=True)
         ]
         value, ratio = console.in_turns(
-            *(functools.partial(side.measure, max(seconds, LEAST_TURN)) for side in sides), turns or 5
+            *(functools.partial(meter, side, urls[0], max(seconds, LEAST_TURN)) for side in sides), turns or 5
         )
-    return (
-        ratio,
-        f"{value:.0f} {UNITS[contest.scenario]} ratio {ratio:.2f} of {other[0] if other else contest.yardstick_name}",
-    )
+    yardstick = other[0] if other else contest.yardstick_name
+    return ratio, f"{value:.0f} {unit or UNITS[contest.scenario]} ratio {ratio:.2f} of {yardstick}"
 
 
 def figure(name, contest, stores, *arguments):
@@ -142,8 +166,7 @@ def bytes_written(node, url):
     """Returns a counter: of the bytes that a process has written to SQLite, or of the log of PostgreSQL."""
     if url.startswith("sqlite:"):
         return int(pathlib.Path(f"/proc/{node.pid}/io").read_text().partition("wchar:")[2].split()[0])
-    psql = runpy.run_path(TESTS / "postgres.py")["find_programs"]() / "psql"
-    return int(programs.execute(psql, "-XAtc", "SELECT pg_current_wal_insert_lsn() - '0/0'", url))
+    return int(psql(url, "SELECT pg_current_wal_insert_lsn() - '0/0'"))
 
 
 def row_bytes(build, _turns, seconds, _other):
@@ -196,10 +219,26 @@ def beside_commits(scenario):
     return contests.Contest(scenario, "motet", motet_cpp, "commit-each", programs.commits)
 
 
+def beside_sql(scenario, name="plain-SQL", program=motet_service):
+    return contests.Contest(scenario, "motet", program, name, programs.sql_and_river)
+
+
+def call_on_server(*arguments):
+    yield f"figure durable.call.server {measure(beside_sql('calls'), postgres, *arguments, server_time, 'us')[1]}"
+
+
 # Each has its function, and the targets of CMake that it needs.
 FIGURES = {
     name: (functools.partial(figure, name, contest, stores), {contest.target})
     for name, contest, *stores in [
+        ("durable.call", beside_sql("calls"), postgres),
+        ("durable.call.keyed", beside_sql("keyed"), postgres),
+        ("durable.call.busy", beside_sql("busy"), postgres),
+        ("durable.call.first", beside_sql("first"), postgres),
+        ("durable.rows.last", beside_sql("pages"), postgres),
+        ("durable.followers", beside_itself("crowd", "calls", "calls", motet_service), postgres),
+        ("durable.task.river", beside_sql("tasks", "River", motet_chats), postgres),
+        ("durable.task.wait", beside_sql("wait", "River"), postgres),
         ("durable.sqlite", beside_commits("saves"), sqlite),
         ("durable.postgres", beside_commits("saves"), postgres),
         ("durable.java", contests.Contest("saves", "motet_jar", motet_java, "Pekko", programs.pekko_durable), postgres),
@@ -230,6 +269,7 @@ FIGURES = {
     ]
 }
 FIGURES |= {
+    "durable.call.server": (call_on_server, {"motet"}),
     "durable.age": (age, {"motet_python"}),
     "durable.cold": (cold, {"motet_python"}),
     "durable.idle-pages": (idle_pages, {"motet_python"}),

@@ -23,6 +23,7 @@ PYZMQ = "pyzmq==27.1.0"
 NUMPY = "numpy==2.4.6"
 GRPCIO = "grpcio==1.86.1"
 GRPC_GO = "google.golang.org/grpc v1.76.0"
+RIVER = "v0.51.2"
 
 
 class Failure(Exception):
@@ -156,6 +157,12 @@ def zeromq(_):
 
 def proto_actor(_):
     return build_go(created(YARDSTICKS / "protoactor"), SOURCES / "go/with_protoactor.go", f"require {PROTO_ACTOR}")
+
+
+def sql_and_river(_):
+    modules = "river", "river/riverdriver/riverpgxv5"
+    requirements = "\n".join(f"require github.com/riverqueue/{module} {RIVER}" for module in modules)
+    return build_go(created(YARDSTICKS / "river"), SOURCES / "go/with_sql.go", requirements)
 
 
 def queues(build):

@@ -1,19 +1,23 @@
 # The tests of the Go package, against the library in the build tree. The package itself needs no build: Go's own tool builds
 # it as a part of each program.
-if(NOT MOTET_TESTS)
-    return()
-endif()
 find_program(GO go PATHS /usr/bin NO_DEFAULT_PATH)
-find_program(GO go REQUIRED)
+find_program(GO go)
 # Go's cache does not know what pkg-config says, but it knows CGO_LDFLAGS: with the path in it each build tree is told apart.
 set(go_environment PKG_CONFIG_PATH=${PROJECT_BINARY_DIR}/pkgconfig
     "CGO_LDFLAGS=-g -O2 -Wl,-rpath,${PROJECT_BINARY_DIR}/capi")
 
-# Fills Go's cache. Otherwise tests that start together each compile the package. The cache knows the C compiler too, and the tests
-# do not see the one that the preset names.
-add_custom_target(motet_go ALL COMMAND ${CMAKE_COMMAND} -E env --unset=CC --unset=CXX ${go_environment} ${GO} build .
+# Fills Go's cache. Otherwise tests that start together each compile the package, and the demo could not do it beside Maven. The cache
+# knows the C compiler too, and those do not see the one that the preset names.
+if(MOTET_TESTS)
+    find_program(GO go REQUIRED)
+    set(all ALL)
+endif()
+add_custom_target(motet_go ${all} COMMAND ${CMAKE_COMMAND} -E env --unset=CC --unset=CXX ${go_environment} ${GO} build .
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
 add_dependencies(motet_go motet)
+if(NOT MOTET_TESTS)
+    return()
+endif()
 
 execute_process(COMMAND ${GO} env GOVERSION OUTPUT_VARIABLE go_version OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
 # The strict check of what Go hands to C: a run-time switch up to 1.20, one of the compiler since.

@@ -62,6 +62,8 @@ type Props struct {
 	defaults map[string]string
 	// invalid is the error that Spawn returns for these props.
 	invalid error
+	// class is nil unless the actor has methods.
+	class *class
 }
 
 // Func describes an actor that is a function.

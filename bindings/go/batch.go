@@ -74,7 +74,7 @@ func (d *deliveries) handledBy(ctx *Context) []BatchMember[any] {
 
 // endHandler ends the contexts of the messages of a handler. After the failure of a batch, the engine deals with its asks.
 func (d *deliveries) endHandler(ctx *Context, code Code) {
-	if code != CodeOk && len(d.members) > 1 {
+	if code != CodeOK && len(d.members) > 1 {
 		raw.Dispatcher_fail_batch(ctx.cell.self.system.dispatcher, ctx.cell.number, int(d.members[0].record.index))
 	}
 	for _, member := range d.handledBy(ctx) {

@@ -18,7 +18,7 @@ func (c Code) isGivenUp() bool { return c == CodeTimeout || c == CodeCanceled }
 
 // call is an ask as its receiver sees it. Any goroutine can use it, also after the handler has returned.
 type call interface {
-	// status returns CodeOk and the time left while the caller waits; then CodeTimeout, CodeCanceled or codeAnswered.
+	// status returns CodeOK and the time left while the caller waits; then CodeTimeout, CodeCanceled or codeAnswered.
 	status() (Code, time.Duration)
 	// ref returns the sender of the ask; nil if it has its reply.
 	ref() *Ref
@@ -74,7 +74,7 @@ func (c *callContext) follow(followed call) {
 	sender := followed.ref() // first, because the engine rounds the deadline of a direct ask
 	code, left := followed.status()
 	c.deadline, c.end = time.Now().Add(left), c.system.world.Now()+left
-	if code != CodeOk {
+	if code != CodeOK {
 		c.finish(code)
 		return
 	}
@@ -132,7 +132,7 @@ func (c *Context) isExcused(err error) bool {
 // statusOf is call.status for a sender of the C interface.
 func statusOf(sender uintptr) (Code, time.Duration) {
 	if left := raw.Call_time_left(sender); left > 0 {
-		return CodeOk, time.Duration(left)
+		return CodeOK, time.Duration(left)
 	}
 	return Code(raw.Call_status(sender)), 0
 }
@@ -197,7 +197,7 @@ func (r *Ref) limitsOf(ctx context.Context, message any, defaultTimeout time.Dur
 		if code.isGivenUp() {
 			return l, 0, r.gaveUp(code, message)
 		}
-		if code == CodeOk {
+		if code == CodeOK {
 			l.within, inherited = outer, left
 		}
 	}

@@ -109,13 +109,13 @@ func (c *cell) setReceiveTimeout(timeout time.Duration) error {
 	return takeError(raw.Dispatcher_receive_timeout(c.self.system.dispatcher, c.number, int64(timeout)))
 }
 
-// handleDelivery runs the handler of the next delivery. A code other than CodeOk means that the actor failed.
+// handleDelivery runs the handler of the next delivery. A code other than CodeOK means that the actor failed.
 func (c *cell) handleDelivery(e *executor) (Code, string) {
 	d := c.deliveries.next()
 	c.deliveries.envelope = envelope{}
 	ctx := e.begin(c.contextOf(d), &c.deliveries.envelope, int(d.number))
 	if d.kind == int32(raw.DELIVERY_TURN) {
-		return CodeOk, ""
+		return CodeOK, ""
 	}
 	switch int(d.number) {
 	case raw.TYPE_PRE_START:
@@ -149,7 +149,7 @@ func (c *cell) contextOf(d *delivery) *Context {
 func (c *cell) admit(ctx *Context) (message any, reason string, ok bool) {
 	s, d := c.self.system, ctx.record
 	isAsk := d.flags&uint8(raw.DELIVERY_IS_ASK) != 0
-	if isAsk && Code(raw.Call_begin(c.self.handle, uintptr(d.sender), int(d.number))) != CodeOk {
+	if isAsk && Code(raw.Call_begin(c.self.handle, uintptr(d.sender), int(d.number))) != CodeOK {
 		return nil, "", false
 	}
 	message, err := s.decode(int(d.number), ctx, ctx.data())
@@ -173,12 +173,12 @@ func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, stri
 	var ok bool
 	if key, isTick := c.self.system.tickKey(d, ctx.data()); isTick {
 		if message, ok = c.extra().timers.take(key); !ok {
-			return CodeOk, ""
+			return CodeOK, ""
 		}
 		ctx.envelope.message = message
 	} else if message, reason, ok = c.admit(ctx); !ok {
 		c.unhandled(ctx, reason)
-		return CodeOk, ""
+		return CodeOK, ""
 	}
 	if m.count(c, ctx.call != nil) {
 		m.startTiming(c)
@@ -201,7 +201,7 @@ func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, stri
 			member.step.drop("its caller has given up")
 		}
 	}
-	return CodeOk, ""
+	return CodeOK, ""
 }
 
 // receive calls the handler of the actor with a message.

@@ -135,7 +135,7 @@ type changeReader[M, T any] struct {
 }
 
 func (r *changeReader[M, T]) PreStart(ctx *Context) error {
-	if code, reason := failureOf(r.subscribe(ctx)); code != CodeOk {
+	if code, reason := failureOf(r.subscribe(ctx)); code != CodeOK {
 		return r.fail(ctx, code, reason)
 	}
 	return nil

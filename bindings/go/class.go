@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"motet.dev/motet/internal/raw"
 	"motet.dev/motet/internal/value"
@@ -22,10 +23,15 @@ type class struct {
 	byCall  map[reflect.Type]*method
 	byCode  sync.Map // the address of a method expression (uintptr) -> *method
 	layouts sync.Map // the type of an instance (reflect.Type) -> *layout
+	// types are its calls and replies, once they are registered.
+	types []*messageType
+	// hasRival is set if another class has its name. A system then declares it only when it uses it.
+	hasRival atomic.Bool
 }
 
 // method is a method that callers can call.
 type method struct {
+	class *class
 	index int
 	// name is that in Go. title also has the type: Account.Deposit.
 	name, title string
@@ -103,7 +109,7 @@ func (c *class) addMethod(found reflect.Method) error {
 	if !found.IsExported() || len(in) == 0 || in[0] != typeFor[*Context]() || isHook(found.Name) || isReceive {
 		return nil
 	}
-	m := &method{index: len(c.methods), name: found.Name, title: withoutPointer(c.goType).Name() + "." + found.Name}
+	m := &method{class: c, index: len(c.methods), name: found.Name, title: withoutPointer(c.goType).Name() + "." + found.Name}
 	var result reflect.Type
 	switch out := found.Type.NumOut(); {
 	case len(in) < 2 || in[1].Kind() != reflect.Struct || out == 0 || found.Type.Out(out-1) != typeFor[error]():
@@ -164,11 +170,23 @@ func wrapped(goType reflect.Type, content reflect.Value) any {
 func (c *class) register() error {
 	registry.Lock()
 	defer registry.Unlock()
+	for _, other := range registry.namesakes[c.name] {
+		if !c.implements(other) && !other.implements(c) {
+			c.hasRival.Store(true)
+			other.hasRival.Store(true)
+		}
+	}
+	registry.namesakes[c.name] = append(registry.namesakes[c.name], c)
 	if len(registry.systems) > 0 {
 		return c.addTypes()
 	}
 	registry.classes = append(registry.classes, c)
 	return nil
+}
+
+// implements returns whether the other class has the same type, or is an interface for the callers of this one.
+func (c *class) implements(other *class) bool {
+	return c.goType == other.goType || isStructPointer(c.goType) && c.goType.AssignableTo(other.goType)
 }
 
 // addClasses registers the classes that have waited. The caller holds the mutex of the registry.
@@ -195,6 +213,31 @@ func (c *class) addTypes() error {
 	return nil
 }
 
+// adopt declares a class that a system uses, if that was left open because it has a rival. The class may be nil.
+func (s *System) adopt(c *class) error {
+	if c == nil || !c.hasRival.Load() {
+		return nil
+	}
+	if _, ok := s.types.classes.Load(c); ok {
+		return nil
+	}
+	registry.Lock()
+	defer registry.Unlock()
+	for _, entry := range c.types {
+		if other := s.types.methods[entry.name]; other != nil && other.goType != entry.goType {
+			return c.invalid(c.goType, fmt.Errorf("this system already has %q from %v, with other types: give each release a "+
+				"system of its own, and call NewEntity for both before these start", entry.name, other.class.goType))
+		}
+	}
+	for _, entry := range c.types {
+		if err := s.declare(entry); err != nil {
+			return err
+		}
+	}
+	s.types.classes.Store(c, true)
+	return nil
+}
+
 func (m *method) addTypes() error {
 	parameters := m.call.goType.Field(0).Type
 	if form, err := value.Of(parameters); err != nil {
@@ -203,12 +246,11 @@ func (m *method) addTypes() error {
 		return fmt.Errorf("a %s is not sent as its fields: put it into a struct", parameters)
 	}
 	for _, entry := range []*messageType{{registration: m.reply, record: m.name + "Reply"}, {registration: m.call, record: m.name, method: m}} {
-		if other := registry.byName[entry.name]; other != nil && other.goType != entry.goType {
-			return fmt.Errorf("this program has already declared %q with other types: use the same ones", entry.name)
-		}
+		entry.class = m.class
 		if err := addType(entry); err != nil {
 			return err
 		}
+		m.class.types = append(m.class.types, entry)
 	}
 	return nil
 }

@@ -7,9 +7,9 @@ type Code int32
 
 // The status codes.
 const (
-	CodeOk              Code = 0   // success
+	CodeOK              Code = 0   // success
 	CodeInvalid         Code = -1  // an argument is not valid
-	CodeUnknownKey      Code = -2  // no such configuration key
+	CodeUnknownSetting  Code = -2  // no such configuration key
 	CodeBadValue        Code = -3  // the value is not accepted by its configuration key
 	CodeBadName         Code = -4  // not a valid actor name or path
 	CodeAlreadyExists   Code = -5  // the name is already in use
@@ -25,7 +25,7 @@ const (
 	CodeBadAddress      Code = -15 // the address is malformed or does not resolve
 	CodeAddressInUse    Code = -16 // the address is in use by another process
 	CodeTransport       Code = -17 // the transport failed
-	CodeRefused         Code = -18 // the peer refused the handshake
+	CodePeerRefused     Code = -18 // the peer refused the handshake or the request
 	CodeVersionMismatch Code = -19 // protocol versions do not overlap
 	CodeQuarantined     Code = -20 // the peer is quarantined
 	CodeGated           Code = -21 // the peer cannot be reached for now
@@ -35,7 +35,7 @@ const (
 	CodeJoinRefused     Code = -25 // the cluster refused the join
 	CodeInvalidState    Code = -26 // not allowed in the present state
 	CodeQueueFull       Code = -27 // a bounded queue is full
-	CodeIo              Code = -28 // a file or device could not be read or written
+	CodeIO              Code = -28 // a file or device could not be read or written
 	CodeInternal        Code = -29 // a bug in the library
 	CodeUnreachable     Code = -30 // the node of the target was lost
 	CodeAssertionFailed Code = -31 // an expectation of a test was not met
@@ -52,7 +52,7 @@ const (
 // An error for each code, for errors.Is.
 var (
 	ErrInvalid         = &Error{Code: CodeInvalid, Message: "an argument is not valid"}
-	ErrUnknownKey      = &Error{Code: CodeUnknownKey, Message: "no such configuration key"}
+	ErrUnknownSetting  = &Error{Code: CodeUnknownSetting, Message: "no such configuration key"}
 	ErrBadValue        = &Error{Code: CodeBadValue, Message: "the value is not accepted by its configuration key"}
 	ErrBadName         = &Error{Code: CodeBadName, Message: "not a valid actor name or path"}
 	ErrAlreadyExists   = &Error{Code: CodeAlreadyExists, Message: "the name is already in use"}
@@ -68,7 +68,7 @@ var (
 	ErrBadAddress      = &Error{Code: CodeBadAddress, Message: "the address is malformed or does not resolve"}
 	ErrAddressInUse    = &Error{Code: CodeAddressInUse, Message: "the address is in use by another process"}
 	ErrTransport       = &Error{Code: CodeTransport, Message: "the transport failed"}
-	ErrRefused         = &Error{Code: CodeRefused, Message: "the peer refused the handshake"}
+	ErrPeerRefused     = &Error{Code: CodePeerRefused, Message: "the peer refused the handshake or the request"}
 	ErrVersionMismatch = &Error{Code: CodeVersionMismatch, Message: "protocol versions do not overlap"}
 	ErrQuarantined     = &Error{Code: CodeQuarantined, Message: "the peer is quarantined"}
 	ErrGated           = &Error{Code: CodeGated, Message: "the peer cannot be reached for now"}
@@ -78,7 +78,7 @@ var (
 	ErrJoinRefused     = &Error{Code: CodeJoinRefused, Message: "the cluster refused the join"}
 	ErrInvalidState    = &Error{Code: CodeInvalidState, Message: "not allowed in the present state"}
 	ErrQueueFull       = &Error{Code: CodeQueueFull, Message: "a bounded queue is full"}
-	ErrIo              = &Error{Code: CodeIo, Message: "a file or device could not be read or written"}
+	ErrIO              = &Error{Code: CodeIO, Message: "a file or device could not be read or written"}
 	ErrInternal        = &Error{Code: CodeInternal, Message: "a bug in the library"}
 	ErrUnreachable     = &Error{Code: CodeUnreachable, Message: "the node of the target was lost"}
 	ErrAssertionFailed = &Error{Code: CodeAssertionFailed, Message: "an expectation of a test was not met"}
@@ -102,9 +102,9 @@ func (c Code) Retriable() bool {
 }
 
 var codeNames = map[Code]string{
-	CodeOk:              "OK",
+	CodeOK:              "OK",
 	CodeInvalid:         "INVALID",
-	CodeUnknownKey:      "UNKNOWN_KEY",
+	CodeUnknownSetting:  "UNKNOWN_SETTING",
 	CodeBadValue:        "BAD_VALUE",
 	CodeBadName:         "BAD_NAME",
 	CodeAlreadyExists:   "ALREADY_EXISTS",
@@ -120,7 +120,7 @@ var codeNames = map[Code]string{
 	CodeBadAddress:      "BAD_ADDRESS",
 	CodeAddressInUse:    "ADDRESS_IN_USE",
 	CodeTransport:       "TRANSPORT",
-	CodeRefused:         "REFUSED",
+	CodePeerRefused:     "PEER_REFUSED",
 	CodeVersionMismatch: "VERSION_MISMATCH",
 	CodeQuarantined:     "QUARANTINED",
 	CodeGated:           "GATED",
@@ -130,7 +130,7 @@ var codeNames = map[Code]string{
 	CodeJoinRefused:     "JOIN_REFUSED",
 	CodeInvalidState:    "INVALID_STATE",
 	CodeQueueFull:       "QUEUE_FULL",
-	CodeIo:              "IO",
+	CodeIO:              "IO",
 	CodeInternal:        "INTERNAL",
 	CodeUnreachable:     "UNREACHABLE",
 	CodeAssertionFailed: "ASSERTION_FAILED",

@@ -149,7 +149,7 @@ func TestFuncHasSettings(t *testing.T) {
 	props := Func(func(*Context, any) error { return nil })
 	props.Settings["nowhere"] = "1"
 	_, err := local(t).Spawn(props, "")
-	wantCode(t, err, ErrUnknownKey)
+	wantCode(t, err, ErrUnknownSetting)
 }
 
 func TestAnEmptyAddressIsNamed(t *testing.T) {

@@ -264,7 +264,7 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 	if !wake {
 		sum += in.unreserved
 	}
-	if sum >= directBlock && raw.Direct_reserve(c.self.handle) != int(CodeOk) {
+	if sum >= directBlock && raw.Direct_reserve(c.self.handle) != int(CodeOK) {
 		in.Unlock()
 		return c.deadLetter(&envelope{message: message, from: from}, CodeNoMemory)
 	}
@@ -286,7 +286,7 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 	if wake {
 		s.executors.startAfter(teller, c)
 	}
-	return CodeOk
+	return CodeOK
 }
 
 // open announces direct messages to the engine. The caller holds the mutex of the inbox.

@@ -225,14 +225,14 @@ func (a *directAsk) status() (Code, time.Duration) {
 	if a.within != nil {
 		if code, inherited := a.within.status(); code.isGivenUp() {
 			return code, 0
-		} else if code == CodeOk && inherited < left {
+		} else if code == CodeOK && inherited < left {
 			left = inherited
 		}
 	}
 	if left <= 0 {
 		return CodeTimeout, 0
 	}
-	return CodeOk, left
+	return CodeOK, left
 }
 
 func (a *directAsk) ref() *Ref {
@@ -246,14 +246,14 @@ func (a *directAsk) ref() *Ref {
 func (a *directAsk) begin() Code {
 	state := a.state.Load()
 	if state == askPending && a.hasTime { // the usual case, without a clock
-		return CodeOk
+		return CodeOK
 	}
 	code, left := a.status()
 	if code.isGivenUp() {
 		return code
 	}
-	if code != CodeOk || state == askPending && left > (askShare-1)*(a.target.system.world.Now()-a.began) {
-		return CodeOk
+	if code != CodeOK || state == askPending && left > (askShare-1)*(a.target.system.world.Now()-a.began) {
+		return CodeOK
 	}
 	defer runtime.KeepAlive(a)
 	return Code(raw.Call_begin(a.context.cell.self.handle, a.handle(), int(a.number))) // The engine knows whether a late ask can succeed.

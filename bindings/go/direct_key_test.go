@@ -247,7 +247,7 @@ func TestEndingEntityPassesItsDirectMessagesOn(t *testing.T) {
 	entity := ending{into(received), func(own *Context) {
 		once.Do(func() { // as for a sender that has found the entity just before its end
 			for _, message := range []any{number{7}, number{7}} {
-				if code := own.cell.tell(byKey, nil, &noSource, message); code != CodeOk {
+				if code := own.cell.tell(byKey, nil, &noSource, message); code != CodeOK {
 					t.Error(code)
 				}
 			}

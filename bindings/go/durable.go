@@ -126,6 +126,15 @@ func (c *Context) CancelReminder(name string) error {
 	})
 }
 
+// Now returns the time on the clock that reminders use, in UTC and whole milliseconds. It is fixed within a step, and delays count
+// from it. In an actor that is not durable, it keeps moving.
+func (c *Context) Now() time.Time {
+	if c.step == nil {
+		return c.System().Now().Truncate(time.Millisecond)
+	}
+	return time.Unix(0, raw.Step_now(c.step.actor.handle, c.step.number)).UTC()
+}
+
 // MessageID returns the id of the post or reminder that is being handled; "" for any other message. It is the same in each
 // attempt, and no other message ever has it. So it serves as the idempotency key of a call to another service.
 func (c *Context) MessageID() string {
@@ -150,7 +159,7 @@ func (c *Context) Attempt() int {
 // After an error, the message may be stored or not. So repeat the call with the same id, of at most 256 bytes: the receiver
 // stores only the first post with it, and refuses it for another message with ErrAlreadyExists. With the id "", each post counts.
 func (r *Ref) Post(ctx context.Context, message any, id string) error {
-	_, err := requestOf[Posted](ctx, r, Post{Id: id, Message: message})
+	_, err := requestOf[Posted](ctx, r, Post{ID: id, Message: message})
 	return err
 }
 
@@ -171,7 +180,7 @@ func (s *System) StoredKeys(ctx context.Context, name string, request ListKeys) 
 // host of the receiver is lost, Motet repeats the post until the deadline. After ErrTimeout, the message may still take effect:
 // call again with the same id.
 func PostForReply[Reply any](ctx context.Context, target *Ref, message any, id string) (Reply, error) {
-	return requestOf[Reply](ctx, target, Post{Id: id, Message: message, WantsReply: true})
+	return requestOf[Reply](ctx, target, Post{ID: id, Message: message, WantsReply: true})
 }
 
 // decodePostFailed reads the message inside as the value of an Entry, which survives a class that no longer fits.

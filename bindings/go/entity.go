@@ -3,6 +3,7 @@ package motet
 import (
 	"fmt"
 	"reflect"
+	"strings"
 	"sync"
 
 	"motet.dev/motet/internal/property"
@@ -27,6 +28,8 @@ type Entity[T any] struct{ class *class }
 // the hooks of an Actor, and Receive for other messages. Their changes are saved in the same way. A field of the type RowList or
 // RowMap is a collection that is stored beside the state.
 //
+// Several types can have one name, as two releases in a test do. Each system then uses the one that it hosts, serves or calls.
+//
 // The option Was lists former names of the entities, or of the type of their state. NewEntity panics if a method has another form. If a message
 // cannot contain a parameter or a result, Start returns ErrInvalid; while a system runs, NewEntity panics.
 func NewEntity[T any](name string, options ...TypeOption) *Entity[T] {
@@ -42,6 +45,13 @@ func NewEntity[T any](name string, options ...TypeOption) *Entity[T] {
 		panic(fmt.Sprintf("motet.NewEntity: %s cannot be %q: %v", wanted.goType, name, err))
 	}
 	return &Entity[T]{c}
+}
+
+// Indexes is an option of NewEntity. It declares indexes on the fields of the entities, or on those of their rows (docs/rows.md):
+//
+//	motet.NewEntity[*User]("users", motet.Indexes("unique lower(email)", "plan, created_at", "logins: device"))
+func Indexes(indexes ...string) TypeOption {
+	return func(r *registration) { r.indexes = append(r.indexes, indexes...) }
 }
 
 // None is the parameter of a method without parameters, and the result of one without a result.
@@ -118,7 +128,7 @@ func (e *Entity[T]) props(create func() T) (_ Props, _ *layout, usual func() []b
 		})
 		return initial
 	}
-	props := Props{New: func() Actor { return &object{class: e.class, instance: create(), usual: usual} }, Settings: map[string]string{}, invalid: err}
+	props := Props{New: func() Actor { return &object{class: e.class, instance: create(), usual: usual} }, Settings: map[string]string{}, invalid: err, class: e.class}
 	if err != nil {
 		return props, nil, nil
 	}
@@ -131,7 +141,8 @@ func (e *Entity[T]) props(create func() T) (_ Props, _ *layout, usual func() []b
 		return props, nil, nil
 	}
 	lists, maps := l.collections()
-	return props.with(property.Set{}.Put("class", e.class.name).Put("durable.row-lists", lists).Put("durable.row-maps", maps)), l, usual
+	settings := property.Set{}.Put("class", e.class.name).Put("durable.row-lists", lists).Put("durable.row-maps", maps)
+	return props.with(settings.Put("durable.indexes", strings.Join(e.class.indexes, ";"))), l, usual
 }
 
 // orZero replaces nil by a function that creates the zero struct.

@@ -164,11 +164,6 @@ func TestMistakesInAnEntityAreExplained(t *testing.T) {
 			Get(*Context, None) (chan int, error)
 		}]("wrong")
 	})
-	wantPanic(t, "with other types", func() {
-		NewEntity[interface {
-			Put(*Context, None) ([]string, error)
-		}]("shelves")
-	})
 	wantError(t, NewEntity[*withChannel]("wrong").Host(system, nil), ErrInvalid, "Events")
 	wantError(t, NewEntity[*wrongHook]("wrong").Host(system, nil), ErrInvalid, "would never be called")
 	wantError(t, shelves.Host(system, nil), ErrInvalid, "needs a function")

@@ -65,7 +65,7 @@ func codeError(code int, doing func() string) error {
 // message is "Type: text". So it is for UNHANDLED and TYPE_MISMATCH, which the engine would not take as a failure.
 func failureOf(err error) (Code, string) {
 	if err == nil {
-		return CodeOk, ""
+		return CodeOK, ""
 	}
 	if refusal := refusalIn(err); refusal != nil {
 		return CodeRefusal, refusal.Error()

@@ -122,9 +122,9 @@ func ExampleCounter() {
 	shop, err := system.ReplicatedMap("shop")
 	check(err)
 	visits := shop.Counter("visits")
-	check(visits.Add(ctx, 2, motet.Majority))
-	check(visits.Add(ctx, 1, motet.Majority))
-	fmt.Println(visits.Get(ctx, motet.Majority))
+	check(visits.Add(ctx, 2, motet.ConsistencyMajority))
+	check(visits.Add(ctx, 1, motet.ConsistencyMajority))
+	fmt.Println(visits.Get(ctx, motet.ConsistencyMajority))
 	// Output: 3 <nil>
 }
 
@@ -136,9 +136,9 @@ func ExampleReplicatedSet() {
 	shop, err := system.ReplicatedMap("shop")
 	check(err)
 	items := shop.Set("cart/7/items")
-	check(items.Add(ctx, "tea", motet.Majority))
-	check(items.Add(ctx, "milk", motet.Majority))
-	fmt.Println(items.Get(ctx, motet.Majority))
+	check(items.Add(ctx, "tea", motet.ConsistencyMajority))
+	check(items.Add(ctx, "milk", motet.ConsistencyMajority))
+	fmt.Println(items.Get(ctx, motet.ConsistencyMajority))
 	// Output: [milk tea] <nil>
 }
 
@@ -150,8 +150,8 @@ func ExampleFlag() {
 	shop, err := system.ReplicatedMap("shop")
 	check(err)
 	paid := shop.Flag("cart/7/paid")
-	check(paid.Set(ctx, true, motet.Majority))
-	fmt.Println(paid.Get(ctx, motet.Majority))
+	check(paid.Set(ctx, true, motet.ConsistencyMajority))
+	fmt.Println(paid.Get(ctx, motet.ConsistencyMajority))
 	// Output: true <nil>
 }
 
@@ -163,7 +163,7 @@ func ExampleLWWRegister() {
 	shop, err := system.ReplicatedMap("shop")
 	check(err)
 	note := shop.LWWRegister("cart/7/note")
-	check(note.Set(ctx, "ring twice", motet.Majority))
-	fmt.Println(note.Get(ctx, motet.Majority))
+	check(note.Set(ctx, "ring twice", motet.ConsistencyMajority))
+	fmt.Println(note.Get(ctx, motet.ConsistencyMajority))
 	// Output: ring twice <nil>
 }

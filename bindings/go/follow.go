@@ -22,7 +22,7 @@ const noTimeLimit = 100 * 365 * 24 * time.Hour
 // Items.Err is ErrUntrusted unless the host has the name in DurableOptions.Followed. It is ErrNotFound if the next rows are gone,
 // or if the list has not reached this number.
 func FollowRows[V, T any](ctx context.Context, target EntityRef[T], name string, after int64) (*Items[Row[int64, V]], error) {
-	return follow(ctx, target, Follow{What: name, After: after}, decodeAs[Row[int64, V]])
+	return follow(ctx, target, Follow{What: name, After: after, Reader: readerOf[Row[int64, V]]()}, decodeAs[Row[int64, V]])
 }
 
 // FollowState returns the committed state of an entity, and then later ones. A slow reader skips to the latest. S is the struct of
@@ -34,7 +34,7 @@ func FollowState[S, T any](ctx context.Context, target EntityRef[T]) (*Items[S],
 	if err != nil {
 		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf("%s cannot be a state: %v", typeFor[S](), err)}
 	}
-	return follow(ctx, target, Follow{What: "state"}, func(s *System, data []byte) (state S, err error) {
+	return follow(ctx, target, Follow{What: "state", Reader: schemaOfReader(fields.Form)}, func(s *System, data []byte) (state S, err error) {
 		err = (*messageType)(nil).read(data, func(data []byte) error {
 			return fields.Decode(data, initial, reflect.ValueOf(&state).Elem(), (*resolver)(s))
 		})
@@ -55,6 +55,23 @@ func initialOf(goType reflect.Type) (fields value.State, initial []byte, err err
 		initial, err = fields.Append(nil, zero)
 	}
 	return fields, initial, err
+}
+
+// readerOf returns the schema with which the engine sees a renamed field. A type that has none fails when an item is decoded.
+func readerOf[Item any]() string {
+	form, err := value.Of(typeFor[Item]())
+	if err != nil {
+		return ""
+	}
+	return schemaOfReader(form)
+}
+
+func schemaOfReader(form *value.Form) string {
+	reader := messageType{registration: registration{name: "followed"}, form: form}
+	if reader.makeSchema() != nil {
+		return ""
+	}
+	return reader.schema
 }
 
 func follow[Item, T any](ctx context.Context, target EntityRef[T], what Follow, decode func(*System, []byte) (Item, error)) (*Items[Item], error) {

@@ -49,6 +49,9 @@ func (r EntityRef[T]) invoke(expression, parameters any) invocation {
 		return invocation{err: err}
 	}
 	m, err := r.class.methodOf(expression)
+	if err == nil && r.ref != nil && r.ref.system != nil {
+		err = r.ref.system.adopt(r.class)
+	}
 	if err != nil {
 		return invocation{err: err}
 	}
@@ -179,6 +182,9 @@ func (c *Context) PostCall(call Callable, options ...PostOption) error {
 func (c *Context) encodeCalls(call invocation, then outcomes, use func(numbers [3]int, data [3][]byte) error) (err error) {
 	if call.err != nil {
 		return call.err
+	}
+	if err = c.System().adopt(call.method.class); err != nil {
+		return err
 	}
 	var numbers [3]int
 	var data [3][]byte

@@ -33,7 +33,7 @@ func succeed(t *testing.T, errs ...error) {
 
 func wantValue[T any](t *testing.T, of crdt[T], want T) {
 	t.Helper()
-	if got, err := of.Get(within(t), All); err != nil || !reflect.DeepEqual(got, want) {
+	if got, err := of.Get(within(t), ConsistencyAll); err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("%#v, %v; wanted %#v", got, err, want)
 	}
 }
@@ -95,10 +95,10 @@ func TestValuesWithOneKeyAreSeparate(t *testing.T) {
 	_, shop := openShop(t)
 	ctx := context.Background()
 	counter, items, paid, note := shop.Counter("a"), shop.Set("a"), shop.Flag("a"), shop.LWWRegister("a")
-	succeed(t, shop.Flag("a/below").Set(ctx, true, Local))
+	succeed(t, shop.Flag("a/below").Set(ctx, true, ConsistencyLocal))
 	wantValue(t, paid.crdt, false)
-	succeed(t, counter.Add(ctx, -3, Majority), items.Add(ctx, "tea", ""), items.Add(ctx, "milk", Local),
-		items.Remove(ctx, "tea", All), paid.Set(ctx, true, Local), note.Set(ctx, "ring", Local))
+	succeed(t, counter.Add(ctx, -3, ConsistencyMajority), items.Add(ctx, "tea", ""), items.Add(ctx, "milk", ConsistencyLocal),
+		items.Remove(ctx, "tea", ConsistencyAll), paid.Set(ctx, true, ConsistencyLocal), note.Set(ctx, "ring", ConsistencyLocal))
 	wantValue(t, counter.crdt, -3)
 	wantValue(t, items.crdt, []string{"milk"})
 	wantValue(t, paid.crdt, true)
@@ -106,7 +106,7 @@ func TestValuesWithOneKeyAreSeparate(t *testing.T) {
 	wantValue(t, shop.Data("a").crdt, MergedData{
 		"a", map[string]int64{"a": -3}, map[string][]string{"a": {"milk"}}, []string{"a", "a/below"}, map[string]string{"a": "ring"},
 	})
-	succeed(t, shop.Data("a").Remove(ctx, Local))
+	succeed(t, shop.Data("a").Remove(ctx, ConsistencyLocal))
 	wantValue(t, counter.crdt, 0)
 	wantCode(t, counter.Add(ctx, 1, "most"), ErrInvalid)
 }
@@ -120,7 +120,7 @@ func TestAHandlerWaitsForChanges(t *testing.T) {
 			if count, err = changes.Next(ctx); count == 3 {
 				return ctx.Reply(price{count})
 			} else if err == nil {
-				err = visits.Add(ctx, 1, Local)
+				err = visits.Add(ctx, 1, ConsistencyLocal)
 			}
 		}
 		return err

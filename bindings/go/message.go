@@ -24,6 +24,9 @@ type types struct {
 	codecs  sync.Map // number (int) -> codec (string), "" for MessagePack
 	known   sync.Map // number (int) -> *messageType, of those that are registered
 	states  sync.Map // *layout -> number (int), of those that are declared
+	classes sync.Map // *class -> true, of those that System.adopt has declared
+	// methods has the calls and replies that are declared, by name. The mutex of the registry guards it.
+	methods map[string]*messageType
 }
 
 // typeNumber returns the number of a type in this system.
@@ -100,6 +103,9 @@ func (s *System) typeOf(number int) *messageType {
 	name := s.typeName(number)
 	registry.RLock()
 	entry := registry.byName[name]
+	if entry != nil && entry.class != nil {
+		entry = s.types.methods[name]
+	}
 	registry.RUnlock()
 	if entry == nil {
 		return nil

@@ -146,6 +146,9 @@ func (o *object) PostStop(ctx *Context) error {
 }
 
 func (o *object) start(ctx *Context) (err error) {
+	if err = ctx.System().adopt(o.class); err != nil {
+		return err
+	}
 	if o.stateless {
 		o.layout, err = o.class.methodsOf(reflect.TypeOf(o.instance))
 		return err

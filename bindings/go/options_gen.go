@@ -142,19 +142,19 @@ func Partitions(props Props, count int, options PartitionOptions) Props {
 
 // DurableOptions are the options of Durable. A field with the zero value leaves its property unchanged.
 type DurableOptions struct {
-	// Version: the version of its state. It refuses a state that was saved with a higher one. Raise it for a change
-	// that an older program cannot save, such as a new nested field, so that a rolling update moves no state back.
-	// Accepted: 0 to 1000000. Default: 0.
+	// Version: the version of its state. It refuses a state that was saved with a higher one, and keys do not move back
+	// to a lower one. Raise it when stored values change their meaning, which their names and types do not show
+	// (docs/changes.md). Accepted: 0 to 1000000. Default: 0.
 	Version int
-	// RetiredFields: fields of stored states that a save may erase, such as bonus or address.fax, and collections of
-	// rows that were removed. A save keeps any other unknown field at the top of the state, and is refused if it would
-	// erase a nested one.
+	// RetiredFields: what this release has removed, and may drop: fields such as bonus or address.fax, collections of
+	// rows, parameters such as pay(note), and methods such as nudge(). Otherwise work that would lose such a value
+	// waits for another release (docs/changes.md).
 	RetiredFields []string
 	// Attempts: how often the handler of a post or reminder may fail or end its process, before that message is parked.
 	// Accepted: 1 to 1000000. Default: 20.
 	Attempts int
-	// RememberIds: the least time for which the idempotency key of a post is remembered, with its reply. Default: 168h.
-	RememberIds *time.Duration
+	// RememberIDs: the least time for which the idempotency key of a post is remembered, with its reply. Default: 168h.
+	RememberIDs *time.Duration
 	// MaxBacklog: posts from outside are refused when the stored messages that wait for one actor have this size, such
 	// as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
 	MaxBacklog string
@@ -178,7 +178,7 @@ func Durable(props Props, options DurableOptions) Props {
 		Put("durable.version", options.Version).
 		Put("durable.retired-fields", options.RetiredFields).
 		Put("durable.attempts", options.Attempts).
-		Put("durable.remember-ids", options.RememberIds).
+		Put("durable.remember-ids", options.RememberIDs).
 		Put("durable.max-backlog", options.MaxBacklog).
 		Put("durable.row-lists", options.RowLists).
 		Put("durable.row-maps", options.RowMaps).
@@ -186,18 +186,33 @@ func Durable(props Props, options DurableOptions) Props {
 		Put("durable.followed", options.Followed))
 }
 
-// TasksOptions are the options of Tasks. A field with the zero value leaves its property unchanged.
-type TasksOptions struct {
-	// AttemptTimeout: the time after which an attempt without a result has failed. The loss of a node or worker is
-	// noticed without it. Default: 1h.
+// TaskServerOptions are the options of Tasks. A field with the zero value leaves its property unchanged.
+type TaskServerOptions struct {
+	// AttemptTimeout: the time after which an attempt without a result or an item has failed. By default that is an
+	// hour, unless the task has a timeout.
 	AttemptTimeout *time.Duration
+	// ClusterLimit: how many of these tasks run at once on all nodes together. Without it, only the limit of each node
+	// applies. Accepted: 1 to 1000000.
+	ClusterLimit int
+	// Rate: how many attempts begin in a second on all nodes together, at even gaps, such as 0.5. Repetitions count
+	// too. Accepted: 0.00001 to 1000000.
+	Rate float64
+	// Retired: parameters and methods that were removed, such as send(note) and fax(). A stored task runs without such
+	// a parameter, and one of such a method is refused (docs/changes.md).
+	Retired []string
+	// Was: former names, whose stored tasks it runs too. A class sets this from its own.
+	Was []string
 }
 
 // Tasks makes actors of these props serve the tasks whose kind is the name under which they are spawned
 // (docs/tasks.md). limit is how many tasks run at once on this node. Accepted: 1 to 1000000.
-func Tasks(props Props, limit int, options TasksOptions) Props {
+func Tasks(props Props, limit int, options TaskServerOptions) Props {
 	return props.with(property.Set{"tasks": property.Text(limit)}.
-		Put("tasks.attempt-timeout", options.AttemptTimeout))
+		Put("tasks.attempt-timeout", options.AttemptTimeout).
+		Put("tasks.cluster-limit", options.ClusterLimit).
+		Put("tasks.rate", options.Rate).
+		Put("tasks.retired", options.Retired).
+		Put("tasks.was", options.Was))
 }
 
 // SingletonOptions are the options of Singleton. A field with the zero value leaves its property unchanged.

@@ -50,7 +50,7 @@ func newPoller(runner *actorRunner) (*poller, error) {
 	}
 	duplicate, _, failed := syscall.Syscall(syscall.SYS_FCNTL, uintptr(descriptor), syscall.F_DUPFD_CLOEXEC, 0)
 	if failed != 0 {
-		return nil, &Error{Code: CodeIo, Message: "the descriptor of the dispatcher cannot be duplicated: " + failed.Error()}
+		return nil, &Error{Code: CodeIO, Message: "the descriptor of the dispatcher cannot be duplicated: " + failed.Error()}
 	}
 	waiters := runtime.GOMAXPROCS(0) - 1 // A goroutine in C keeps its processor for a while.
 	if waiters > maxWaiters {
@@ -98,7 +98,7 @@ func (p *poller) wait() (count int64, alone *cell) {
 		return count != 0
 	})
 	if err != nil {
-		return int64(CodeIo), nil
+		return int64(CodeIO), nil
 	}
 	return count, alone
 }

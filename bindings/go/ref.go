@@ -173,7 +173,7 @@ func (r *Ref) Equal(other *Ref) bool {
 func (r *Ref) Tell(ctx context.Context, message any) error {
 	handling, inHandler := ctx.(*Context)
 	if target := r.linked(); inHandler && target != nil && handling.step == nil { // the usual case, which needs fewer checks
-		if code := target.tell(byRef, handling.cell, &handling.source, message); code != CodeOk {
+		if code := target.tell(byRef, handling.cell, &handling.source, message); code != CodeOK {
 			return r.finishTell(ctx, nil, code, handling.Self(), message)
 		}
 		return nil

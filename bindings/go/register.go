@@ -18,7 +18,8 @@ type messageType struct {
 	content reflect.Type
 	// form is nil if the codec is not MessagePack or JSON.
 	form *value.Form
-	// method is set for the call of a method, and record for its reply too: see class.go.
+	// method is set for the call of a method, and class and record for its reply too: see class.go.
+	class  *class
 	method *method
 	record string
 	schema string
@@ -30,9 +31,10 @@ type registration struct {
 	goType      reflect.Type
 	was         []string
 	receiveOnly bool
+	indexes     []string
 }
 
-// registry has the message types of the program. They are the same in all of its systems.
+// registry has the message types of the program. They are the same in all of its systems, except for classes that have a rival.
 var registry = struct {
 	sync.RWMutex
 	all    []*messageType
@@ -40,9 +42,12 @@ var registry = struct {
 	byType map[reflect.Type]*messageType // by content
 	// classes are those whose messages are not registered yet.
 	classes []*class
+	// namesakes are all classes, by their names.
+	namesakes map[string][]*class
 	// systems are those that run. They get the schemas of later types.
 	systems map[*System]bool
-}{byName: map[string]*messageType{}, byType: map[reflect.Type]*messageType{}, systems: map[*System]bool{}}
+}{byName: map[string]*messageType{}, byType: map[reflect.Type]*messageType{}, namesakes: map[string][]*class{},
+	systems: map[*System]bool{}}
 
 // TypeOption is an option of Register and NewEntity.
 type TypeOption func(*registration)
@@ -75,6 +80,9 @@ func Register[T any](name string, options ...TypeOption) {
 	for _, option := range options {
 		option(&wanted)
 	}
+	if wanted.indexes != nil {
+		panic("motet.Register: Indexes is an option of NewEntity")
+	}
 	registry.Lock()
 	defer registry.Unlock()
 	if err := addType(&messageType{registration: wanted}); err != nil {
@@ -94,7 +102,7 @@ func withoutPointer(goType reflect.Type) reflect.Type {
 // addType registers a type, and declares it with all running systems. The caller holds the mutex of the registry.
 func addType(entry *messageType) error {
 	entry.content = withoutPointer(entry.goType)
-	if other := registry.byType[entry.content]; other != nil {
+	if other := registry.byType[entry.content]; other != nil && entry.class == nil {
 		if reflect.DeepEqual(other.registration, entry.registration) {
 			return nil
 		}
@@ -102,7 +110,7 @@ func addType(entry *messageType) error {
 	}
 	names := append([]string{entry.name}, entry.was...)
 	for _, name := range names {
-		if other := registry.byName[name]; other != nil {
+		if other := registry.byName[name]; other != nil && (other.class == nil || entry.class == nil) {
 			return fmt.Errorf("%q is a name of %s", name, other.goType)
 		}
 		if err := entry.checkCodec(name); err != nil {
@@ -116,12 +124,26 @@ func addType(entry *messageType) error {
 	for _, name := range names {
 		registry.byName[name] = entry
 	}
+	if !entry.isForAll() {
+		return nil
+	}
 	for system := range registry.systems {
-		if err := takeError(raw.System_declare(system.handle, entry.schema)); err != nil && !isClosed(err) {
+		if err := system.declare(entry); err != nil && !isClosed(err) {
 			return err
 		}
 	}
 	return nil
+}
+
+func (t *messageType) isForAll() bool { return t.class == nil || !t.class.hasRival.Load() }
+
+// declare needs the mutex of the registry.
+func (s *System) declare(entry *messageType) error {
+	err := takeError(raw.System_declare(s.handle, entry.schema))
+	if err == nil && entry.class != nil {
+		s.types.methods[entry.name] = entry
+	}
+	return err
 }
 
 // checkCodec returns why the type cannot be read from messages with this name.
@@ -188,7 +210,9 @@ func declareTypes(config uintptr) (int, error) {
 	defer registry.Unlock()
 	err := addClasses()
 	for i := 0; err == nil && i < len(registry.all); i++ {
-		err = takeError(raw.Config_declare(config, registry.all[i].schema))
+		if registry.all[i].isForAll() {
+			err = takeError(raw.Config_declare(config, registry.all[i].schema))
+		}
 	}
 	return len(registry.all), err
 }
@@ -198,8 +222,15 @@ func (s *System) followTypes(declared int) error {
 	registry.Lock()
 	defer registry.Unlock()
 	err := addClasses()
-	for i := declared; err == nil && i < len(registry.all); i++ {
-		err = takeError(raw.System_declare(s.handle, registry.all[i].schema))
+	s.types.methods = map[string]*messageType{}
+	for i := 0; err == nil && i < len(registry.all); i++ {
+		switch entry := registry.all[i]; {
+		case !entry.isForAll():
+		case i >= declared:
+			err = s.declare(entry)
+		case entry.class != nil:
+			s.types.methods[entry.name] = entry
+		}
 	}
 	registry.systems[s] = true
 	return err

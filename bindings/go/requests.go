@@ -72,7 +72,7 @@ func (s *System) answerOf(category string, answer func() (string, error)) (code 
 	if err != nil {
 		return failureOf(err)
 	}
-	return CodeOk, text
+	return CodeOK, text
 }
 
 func (r *requests) lookUp() (string, error) {

@@ -241,7 +241,7 @@ func (p *actorRunner) give(filled *batch, records []*delivery) *cell {
 		c = p.system.made(first, filled.arena)
 	}
 	if c == nil {
-		raw.Dispatcher_complete(p.system.dispatcher, first.actor, int64(len(records)), int(CodeOk), "")
+		raw.Dispatcher_complete(p.system.dispatcher, first.actor, int64(len(records)), int(CodeOK), "")
 		return nil
 	}
 	c.attach(uintptr(first.self))

@@ -47,7 +47,7 @@ type ShutdownTask struct {
 
 // Cancel removes the task. It returns false if the task has begun.
 func (t *ShutdownTask) Cancel() bool {
-	if raw.Shutdown_cancel(t.system.handle, t.number) != int(CodeOk) {
+	if raw.Shutdown_cancel(t.system.handle, t.number) != int(CodeOK) {
 		return false
 	}
 	t.system.requests.takeTask(t.number)

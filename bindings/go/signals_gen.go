@@ -48,7 +48,7 @@ func (s *System) openWrapper(message any) (number int, fields map[string]any, er
 		number, fields = raw.TYPE_CHILD_ENVELOPE, map[string]any{"key": message.Key, "path": message.Path}
 		fields, err = s.wrap(message.Message, fields)
 	case Post:
-		number, fields = raw.TYPE_POST, map[string]any{"id": message.Id, "wants_reply": message.WantsReply}
+		number, fields = raw.TYPE_POST, map[string]any{"id": message.ID, "wants_reply": message.WantsReply}
 		fields, err = s.wrap(message.Message, fields)
 	}
 	return number, fields, err
@@ -102,16 +102,16 @@ type RemotingDetails struct {
 func (d RemotingDetails) Details() RemotingDetails { return d }
 
 // Consistency is how many copies of a replicated map take part in a request before it has a reply. The zero value is
-// Local.
+// ConsistencyLocal.
 type Consistency string
 
 const (
-	// Local is only the copy that receives the request.
-	Local Consistency = "local"
-	// Majority is more than half of the copies.
-	Majority Consistency = "majority"
-	// All is all copies.
-	All Consistency = "all"
+	// ConsistencyLocal is only the copy that receives the request.
+	ConsistencyLocal Consistency = "local"
+	// ConsistencyMajority is more than half of the copies.
+	ConsistencyMajority Consistency = "majority"
+	// ConsistencyAll is all copies.
+	ConsistencyAll Consistency = "all"
 )
 
 // Terminated reports that a watched actor has stopped, or its node was lost. A watcher that does not handle this
@@ -640,9 +640,9 @@ type ChildEnvelope struct {
 
 // Post stores a message for a durable actor. An ask gets a Posted as its reply, unless it wants that of the handler.
 type Post struct {
-	// Id is the idempotency key, of at most 256 bytes: the receiver stores only the first post with this id, and
+	// ID is the idempotency key, of at most 256 bytes: the receiver stores only the first post with this id, and
 	// refuses it for another message. Empty: each post counts.
-	Id string `msgpack:"id"`
+	ID string `msgpack:"id"`
 	// Message is the message.
 	Message any `msgpack:"-"`
 	// WantsReply reports whether the ask waits for the reply of the handler. It then needs an id, and is repeated until
@@ -698,6 +698,9 @@ type Follow struct {
 	After int64 `msgpack:"after"`
 	// Task is for progress, the name of the task.
 	Task string `msgpack:"task"`
+	// Reader is the schema with which the program reads an item, so that the stream fails at a renamed field. Empty:
+	// the declared one, if there is any.
+	Reader string `msgpack:"reader"`
 }
 
 // ContractMismatch reports that this node and another one declare a message type in ways that do not match. Subscribers

@@ -112,7 +112,7 @@ type reader struct {
 	mutex sync.Mutex
 	// arrived are the items, and then the end.
 	arrived []answer
-	// left is why the program has left the stream; CodeOk until then.
+	// left is why the program has left the stream; CodeOK until then.
 	left Code
 }
 
@@ -160,7 +160,7 @@ func (r *Ref) openStream(ctx context.Context, message any, options StreamOptions
 // receive takes an item or the end from the engine.
 func (r *reader) receive(got answer) {
 	r.mutex.Lock()
-	if r.left == CodeOk {
+	if r.left == CodeOK {
 		r.arrived = append(r.arrived, got)
 	}
 	r.mutex.Unlock()
@@ -173,7 +173,7 @@ func (r *reader) receive(got answer) {
 // leave ends the stream for the program. A timeout comes behind what has arrived.
 func (r *reader) leave(cause Code) {
 	r.mutex.Lock()
-	first := r.left == CodeOk
+	first := r.left == CodeOK
 	if cause != CodeTimeout {
 		r.left, r.arrived = cause, nil
 	} else if first {
@@ -203,7 +203,7 @@ func (r *reader) next() (_ answer, isItem bool, _ error) {
 			return got, false, nil
 		case left == CodeTimeout:
 			return got, false, &Error{Code: left, Message: fmt.Sprintf("the stream of %s for %s has not ended in time", r.target.publicPath(), nameOf(r.message))}
-		case left != CodeOk:
+		case left != CodeOK:
 			return got, false, r.target.gaveUp(left, r.message)
 		}
 		actorOf(r.ctx).beforeBlocking()
@@ -376,7 +376,7 @@ func (p *producer) end(failure *Error) {
 
 // failCall makes an ask fail whose caller still waits.
 func (c *Context) failCall(sender uintptr, failure *Error) {
-	if Code(raw.Call_status(sender)) == CodeOk {
+	if Code(raw.Call_status(sender)) == CodeOK {
 		failure.Message = strings.ToValidUTF8(failure.Message, "?")
 		_ = c.replyTo(sender, failure) // The caller has its timeout if the system cannot send this.
 	}

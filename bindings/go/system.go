@@ -179,6 +179,15 @@ func (s *System) Address() string { return s.address }
 // UID returns the number of this instance of the node; 0 if the system is closed.
 func (s *System) UID() uint64 { return raw.System_uid(s.handle) }
 
+// Now returns the time on the clock that reminders use, in UTC: that of the machine, or of a test kit. A method uses Context.Now.
+// A closed system returns the time of the machine.
+func (s *System) Now() time.Time {
+	if now := raw.System_now(s.handle); now >= 0 {
+		return time.Unix(0, now).UTC()
+	}
+	return time.Now().UTC()
+}
+
 // Metrics returns the metrics of this node as text for Prometheus (docs/metrics.md); "" if the system is closed.
 func (s *System) Metrics() string {
 	return readText(func(buffer []byte) int64 { return raw.System_metrics(s.handle, buffer) })
@@ -221,6 +230,9 @@ func (s *System) spawn(from spawner, props Props, name string) (*Ref, error) {
 	}
 	if props.invalid != nil {
 		return nil, props.invalid
+	}
+	if err := s.adopt(props.class); err != nil {
+		return nil, err
 	}
 	if props.New == nil {
 		return s.spawnOfType(from, props, name)

@@ -30,7 +30,7 @@ type TaskOption interface{ applyToTask(*taskPlan) }
 
 // TaskOptions say when and how often a task runs.
 type TaskOptions struct {
-	// Attempts is how often its method may fail; 0 stands for DurableOptions.Attempts. A Refusal ends the task at once.
+	// Attempts is how often its method may fail; 0 stands for 50, which take about 21 hours. A Refusal ends the task at once.
 	Attempts int
 	// Delay is the time before its first attempt.
 	Delay time.Duration
@@ -38,6 +38,14 @@ type TaskOptions struct {
 	Timeout time.Duration
 	// RetryOf is the id of a task that has failed. This one keeps it, so that an outside service recognizes the repetition.
 	RetryOf string
+	// Group is a name such as that of a tenant. The groups of a kind take turns. "": its entity is its group.
+	Group string
+}
+
+// RetryAfter returns the error with which a task asks to run again after a time, as for a provider's Retry-After. That costs no
+// attempt, so only the Timeout of the task limits it. It can be wrapped. Anywhere else, it is an ordinary Refusal.
+func RetryAfter(delay time.Duration) error {
+	return &Refusal{Name: "RetryAfter", Text: fmt.Sprintf("%dms", signedMilliseconds(delay))}
 }
 
 type taskPlan struct {
@@ -69,9 +77,9 @@ func (c *Context) StartTask(name string, task TaskCall, options ...TaskOption) (
 			if task.call.method.send != nil {
 				isStream = 1
 			}
-			lines := fmt.Sprintf("attempts=%d\ndelay=%dms\ntimeout=%dms\nretry-of=%s", plan.Attempts, signedMilliseconds(plan.Delay),
-				signedMilliseconds(plan.Timeout), plan.RetryOf)
-			err := callWithText("the name or id of a task", name+plan.RetryOf, func() uintptr {
+			lines := fmt.Sprintf("attempts=%d\ndelay=%dms\ntimeout=%dms\nretry-of=%s\ngroup=%s", plan.Attempts, signedMilliseconds(plan.Delay),
+				signedMilliseconds(plan.Timeout), plan.RetryOf, plan.Group)
+			err := callWithText("the name, id or group of a task", name+plan.RetryOf+plan.Group, func() uintptr {
 				return raw.Step_start_task(actor, step, name, task.kind, isStream, lines,
 					numbers[0], data[0], numbers[1], data[1], numbers[2], data[2], c.trace.bytes())
 			})
@@ -129,7 +137,7 @@ type ProgressEvent[Item any] struct {
 //
 // The host must have "progress" in DurableOptions.Followed. All else is as for FollowRows.
 func FollowProgress[Item, T any](ctx context.Context, target EntityRef[T], name string) (*Items[ProgressEvent[Item]], error) {
-	return follow(ctx, target, Follow{What: "progress", Task: name}, func(s *System, data []byte) (ProgressEvent[Item], error) {
+	return follow(ctx, target, Follow{What: "progress", Task: name, Reader: readerOf[struct{ Value Item }]()}, func(s *System, data []byte) (ProgressEvent[Item], error) {
 		if event, err := decodeAs[struct{ Kind ProgressKind }](s, data); err != nil || event.Kind != ProgressItem {
 			return ProgressEvent[Item]{Kind: event.Kind}, err
 		}
@@ -174,11 +182,17 @@ func (s *System) taskIn(data []byte) (header taskHeader) {
 // Serve makes this node run the tasks of this name, at most limit at once. Each instance has one task at a time, and create makes
 // them when they are needed. It is as for Props. The instances are those of Worker. The errors are those of System.Spawn.
 //
+// It also runs the tasks of the former names that Was has given to NewEntity.
+//
 // To serve tasks with a Pool or a WorkerProcess, pass its props to Tasks, and spawn them under this name.
-func (e *Entity[T]) Serve(system *System, create func() T, limit int) (*Ref, error) {
+func (e *Entity[T]) Serve(system *System, create func() T, limit int, options ...TaskServerOptions) (*Ref, error) {
 	create, err := e.orZero(create)
-	props := Props{New: func() Actor { return e.Worker(create()) }, invalid: err}
-	return system.Spawn(Tasks(props, limit, TasksOptions{}), e.class.name)
+	props := Props{New: func() Actor { return e.Worker(create()) }, invalid: err, class: e.class}
+	props = Tasks(props, limit, TaskServerOptions{Was: e.class.was})
+	for _, each := range options {
+		props = Tasks(props, limit, each)
+	}
+	return system.Spawn(props, e.class.name)
 }
 
 // Worker returns an actor that runs tasks with the methods of an instance, such as for System.RegisterActor in a worker process.

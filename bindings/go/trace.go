@@ -71,6 +71,21 @@ func ParseTrace(traceparent string) (Trace, error) {
 	return trace, codeError(int(code), func() string { return fmt.Sprintf("the traceparent %q", traceparent) })
 }
 
+// ImportTrace returns a context with the trace of a request, from the values of its headers (W3C). It leaves out what
+// is malformed.
+func (s *System) ImportTrace(ctx context.Context, traceparent, tracestate, baggage string) context.Context {
+	if trace := s.importTrace(traceparent, tracestate, baggage); trace != nil {
+		return WithTrace(ctx, *trace)
+	}
+	return ctx
+}
+
+// Tracestate returns the value for the tracestate header of the trace of ctx; "" if there is none.
+func (s *System) Tracestate(ctx context.Context) (string, error) {
+	trace := s.traceOf(ctx).bytes()
+	return madeText(func(out *uintptr) uintptr { return raw.Trace_state(s.handle, trace, out) })
+}
+
 // Span is a unit of work in a trace. Use it in one goroutine at a time.
 type Span struct {
 	system *System

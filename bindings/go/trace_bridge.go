@@ -9,14 +9,14 @@ import (
 // TraceBridge shares the span and the baggage of a context with a tracing library. The module
 // motet.dev/motet/motetotel has one for OpenTelemetry.
 //
-// Both methods use the values of the headers traceparent and baggage (W3C). An empty value means that there is none.
-// Any goroutine can call them.
+// Both methods use the values of the headers traceparent, tracestate and baggage (W3C). An empty value means that there
+// is none. Any goroutine can call them.
 type TraceBridge interface {
 	// Current returns the span and the baggage that the library has in ctx. Messages and spans of Motet get them. The
 	// results must be equal for contexts with equal content.
-	Current(ctx context.Context) (traceparent, baggage string)
+	Current(ctx context.Context) (traceparent, tracestate, baggage string)
 	// Enter returns a child of ctx in which the library finds this span and this baggage.
-	Enter(ctx context.Context, traceparent, baggage string) context.Context
+	Enter(ctx context.Context, traceparent, tracestate, baggage string) context.Context
 }
 
 // traceOf returns the trace for messages that are sent with a context; nil if there is none.
@@ -24,17 +24,22 @@ func (s *System) traceOf(ctx context.Context) *Trace {
 	if _, isHandler := ctx.(*Context); isHandler || s.bridge == nil {
 		return traceOf(ctx)
 	}
-	traceparent, baggage := s.bridge.Current(ctx)
+	traceparent, tracestate, baggage := s.bridge.Current(ctx)
 	var traceparentBefore, baggageBefore string
 	if origin, ok := ctx.Value(traceOriginKey{}).(context.Context); ok {
-		traceparentBefore, baggageBefore = s.bridge.Current(origin)
+		traceparentBefore, _, baggageBefore = s.bridge.Current(origin)
 	}
 	if traceparent == traceparentBefore && baggage == baggageBefore { // The trace of Motet is the newer one.
 		return traceOf(ctx)
 	}
+	return s.importTrace(traceparent, tracestate, baggage)
+}
+
+// importTrace returns nil if the headers have nothing valid.
+func (s *System) importTrace(traceparent, tracestate, baggage string) *Trace {
 	// It fails if the system has closed, which the call with this trace reports.
 	imported, _ := madeText(func(out *uintptr) uintptr {
-		return raw.Trace_import(s.handle, escapeNul(traceparent), escapeNul(baggage), out)
+		return raw.Trace_import(s.handle, escapeNul(traceparent), escapeNul(tracestate), escapeNul(baggage), out)
 	})
 	if imported == "" {
 		return nil
@@ -48,5 +53,9 @@ func (s *System) shareTrace(ctx context.Context, trace *Trace) context.Context {
 		return ctx
 	}
 	baggage, _ := madeText(func(out *uintptr) uintptr { return raw.Trace_baggage_header(s.handle, trace[:], out) })
-	return s.bridge.Enter(ctx, trace.String(), baggage)
+	var tracestate string
+	if trace.sampled() {
+		tracestate, _ = madeText(func(out *uintptr) uintptr { return raw.Trace_state(s.handle, trace[:], out) })
+	}
+	return s.bridge.Enter(ctx, trace.String(), tracestate, baggage)
 }

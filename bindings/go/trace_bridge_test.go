@@ -6,17 +6,17 @@ import (
 )
 
 // headers is the context of a tracing library, and its key.
-type headers struct{ traceparent, baggage string }
+type headers struct{ traceparent, tracestate, baggage string }
 
 type headerBridge struct{}
 
-func (headerBridge) Current(ctx context.Context) (string, string) {
+func (headerBridge) Current(ctx context.Context) (string, string, string) {
 	found, _ := ctx.Value(headers{}).(headers)
-	return found.traceparent, found.baggage
+	return found.traceparent, found.tracestate, found.baggage
 }
 
-func (headerBridge) Enter(ctx context.Context, traceparent, baggage string) context.Context {
-	return context.WithValue(ctx, headers{}, headers{traceparent, baggage})
+func (headerBridge) Enter(ctx context.Context, traceparent, tracestate, baggage string) context.Context {
+	return context.WithValue(ctx, headers{}, headers{traceparent, tracestate, baggage})
 }
 
 func TestABridgeSharesSpanAndBaggage(t *testing.T) {
@@ -27,15 +27,15 @@ func TestABridgeSharesSpanAndBaggage(t *testing.T) {
 	)
 	bridge := headerBridge{}
 	settings := map[string]string{"remote.enabled": "off", "log.level": "off"}
-	system, err := Start(bridge.Enter(context.Background(), recorded, "phase=start"), Config{Settings: settings, TraceBridge: bridge})
+	system, err := Start(bridge.Enter(context.Background(), recorded, "", "phase=start"), Config{Settings: settings, TraceBridge: bridge})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer system.Close(within(t))
 	seen := make(chan any, 10)
 	last := mustSpawn(t, system, "", func(ctx *Context, message any) error {
-		traceparent, baggage := bridge.Current(ctx)
-		seen <- headers{traceparent, baggage}
+		traceparent, tracestate, baggage := bridge.Current(ctx)
+		seen <- headers{traceparent, tracestate, baggage}
 		return ctx.Reply(message)
 	})
 	want := func(wanted headers) {
@@ -44,8 +44,8 @@ func TestABridgeSharesSpanAndBaggage(t *testing.T) {
 			t.Errorf("the handler has %v instead of %v", found, wanted)
 		}
 	}
-	for _, sent := range []headers{{recorded, "a=1"}, {unsampled, "a=2"}, {unsampled, ""}, {"", "a=3"}, {}} {
-		ctx := bridge.Enter(within(t), sent.traceparent, sent.baggage)
+	for _, sent := range []headers{{recorded, "ot=th:8,shop=a", "a=1"}, {unsampled, "", "a=2"}, {unsampled, "", ""}, {"", "", "a=3"}, {}} {
+		ctx := bridge.Enter(within(t), sent.traceparent, sent.tracestate, sent.baggage)
 		if _, err := Ask[text](ctx, last, text{}); err != nil {
 			t.Fatal(err)
 		}
@@ -55,22 +55,29 @@ func TestABridgeSharesSpanAndBaggage(t *testing.T) {
 	}
 
 	first := mustSpawn(t, system, "", func(ctx *Context, message any) error {
-		_ = last.TellAs(bridge.Enter(ctx, inner, "b=1,flag"), nil, message)
+		_ = last.TellAs(bridge.Enter(ctx, inner, "", "b=1,flag"), nil, message)
 		return last.TellAs(context.WithValue(ctx, valueKey{}, 1), nil, message)
 	})
-	request := bridge.Enter(within(t), unsampled, "a=1")
+	request := bridge.Enter(within(t), unsampled, "", "a=1")
 	tell(t, request, first, text{})
-	want(headers{inner, "b=1"})
-	want(headers{unsampled, "a=1"})
+	want(headers{inner, "", "b=1"})
+	want(headers{unsampled, "", "a=1"})
 
 	other, _ := ParseTrace(recorded)
 	tell(t, WithTrace(request, other), last, text{})
-	want(headers{recorded, ""})
+	want(headers{recorded, "", ""})
+
+	imported := system.ImportTrace(within(t), recorded, "shop=a", "a=4")
+	tell(t, imported, last, text{})
+	want(headers{recorded, "shop=a", "a=4"})
+	if tracestate, _ := system.Tracestate(imported); tracestate != "shop=a" {
+		t.Error(tracestate)
+	}
 
 	inSpan, span, _ := system.StartSpan(request, "sell")
 	defer span.End(nil)
 	inSpan, _ = span.SetBaggage(inSpan, "c", "2")
-	if traceparent, baggage := bridge.Current(inSpan); traceparent != unsampled || baggage != "a=1,c=2" {
+	if traceparent, _, baggage := bridge.Current(inSpan); traceparent != unsampled || baggage != "a=1,c=2" {
 		t.Error(traceparent, baggage)
 	}
 }

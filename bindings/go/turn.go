@@ -67,14 +67,14 @@ func (c *cell) run(e *executor, most int) (more bool) {
 		switch {
 		case c.deliveries != nil:
 			if c.unstashed || state&stateInterrupted != 0 || c.state == nil && raw.Ref_interrupted(c.self.handle) != 0 {
-				c.complete(CodeOk, "")
+				c.complete(CodeOK, "")
 				continue
 			}
 			if arrival := c.deliveries.next().arrival; direct != nil && (arrival == 0 || int32(arrival-direct.state) <= 0) {
 				direct = nil
 			}
 		case c.hasTurn && (c.unstashed || state&(stateMail|stateInterrupted) != 0):
-			c.complete(CodeOk, "")
+			c.complete(CodeOK, "")
 			continue
 		case !c.hasTurn || direct == nil:
 			if !c.refill(state) {
@@ -184,11 +184,11 @@ func (c *cell) runDirect(e *executor, most int, state uint32) int {
 	env := c.waiting.front()
 	from, ctx := env.from, e.contextFor(c, env.from)
 	if c.inbox.access == byKey && raw.Direct_holds_lease(c.self.handle) == 0 { // The context exists, so a later CANCEL ends it.
-		c.complete(CodeOk, "")
+		c.complete(CodeOK, "")
 		return 0
 	}
 	if from.ask != nil {
-		if refusal := from.ask.begin(); refusal != CodeOk {
+		if refusal := from.ask.begin(); refusal != CodeOK {
 			c.deadLetter(env, refusal)
 			c.remove(env)
 			return 1
@@ -236,14 +236,14 @@ func (c *cell) runDirect(e *executor, most int, state uint32) int {
 	}
 }
 
-// outcome returns the result of the handler of a direct message. A code other than CodeOk means that the actor failed.
+// outcome returns the result of the handler of a direct message. A code other than CodeOK means that the actor failed.
 func (c *cell) outcome(env *envelope, err error) (Code, string) {
 	if err == ErrUnhandled {
 		c.deadLetter(env, CodeUnhandled)
 	} else if err != nil {
 		return failureOf(err)
 	}
-	return CodeOk, ""
+	return CodeOK, ""
 }
 
 // remove removes env, the first direct message, which makes room for another.
@@ -261,7 +261,10 @@ func (c *cell) interruption(reason any) (Code, string) {
 	if reason == nil {
 		return CodeFailed, "its handler has ended the goroutine: runtime.Goexit, or FailNow of a test"
 	}
-	c.self.system.logPanic("actor", c.self.publicPath(), reason)
+	// The name is empty if the engine writes the only line about this failure.
+	if name, _ := madeText(func(out *uintptr) uintptr { return raw.Log_failed_actor(c.self.handle, out) }); name != "" {
+		c.self.system.logPanic("actor", name, reason)
+	}
 	if err, ok := reason.(error); ok {
 		if _, hasMethods := c.instance.(*object); hasMethods && refusalIn(err) == nil {
 			return CodeFailed, fmt.Sprintf("%T: %v", err, err)
@@ -279,15 +282,15 @@ func (c *cell) ended(e *executor, code Code, text string) {
 	if env == nil {
 		ctx.step.dropIfInterrupted(ctx)
 		c.deliveries.endHandler(ctx, code)
-		if code == CodeOk {
+		if code == CodeOK {
 			c.deliveries.handled++
 		}
-		if code != CodeOk || c.deliveries.handled == len(c.deliveries.records) {
+		if code != CodeOK || c.deliveries.handled == len(c.deliveries.records) {
 			c.complete(code, text)
 		}
 		return
 	}
-	if code != CodeOk {
+	if code != CodeOK {
 		c.fail(env, code, text)
 	}
 	c.remove(env)

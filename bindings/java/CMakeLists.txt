@@ -20,9 +20,11 @@ file(GLOB_RECURSE capi_headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/capi/incl
 add_custom_command(OUTPUT ${generated} ${glue}
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/generate ${java_build}
     DEPENDS generate ${PROJECT_SOURCE_DIR}/swig/motet_java.i ${PROJECT_SOURCE_DIR}/swig/motet.i ${capi_headers})
+add_custom_target(motet_java_generated DEPENDS ${glue})  # so that it does not wait for the engine
 
 # The native library in the jar. It finds the engine where this build has it. It is never unloaded, as the engine has threads.
 add_library(motet_java MODULE ${glue})
+add_dependencies(motet_java motet_java_generated)
 target_include_directories(motet_java SYSTEM PRIVATE ${JAVA_INCLUDE_PATH} ${JAVA_INCLUDE_PATH2})
 target_compile_options(motet_java PRIVATE -Wall -Wextra -Werror)
 target_link_libraries(motet_java PRIVATE motet)

@@ -46,9 +46,11 @@ add_custom_command(OUTPUT ${wrapper} ${stub}
     COMMAND sed -i -E "s/typing.List.typing.Union.None, (\\w+)../\\1/" ${stub}
     VERBATIM
     DEPENDS ${interface} ${PROJECT_SOURCE_DIR}/swig/motet.i ${headers})
+add_custom_target(motet_python_generated DEPENDS ${wrapper})  # so that it does not wait for the engine
 
 file(GLOB native_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/native/*.cpp)
 Python3_add_library(motet_python MODULE ${wrapper} ${native_sources})
+add_dependencies(motet_python motet_python_generated)
 target_include_directories(motet_python PRIVATE ${PROJECT_SOURCE_DIR}/native)
 target_compile_features(motet_python PRIVATE cxx_std_20)
 target_compile_definitions(motet_python PRIVATE MSGPACK_NO_BOOST)

@@ -120,6 +120,16 @@ motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step
                    [&](const StepRef &own) { return own.cancel_reminder(name); });
 }
 
+int64_t motet_step_now(const motet_ref_t *actor, int64_t step) {
+    return guard_number([&]() -> int64_t {
+        if (actor == nullptr) {
+            return MOTET_E_INVALID;
+        }
+        const std::optional<StepRef> own = to_step(actor, step);
+        return (own ? own->now() : motet::durable::wall_time(to_ref(actor)->system())) * motet::kMillisecond;
+    });
+}
+
 const char *motet_step_message_id(const motet_ref_t *actor, int64_t step) {
     return guard_or("", [&] {
         const std::optional<StepRef> own = to_step(actor, step);
@@ -134,9 +144,7 @@ int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step) {
     });
 }
 
-void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason) {
-    drop_step(actor, step, reason, false);
-}
+void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason) { drop_step(actor, step, reason); }
 
 int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, const motet_ref_t *sender,
                         motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size) {

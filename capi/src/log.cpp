@@ -7,6 +7,7 @@
 #include "core/base/log_queue.h"
 #include "core/base/standard_error.h"
 #include "core/local/actor/lifecycle/failure_log.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
 
 using motet::Result;
 using motet::Status;
@@ -56,6 +57,15 @@ int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *er
                        motet::admit_failure(node.value()->system(), motet::LogLevel::error, "stack traces", error)
                    ? 1
                    : 0;
+    });
+}
+
+motet_error_t *motet_log_failed_actor(const motet_ref_t *actor, motet_bytes_t **out) {
+    return guard({{"actor", actor}, cleared(out)}, [&] {
+        const motet::Cell *cell = motet::Cell::from(to_ref(actor));
+        *out = new motet_bytes{cell && cell->polled() ? cell->polled()->dispatcher().name_for_stack_trace(*cell)
+                                                      : to_ref(actor)->public_path()};
+        return Status();
     });
 }
 

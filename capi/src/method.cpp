@@ -123,7 +123,7 @@ int32_t add_to_step(motet_context_t *context, motet_request_t *handle, Arguments
 }  // namespace
 
 motet_error_t *motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members,
-                                          void *state, motet_props_t **out) {
+                                          void *user_data, motet_props_t **out) {
     if (out != nullptr) {
         *out = nullptr;
     }
@@ -138,7 +138,7 @@ motet_error_t *motet_system_declare_class(motet_system_t *system, const char *na
         if (!declared.ok() || out == nullptr) {
             return declared.ok() ? declare_class(node.system(), declared.value(), false) : std::move(declared.status());
         }
-        auto made = Class::make(std::move(declared.value()), std::move(bodies), state);
+        auto made = Class::make(std::move(declared.value()), std::move(bodies), user_data);
         Status status =
             made.ok() ? declare_class(node.system(), made.value()->declared, true) : std::move(made.status());
         const Ptr<motet::Props> props = motet::make_counted<motet::Props>();
@@ -154,7 +154,7 @@ motet_error_t *motet_system_declare_class(motet_system_t *system, const char *na
 
 // ---- In a method
 
-void *motet_context_state(const motet_context_t *context) {
+void *motet_context_user_data(const motet_context_t *context) {
     return in_method<void *>(context, {}, nullptr, [](MethodRun &run) { return run.state(); });
 }
 
@@ -168,6 +168,10 @@ const char *motet_context_key(const motet_context_t *context) {
 
 const char *motet_context_task_id(const motet_context_t *context) {
     return in_method(context, {}, "", [](MethodRun &run) { return run.task_id(); });
+}
+
+int64_t motet_context_now(const motet_context_t *context) {
+    return motet_step_now(motet_context_self(context), MOTET_STEP_CURRENT);
 }
 
 int32_t motet_context_attempt(const motet_context_t *context) {
@@ -191,6 +195,10 @@ int32_t motet_context_refuse(motet_context_t *context, const char *refusal, cons
     });
     std::free(text);
     return code;
+}
+
+int32_t motet_context_retry_after(motet_context_t *context, int64_t delay_ms) {
+    return motet_context_refuse(context, "RetryAfter", "%lldms", static_cast<long long>(delay_ms));
 }
 
 const char *motet_error_refusal(const motet_error_t *error, const char *refusal) {

@@ -3,6 +3,7 @@
 #include "capi/plugins/http/plugin.h"
 #include "capi/plugins/otlp/plugin.h"
 #include "capi/src/objects.h"
+#include "core/base/config/otel_variables.h"
 #include "core/base/thread.h"
 
 namespace motet::capi {
@@ -18,6 +19,8 @@ Status start_plugins(motet_system_t *system) {
     Status started;
     if (config.text("trace.export") == "otlp") {
         started = otlp::export_spans(node);
+    } else if (const std::string why = describe_unusable_variables(); !why.empty() && !config.is_set("trace.export")) {
+        node.system().log().warning(why);
     }
     if (started.ok() && config.text("metrics.export") == "otlp") {
         started = otlp::export_metrics(node);

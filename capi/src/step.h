@@ -25,10 +25,10 @@ inline Status not_durable(const motet_ref_t *actor) {
                : Status(Code::INVALID_STATE, to_ref(actor)->public_path() + " is not durable; spawn it with durable");
 }
 
-inline void drop_step(const motet_ref_t *actor, int64_t number, const char *reason, bool has_unfit_state) {
+inline void drop_step(const motet_ref_t *actor, int64_t number, const char *reason) {
     motet_error_free(guard([&] {
         if (const std::optional<StepRef> own = to_step(actor, number)) {
-            own->drop(reason == nullptr ? "" : reason, has_unfit_state);
+            own->drop(reason == nullptr ? "" : reason);
         }
         return Status();
     }));
@@ -44,7 +44,7 @@ motet_error_t *in_step(const motet_ref_t *actor, int64_t number, const char *mis
         return !step ? not_durable(actor) : missing != nullptr ? null_argument(missing) : body(*step);
     });
     if (error != nullptr) {
-        drop_step(actor, number, motet_error_message(error), motet_error_code(error) == MOTET_E_TYPE_MISMATCH);
+        drop_step(actor, number, motet_error_message(error));
     }
     return error;
 }

@@ -186,6 +186,13 @@ int64_t motet_system_address(const motet_system_t *system, char *buffer, size_t 
     });
 }
 
+int64_t motet_system_now(const motet_system_t *system) {
+    return guard_number([&]() -> int64_t {
+        const Result<Ptr<Node>> node = find_node(system);
+        return node.ok() ? node.value()->system().clock().now().wall : to_number(node.status().code());
+    });
+}
+
 uint64_t motet_system_uid(const motet_system_t *system) {
     return guard_or(uint64_t{0}, [&] {
         Result<Ptr<Node>> node = find_node(system);

@@ -7,6 +7,7 @@
 
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
+#include "core/node/simulate/idle_skipper.h"
 #include "core/node/simulate/simulation.h"
 #include "core/node/testkit/dead_letter_watch.h"
 #include "core/node/testkit/probe.h"
@@ -22,6 +23,9 @@ using namespace motet::capi;
 
 struct motet_testkit : OfProcess {
     motet::Simulation simulation;
+    motet::IdleSkipper skipper{simulation};
+    bool has_started = false;  // a system
+    std::string explanation = {};
 };
 
 struct motet_probe : OfProcess {
@@ -38,7 +42,7 @@ namespace {
 bool is_node(int32_t number) { return number >= 1 && number <= 255; }
 
 bool can_pass(const motet_testkit_t *kit, motet::Nanos duration) {
-    return kit != nullptr && duration >= 0 && duration <= INT64_MAX - kit->simulation.scheduler.now().mono;
+    return kit != nullptr && duration >= 0 && duration <= INT64_MAX - kit->simulation.scheduler.elapsed();
 }
 
 // Changes the network between two nodes, in both directions.
@@ -53,6 +57,10 @@ template <typename Change> int32_t change_network(motet_testkit_t *kit, int32_t 
         change(kit->simulation.network, two, one);
         return MOTET_OK;
     });
+}
+
+Status too_late_for(const std::string &what) {
+    return {Code::INVALID_STATE, "set the " + what + " of a test kit before its first system starts"};
 }
 
 Status check_time(int64_t milliseconds) {
@@ -106,6 +114,36 @@ void motet_testkit_free(motet_testkit_t *kit) {
     }
 }
 
+motet_error_t *motet_testkit_start_at(motet_testkit_t *kit, int64_t time_ms) {
+    return guard({{"kit", kit}}, [&]() -> Status {
+        constexpr int64_t kYear1971 = 31'536'000'000;  // the store gives the first times of 1970 other meanings
+        if (time_ms < kYear1971 || time_ms >= motet::IdleSkipper::kLastDate / motet::kMillisecond) {
+            return {Code::BAD_VALUE, "a test kit starts in the years 1971 to 2199, and not at " +
+                                         std::to_string(time_ms) + " ms since 1970"};
+        }
+        if (kit->has_started) {
+            return too_late_for("date");
+        }
+        kit->simulation.scheduler.set_start(time_ms * motet::kMillisecond);
+        return {};
+    });
+}
+
+motet_error_t *motet_testkit_store_in(motet_testkit_t *kit, const char *file) {
+    return guard({{"kit", kit}, {"file", file}},
+                 [&] { return kit->has_started ? too_late_for("file") : kit->simulation.database->use_file(file); });
+}
+
+void motet_testkit_skip_idle(motet_testkit_t *kit, int32_t skips) {
+    if (kit != nullptr) {
+        kit->skipper.is_on = skips != 0;
+    }
+}
+
+const char *motet_testkit_activity(motet_testkit_t *kit) {
+    return guard_or("", [&] { return kit == nullptr ? "" : (kit->explanation = kit->skipper.explain()).c_str(); });
+}
+
 motet_error_t *motet_testkit_start(motet_testkit_t *kit, int32_t node, const motet_config_t *config,
                                    motet_system_t **out) {
     return guard({{"kit", kit}, cleared(out)}, [&]() -> Status {
@@ -119,6 +157,7 @@ motet_error_t *motet_testkit_start(motet_testkit_t *kit, int32_t node, const mot
         if (!started.ok()) {
             return std::move(started.status());
         }
+        kit->has_started = true;
         *out = publish(std::move(started.value()));
         return {};
     });
@@ -142,18 +181,20 @@ int32_t motet_testkit_advance(motet_testkit_t *kit, int64_t duration_ns) {
             return MOTET_E_INVALID;
         }
         motet::Scheduler &scheduler = kit->simulation.scheduler;
-        const motet::Nanos time = scheduler.now().mono + duration_ns;
+        const motet::Nanos time = scheduler.elapsed() + duration_ns;
         scheduler.run_until(time);
-        return scheduler.now().mono == time ? MOTET_OK : MOTET_E_INVALID_STATE;
+        return scheduler.elapsed() == time ? MOTET_OK : MOTET_E_INVALID_STATE;
     });
 }
 
 int64_t motet_testkit_skip(motet_testkit_t *kit, int64_t most_ns) {
-    return can_pass(kit, most_ns) ? kit->simulation.scheduler.skip(most_ns) : MOTET_E_INVALID;
+    return guard_number([&]() -> int64_t {
+        return can_pass(kit, most_ns) ? kit->simulation.scheduler.skip(most_ns) : MOTET_E_INVALID;
+    });
 }
 
 int64_t motet_testkit_now(const motet_testkit_t *kit) {
-    return kit == nullptr ? 0 : kit->simulation.scheduler.now().mono;
+    return kit == nullptr ? 0 : kit->simulation.scheduler.elapsed();
 }
 
 motet_error_t *motet_await_until(motet_testkit_t *kit, motet_condition_fn condition, void *state, int64_t within_ms) {

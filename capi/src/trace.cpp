@@ -40,12 +40,13 @@ int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capac
     return MOTET_TRACE_SIZE;
 }
 
-motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent, const char *baggage,
-                                  motet_bytes_t **out) {
-    return on_node(system, {cleared(out), {"traceparent", traceparent}, {"baggage", baggage}},
+motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent, const char *tracestate,
+                                  const char *baggage, motet_bytes_t **out) {
+    return on_node(system,
+                   {cleared(out), {"traceparent", traceparent}, {"tracestate", tracestate}, {"baggage", baggage}},
                    [&](motet::Node &node) -> motet::Status {
                        const TraceContext context =
-                           motet::import_context(node.system().recorder().baggage(), traceparent, baggage);
+                           motet::import_context(node.system().recorder().baggage(), traceparent, tracestate, baggage);
                        uint8_t bytes[MOTET_TRACE_SIZE];
                        context.to_bytes(bytes);
                        *out = new motet_bytes{std::string(bytes, bytes + (context.none() ? 0 : sizeof bytes))};
@@ -118,27 +119,32 @@ motet_error_t *motet_span_add_baggage(motet_span_t *span, const char *header) {
     return guard({{"span", span}, {"header", header}}, [&]() -> motet::Status { return add_baggage(*span, header); });
 }
 
-// key: nullptr for the whole header.
-static motet::Status read_baggage(motet_system_t *system, const uint8_t *trace, size_t trace_size, const char *key,
+// part_of: returns the wanted part of the baggage.
+static motet::Status read_baggage(motet_system_t *system, const uint8_t *trace, size_t trace_size, const auto &part_of,
                                   motet_bytes_t **out) {
     if (!is_trace(trace, trace_size)) {
         return bad_trace(trace_size);
     }
     return use_found(find_node(system), [&](motet::Node &node) {
-        std::string header = node.system().recorder().baggage().get(to_trace(trace, trace_size));
-        *out = new motet_bytes{key == nullptr ? std::move(header) : motet::baggage_value(header, key)};
+        *out = new motet_bytes{part_of(node.system().recorder().baggage().get(to_trace(trace, trace_size)))};
         return motet::Status();
     });
 }
 
 motet_error_t *motet_trace_baggage(motet_system_t *system, const uint8_t *trace, size_t trace_size, const char *key,
                                    motet_bytes_t **out) {
-    return guard({{"key", key}, cleared(out)}, [&] { return read_baggage(system, trace, trace_size, key, out); });
+    const auto value_in = [key](std::string_view baggage) { return motet::baggage_value(baggage, key); };
+    return guard({{"key", key}, cleared(out)}, [&] { return read_baggage(system, trace, trace_size, value_in, out); });
 }
 
 motet_error_t *motet_trace_baggage_header(motet_system_t *system, const uint8_t *trace, size_t trace_size,
                                           motet_bytes_t **out) {
-    return guard({cleared(out)}, [&] { return read_baggage(system, trace, trace_size, nullptr, out); });
+    return guard({cleared(out)},
+                 [&] { return read_baggage(system, trace, trace_size, motet::without_tracestate, out); });
+}
+
+motet_error_t *motet_trace_state(motet_system_t *system, const uint8_t *trace, size_t trace_size, motet_bytes_t **out) {
+    return guard({cleared(out)}, [&] { return read_baggage(system, trace, trace_size, motet::tracestate_in, out); });
 }
 
 motet_error_t *motet_span_hand_off(motet_span_t *span, motet_bytes_t **out) {

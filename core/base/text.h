@@ -35,6 +35,11 @@ template <typename Bytes> std::string hex(const Bytes &bytes) {
 std::string folded(std::string_view name);
 bool equal_folded(std::string_view a, std::string_view b);
 
+// Only those of ASCII count, whatever the locale is.
+inline bool is_letter_or_digit(char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+}
+
 // Returns a text without possible secrets in its URLs: user, password and query.
 std::string without_secrets(std::string_view text);
 

@@ -261,6 +261,8 @@ class ClassReader {
     void read_member(MemberReader &reader, const std::string &name, size_t index) {
         if (name == "was" && reader.at_name()) {
             former_names_.push_back(printable(reader.rest()));
+        } else if (name == "index" && reader.at_name() && !MemberReader(reader).take_word("was")) {
+            made_.indexes.emplace_back(reader.rest());
         } else if (name == "receive" && reader.at_end()) {
             claim("receive", "");
             made_.receive = index;

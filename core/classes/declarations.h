@@ -36,6 +36,7 @@ struct Declarations {
     contract::Schema state;
     std::vector<Method> methods;
     std::vector<Collection> collections;
+    std::vector<std::string> indexes;
     std::optional<size_t> receive;  // the position of that member
 
     // Errors: INVALID, with the member and what is accepted in it.

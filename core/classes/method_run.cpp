@@ -40,7 +40,7 @@ Status check_all_of(Document &document) { return check_payload(document.schema()
 
 Status declare_class(System &system, const Declarations &declared, bool is_host) {
     std::vector<const contract::Schema *> schemas;
-    if (declared.has_fields() || (is_host && !declared.collections.empty())) {
+    if (declared.has_fields() || (is_host && !(declared.collections.empty() && declared.state.was.empty()))) {
         schemas.push_back(&declared.state);
     }
     for (const Declarations::Method &method : declared.methods) {
@@ -102,6 +102,7 @@ Status Class::describe(const std::shared_ptr<const Class> &of, Props &props, con
     errors.note(set("durable", of->declared.has_fields() || !of->declared.collections.empty() ? "on" : "off"));
     errors.note(set("durable.row-lists", joined(lists)));
     errors.note(set("durable.row-maps", joined(maps)));
+    errors.note(set("durable.indexes", joined(of->declared.indexes, ";")));
     return errors.status();
 }
 
@@ -132,7 +133,9 @@ Code MethodRun::receive(ClassInstance &instance, Context &context, const Envelop
     }
     const Ptr<MethodRun> run = make_counted<MethodRun>(instance, method);
     if (const Status loaded = run->load(context, message); !loaded.ok()) {
-        return context.fail(loaded.code(), loaded.message());
+        // The engine has dropped the step of a state that it cannot read, and decides whether the call waits.
+        const bool is_dropped = run->step_ && run->step_->state().status().code() == Code::TYPE_MISMATCH;
+        return is_dropped ? Code::OK : context.fail(loaded.code(), loaded.message());
     }
     return run->run(context, of.bodies[method ? method->declared->member : *of.declared.receive]);
 }

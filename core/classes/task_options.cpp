@@ -21,10 +21,12 @@ Status bad_option(std::string_view option, std::string_view value, std::string_v
 Status set_task_option(durable::StepRef::TaskStart &start, std::string_view option, std::string_view value) {
     if (option == "retry-of") {
         start.retry_of = value;
+    } else if (option == "group") {
+        start.group = value;
     } else if (option == "attempts") {
         const std::optional<int64_t> count = parse_integer(value);
         if (!count || *count < INT32_MIN || *count > INT32_MAX) {
-            return bad_option(option, value, "a number from 1, or 0 for durable.attempts");
+            return bad_option(option, value, "a number from 1, or 0 for the default");
         }
         start.attempts = static_cast<int32_t>(*count);
     } else if (option == "delay" || option == "timeout") {
@@ -35,14 +37,14 @@ Status set_task_option(durable::StepRef::TaskStart &start, std::string_view opti
         (option == "delay" ? start.delay : start.timeout) = *time;
     } else {
         return {Code::BAD_VALUE,
-                "a task has no option " + excerpt(option) + ", only timeout, attempts, delay and retry-of"};
+                "a task has no option " + excerpt(option) + ", only timeout, attempts, delay, group and retry-of"};
     }
     return {};
 }
 
 Status set_task_options(durable::StepRef::TaskStart &start, std::string_view lines) {
     while (!lines.empty()) {
-        const std::string_view line = lines.substr(0, lines.find('\n'));
+        const std::string_view line = lines.starts_with("group=") ? lines : lines.substr(0, lines.find('\n'));
         const std::string_view option = line.substr(0, line.find('='));
         if (Status set = set_task_option(start, option, line.substr(std::min(option.size() + 1, line.size())));
             !set.ok()) {

@@ -10,7 +10,8 @@ namespace motet::classes {
 // The start keeps a view of the value. Errors: BAD_VALUE.
 Status set_task_option(durable::StepRef::TaskStart &start, std::string_view option, std::string_view value);
 
-// Does the same for lines of the form OPTION=VALUE.
+// Does the same for lines of the form OPTION=VALUE. The group comes last and has all the rest, because it is often a
+// name from outside, which must not be able to add options.
 Status set_task_options(durable::StepRef::TaskStart &start, std::string_view lines);
 
 // Returns BAD_VALUE, with what the option accepts.

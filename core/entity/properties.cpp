@@ -108,9 +108,12 @@ Result<Ptr<Cell>> DistributionStrategy::spawn(Cell &parent, const Props &props, 
     settings.can_run = !settings.sends_only && has_role(parent.system());
     if (const durable::Durability *durability = durable::find_durability(props)) {
         settings.version = settings.can_run ? static_cast<uint32_t>(durability->version) : 0;
-        if (Status prepared = durable::prepare_spawn(parent, props, name, settings.can_run); !prepared.ok()) {
+        if (Status prepared = durable::prepare_spawn(parent, props, name, settings.can_run, hosts); !prepared.ok()) {
             return prepared;
         }
+    }
+    if (settings.can_run) {
+        durable::declare_host(parent.system(), props, true);
     }
     return hosts ? EntityDirectory::of(parent.system()).host(settings, parent, props, name.text())
                  : host->spawn(settings, parent, props, std::move(name));

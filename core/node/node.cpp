@@ -7,6 +7,7 @@
 #include "core/base/config/cluster_use.h"
 #include "core/base/config/keys.h"
 #include "core/base/standard_error.h"
+#include "core/base/trace/resource.h"
 #include "core/base/trace/span_file.h"
 #include "core/base/version.h"
 #include "core/cluster/driver/cluster.h"
@@ -248,12 +249,14 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
 // Without remoting, all processes of a service have the same address.
 std::vector<Attribute> Node::resource() const {
     const std::string address = system_->address().text();
-    return {{"service.name", system_->name()},
-            {"service.instance.id", remoting_ ? address : address + "#" + std::to_string(system_->uid())},
-            {"process.pid", static_cast<int64_t>(getpid())},
-            {"telemetry.sdk.name", std::string("motet")},
-            {"telemetry.sdk.version", std::string(kEngineVersion)},
-            {"telemetry.sdk.language", system_->config().text("system.language")}};
+    const std::string language = system_->config().text("system.language");
+    return resource_of_process(
+        language,
+        {{"service.instance.id", remoting_ ? address : address + "#" + std::to_string(system_->uid())},
+         {"telemetry.sdk.name", std::string("motet")},
+         {"telemetry.sdk.version", std::string(kEngineVersion)},
+         {"telemetry.sdk.language", language}},
+        system_->config().text("otlp.resource"));
 }
 
 Status Node::export_spans(std::unique_ptr<OtlpSink> sink) {
@@ -572,6 +575,29 @@ void Node::add_terminate_tasks() {
     for (const std::string_view phase : {phases::before_cluster_shutdown, phases::before_actor_system_terminate}) {
         add_task(phase, "send the messages that wait for the cluster",
                  [system](const Done &done) { system->extensions().drain(done); });
+    }
+    // Tasks can call entities, which may have no other host. So they end before the node leaves its cluster. A
+    // supervisor may not wait that long, so the entities that do have another host move meanwhile.
+    add_task(phases::tasks_done, "let the tasks of entities end", [this, system](const Done &done) {
+        auto *durables = system->extensions().find<durable::Durables>();
+        if (!durables || shutdown_->reason() == ShutdownReason::cluster_downing) {
+            return done();
+        }
+        const auto move_entities = [cluster = cluster_] {
+            if (cluster) {
+                (void)cluster->update_reserved_data(kSharesKey,
+                                                    [](std::string &all) { return mark_drained(all, true); });
+            }
+        };
+        durables->await_tasks(move_entities, done);
+    });
+    for (const std::string_view phase : {phases::cluster_leave, phases::before_actor_system_terminate}) {
+        add_task(phase, "cancel the tasks that remain", [system](const Done &done) {  // a shutdown can skip the first
+            if (auto *durables = system->extensions().find<durable::Durables>()) {
+                durables->release_tasks();
+            }
+            done();
+        });
     }
     // A node that was declared down gets no answers from the others, and should be started again soon.
     add_task(phases::calls_done, "let the asks and streams under way end", [this, system](const Done &done) {

@@ -58,8 +58,8 @@ Receipt receipt_in(const auto &row) {
             .is_awaited = row.flag("is_awaited")};
 }
 
-// The row is from before a node has taken the task, so it lacks this run.
-Task taken_task_in(const auto &row) {
+// Leaves out the data.
+Task task_in(const auto &row) {
     return {.path = row.bytes("path"),
             .key = row.bytes("key"),
             .count = row.small("count"),
@@ -69,12 +69,16 @@ Task taken_task_in(const auto &row) {
             .started = row.number("started"),
             .due = row.number("due"),
             .type = row.bytes("type"),
-            .data = row.bytes("data"),
             .trace = row.bytes("trace"),
             .terms = row.bytes("terms"),
-            .runs = row.small("runs") + 1,
+            .deadline = row.number("deadline"),
+            .on_failure = row.bytes("on_failure"),
+            .node = row.bytes("node"),
+            .run = row.number("run"),
+            .runs = row.small("runs"),
             .attempts = row.small("attempts"),
             .crashes = row.small("crashes"),
+            .failures = row.small("failures"),
             .error = row.bytes("error")};
 }
 
@@ -90,14 +94,30 @@ KeyView::Task viewed_task_in(const auto &row, const ActorId &actor) {
              .attempts = row.small("attempts"),
              .error = row.bytes("error")},
             row.bytes("node"),
-            row.bytes("state") == "paused"};
+            row.bytes("state") == "parked"};
+}
+
+ListedTask listed_task_in(const auto &row) {
+    return {{.path = row.bytes("path"),
+             .key = row.bytes("key"),
+             .name = row.bytes("name"),
+             .kind = row.bytes("kind"),
+             .serial = row.number("serial"),
+             .started = row.number("started"),
+             .due = row.number("due"),
+             .type = row.bytes("type"),
+             .group = row.bytes("group_name"),
+             .node = row.bytes("node"),
+             .attempts = row.small("attempts"),
+             .crashes = row.small("crashes"),
+             .error = row.bytes("error")},
+            row.bytes("status")};
 }
 
 TaskHost task_host_in(const auto &row) {
     return {row.bytes("node"), row.bytes("kind"), row.flag("lasts"), row.flag("is_failing")};
 }
 
-// Leaves out the examples.
 TasksOfKind tasks_of_kind_in(const auto &row) {
     return {.kind = row.bytes("kind"),
             .waiting = row.number("waiting"),
@@ -105,11 +125,25 @@ TasksOfKind tasks_of_kind_in(const auto &row) {
             .since = row.number("since"),
             .failing = row.number("failing"),
             .failing_since = row.number("failing_since"),
-            .has_host = row.flag("has_host")};
+            .error = row.bytes("error"),
+            .has_host = row.flag("has_host"),
+            .oldest = {row.bytes("oldest_path"), row.bytes("oldest_key")},
+            .failed = {row.bytes("failed_path"), row.bytes("failed_key"), row.small("failures")},
+            .delayed = row.number("delayed"),
+            .parked = row.number("parked"),
+            .is_paused = row.flag("is_paused")};
 }
 
 Table table_in(const auto &row, const std::string &path) {
     return {path, row.bytes("collection"), row.bytes("name"), kind_named(row.bytes("kind"))};
+}
+
+template <typename Row> RecordedSchema recorded_schema_in(const Row &row) {
+    return {row.bytes("class"), row.bytes("fingerprint"), row.flag("is_hosted"), row.bytes("json")};
+}
+
+template <typename Row> Deferred deferred_in(const Row &row) {
+    return {{row.bytes("path"), row.bytes("key")}, row.bytes("error"), row.number("count")};
 }
 
 }  // namespace motet::store

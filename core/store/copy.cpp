@@ -35,10 +35,11 @@ std::vector<TablePlan> private_plans() {
         {"formats", "format:- needs:- motet_version:-"},
         {"commits", "writer:- number:- node:- made:-"},
         {"nodes", "node:- expires:-"},
-        {"task_hosts", "node:- kind:- expires:- is_failing:-"},
+        {"task_hosts", "node:- kind:- expires:- places:- cluster_limit:- spacing:- is_failing:-"},
         {"edits", "number:- path:- part:- owner:- key:- is_erased:-"},
         {"claims", "path:t part:n count:n owner:- is_suspended:- cluster:- node:-", postgres_sql::copy_claims},
         {"states", "path:t key:b type:b version:n data:b saved:n", postgres_sql::copy_states},
+        {"schemas", "number:- class:t fingerprint:t is_hosted:n json:b", postgres_sql::copy_schemas},
         {"messages",
          "path:t key:h count:n id:n due:n part:n backlog:n size:n nonce:n stored:n attempts:n starts:n is_alone:n "
          "is_of_task:n is_final:n is_discarded:n name:b schedule:b error:b type:b trace:b origin:b sender_path:t "
@@ -47,9 +48,12 @@ std::vector<TablePlan> private_plans() {
         {"backlogs", "path:t id:n part:n due:n count:n size:n key:b", postgres_sql::copy_backlogs},
         {"receipts", "path:t key:b once:b expires:n digest:n client:n is_awaited:n type:b data:b",
          postgres_sql::copy_receipts},
+        {"task_kinds", "kind:t is_paused:n turn:- last_start:- waiting:- delayed:- running:- failing:- parked:-",
+         postgres_sql::copy_task_kinds},
         {"tasks",
-         "serial:n state:t node:- run:- kind:t started:n due:n runs:n attempts:n crashes:n is_alone:- error:b path:t "
-         "key:h count:n name:b type:b trace:b terms:b data:b",
+         "serial:n state:t node:- run:- kind:t started:n due:n deadline:n alarm:- line:n turn:- runs:n attempts:n "
+         "crashes:n failures:n error:b path:t key:h count:n name:b group_name:b type:b trace:b terms:b on_failure:b "
+         "late:b data:b",
          postgres_sql::copy_tasks, "state <> 'canceled'"},
         {"row_tables", "name:t path:t collection:t kind:t", postgres_sql::copy_row_tables},
         {"row_counters", "name:t key:t last:n trimmed:n incarnation:n saved:n", postgres_sql::copy_row_counters},
@@ -108,6 +112,9 @@ Result<std::vector<std::string>> added_by_users(SqliteFile &source, const std::v
         }
         found.erase(own);
     }
+    std::erase_if(found, [](const std::string &each) {  // the hosts build the declared ones
+        return each.starts_with("index ") && each.find(Index::kMark) != each.npos;
+    });
     return std::vector(found.begin(), found.end());
 }
 

@@ -40,7 +40,8 @@ struct Inspection {
     std::string system;  // to which the store belongs
     std::vector<DueOfPath> paths = {};
     std::optional<OldestSnapshot> snapshot = {};
-    std::map<std::string, std::string> faulty_tables = {};  // by name: why create_tables() would refuse it
+    std::map<std::string, std::string> faulty_tables = {};         // by name: why create_tables() would refuse it
+    std::multimap<std::string, std::string> invalid_indexes = {};  // by table: those that no session is building
 };
 
 }  // namespace motet::store

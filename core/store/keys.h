@@ -42,9 +42,9 @@ struct KeyView {
         bool is_locked = false;      // by another session, so its rows are missing
     };
     struct Task {
-        store::Task task;        // with its name, kind, started, due, type, terms, attempts and error
-        std::string node;        // that runs it
-        bool is_paused = false;  // by a fork
+        store::Task task;  // with its name, kind, started, due, type, terms, attempts and error
+        std::string node;  // that runs it
+        bool is_parked = false;
     };
 
     std::shared_ptr<const State> state;

@@ -3,6 +3,7 @@
 // Knows: tables, keys and ids. Must never know: the meaning of a value.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -12,6 +13,33 @@
 #include <vector>
 
 namespace motet::store {
+
+// An index that a class declares. Its name is the stem, a number if that name would be taken, and the tag. A store
+// recognizes it by its table and its tag alone, so it needs no note, and stays the same when its table is renamed.
+struct Index {
+    static constexpr const char *kMark = "_motet_";
+    static constexpr size_t kMaxStem = 43;  // a name has at most 63 bytes
+
+    std::string declaration;
+    bool is_unique = false;
+    std::string stem;          // the names of the table and the fields, for people
+    std::string tag = {};      // kMark, and a hash of is_unique and the columns
+    std::string columns = {};  // in SQL that both databases accept
+    // A row that an older release has published, and that lacks a field, counts as NULL. That is wrong if the field has
+    // a former name, or another default.
+    bool trusts_older_rows = true;
+};
+
+struct TableIndexes {
+    std::vector<std::string> valid = {};  // their names
+    std::string unique_one = {};          // the first that refuses duplicates, declared or not, beside the primary key
+    bool is_busy = false;                 // a session builds an index of the table, or does something that excludes it
+    std::string blocker = {};             // for whose transaction that session waits, as in Holder::name
+
+    bool has(const Index &index) const {
+        return std::ranges::any_of(valid, [&](const std::string &name) { return name.ends_with(index.tag); });
+    }
+};
 
 // A table that users can query. It has the columns key and value, and a collection also has id and data.
 struct Table {
@@ -25,6 +53,7 @@ struct Table {
     std::string collection;  // folded; empty for the state
     std::string name;        // such as rows_chats_lines: lower-case ASCII letters, digits and _, at most 63
     Kind kind = Kind::state;
+    std::vector<Index> indexes = {};
 };
 
 // A table that a path has had.

@@ -36,6 +36,12 @@ inline int32_t partition_of_key(std::string_view key, int32_t count) {
 // would then wait for each other, but keep their order.
 inline int64_t backlog_of(std::string_view key) { return static_cast<int64_t>((stable_hash(key) & INT64_MAX) | 1); }
 
+// The tasks of one group and kind stand in one line. Two lines with the same number would only share their turns.
+inline int64_t line_of(const Task &task) {
+    return static_cast<int64_t>(
+        stable_hash(task.kind + '\0' + (task.group.empty() ? task.path + '\0' + task.key : task.group)));
+}
+
 inline MessageId row_of(const Message &message) {
     const ActorId &actor = message.actor;
     return {actor.path, partition_of_key(actor.key, message.count), backlog_of(actor.key), message.due, message.id};
@@ -43,7 +49,8 @@ inline MessageId row_of(const Message &message) {
 
 // Returns the word that the SQL of both stores has for it.
 inline std::string_view name_of(Attempt::Then then) {
-    return then == Attempt::Then::stays ? "stays" : then == Attempt::Then::waits ? "waits" : "parks";
+    constexpr std::string_view kNames[] = {"stays", "waits", "yields", "parks"};
+    return kNames[static_cast<size_t>(then)];
 }
 
 // Returns the latest Message::due of the reminders and backlogs that are due.

@@ -73,7 +73,7 @@ struct Message {
     int64_t id = 0;     // from the store. Later commits get higher ones, but a failover or restore takes them back
     Millis due = kPost;
     std::string name;         // of a reminder or a task; empty for a post
-    bool is_of_task = false;  // it is the timeout or the outcome of the task with that name
+    bool is_of_task = false;  // it is the outcome of the task with that name
     std::string schedule;     // of a reminder that repeats
     int32_t attempts = 0;     // that have failed
     std::string error;        // of the last one
@@ -116,7 +116,8 @@ struct Save {
 struct Attempt {
     enum class Then : uint8_t {
         stays,
-        waits,  // it moves into the backlog of its key
+        waits,   // it moves into the backlog of its key
+        yields,  // it leaves its backlog and becomes a reminder, so later messages pass it
         parks,
     };
     MessageId message;
@@ -126,6 +127,7 @@ struct Attempt {
     int32_t starts = 0;
     bool is_alone = false;
     bool is_final = false;  // only if it parks
+    Millis due = 0;         // only if it yields
 };
 
 // A backlog holds the messages of one key that cannot be handled now, because an earlier one is slow or has failed.
@@ -184,17 +186,20 @@ struct Recall {
     LastCommit last = {};
 };
 
+// hash_of_id() of all ids of an actor, perhaps also of expired ones; none if there are more than Recall::kMaxListed.
+using ListedIds = std::optional<std::vector<uint32_t>>;
+
 struct Recalled {
     std::optional<Receipt> receipt = {};  // without its actor and id; none if the id is unknown, or has expired
-    // hash_of_id() of all ids of the actor, perhaps also of expired ones; none if there are more than kMaxListed.
-    std::optional<std::vector<uint32_t>> listed = {};
+    ListedIds listed = {};
 };
 
 struct Reminder {
     enum class Change : uint8_t {
         cancel,   // without a name: all reminders of the actor
         replace,  // the row gets a new id and no attempts
-        renew,    // as replace; but a row with the same schedule that is not parked only gets type, data and trace
+        renew,    // as replace; but a row with the same schedule only gets type, data and trace, unless it is parked or
+                  // Deferred
     };
     Change change = Change::replace;
     Message message;
@@ -204,7 +209,7 @@ struct Reminder {
 
 // One transaction, in the order of these fields. A row that is missing is not an error.
 struct Batch {
-    std::vector<Claim> claims;      // sorted by path and partition
+    std::vector<Claim> claims;      // of one node, sorted by path and partition
     std::vector<Save> saves;        // each actor at most once
     std::vector<TaskChange> tasks;  // in their order
     std::vector<MessageId> handled;
@@ -253,10 +258,21 @@ struct Polled {
 };
 
 struct Load {
+    // What else an actor needs for its first call.
+    struct Extra {
+        std::vector<TableRef> lists = {};
+        bool lists_ids = false;
+    };
     std::vector<Claim> claims;  // of the partitions of these actors
     std::vector<ActorId> actors;
     int64_t most_bytes = 1;  // no further state is added when the data of all has reached this size
     LastCommit last = {};
+    std::vector<Extra> extras = {};  // none, or one for each actor
+};
+
+struct LoadedExtra {
+    std::vector<Counter> counters = {};  // of its lists
+    ListedIds ids = {};
 };
 
 struct Scan {
@@ -310,11 +326,34 @@ struct Waiting {
     std::string error = {};
 };
 
+// The reminders and outcomes of one path that are due kAtClaim because they have an error.
+struct Deferred {
+    ActorId actor;  // this and the error: of one of them
+    std::string error;
+    int64_t count = 0;
+};
+
 struct Survey {
     int64_t parked = 0;  // in the whole store
     std::vector<Waiting> partitions = {};
     int64_t cost = 0;  // about how many rows it has read
     std::vector<TasksOfKind> tasks = {};
+    std::vector<Deferred> deferred = {};  // in the whole store, by path
+};
+
+// A schema that a release has declared for a class. The store keeps each for ever, since work can wait for that long.
+struct RecordedSchema {
+    std::string of_class;
+    std::string fingerprint;
+    bool is_hosted = false;  // otherwise the release has only called the class
+    std::string json;
+};
+
+struct SchemaExchange {
+    static constexpr int32_t kMaxListed = 4096;  // of one class
+
+    std::vector<RecordedSchema> added;  // sorted by their first three fields, which name a row
+    std::vector<std::string> classes;
 };
 
 // The messages that an operator means: those that meet all conditions.
@@ -468,8 +507,9 @@ class StoreQueries {
 
     // Returns the states of the first actors, at least one; nullptr for an actor that has none. Returns nothing if an
     // owner differs or the last commit is missing. It reads these and the states in one snapshot, so the states are
-    // current.
-    virtual Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) = 0;
+    // current. extras: it gets one for each state, if the load asks for them.
+    virtual Result<std::vector<std::shared_ptr<const State>>> load(const Load &load,
+                                                                   std::vector<LoadedExtra> *extras = nullptr) = 0;
 
     // Answers the first ids, at least one. Like load(), it returns nothing if the snapshot is not current.
     virtual Result<std::vector<Recalled>> recall(const Recall &recall) = 0;
@@ -490,18 +530,34 @@ class StoreQueries {
     // Stores the ends of tasks, and takes further ones. It depends on no claim and no commit.
     virtual Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) = 0;
 
+    // Adds the schemas that are new, and returns the latest ones of each class, in any order.
+    virtual Result<std::vector<RecordedSchema>> exchange_schemas(const SchemaExchange &request) = 0;
+
     // Notes that a node runs, and forgets the nodes whose heartbeats have expired. It need not be durable.
     virtual Status heartbeat(const Heartbeat &heartbeat) = 0;
 
     // Returns whether the heartbeat of a node lasts.
     virtual Result<bool> has_node(const std::string &node, Millis now) = 0;
 
+    // Returns whether such a node has a claim of this path.
+    virtual Result<bool> has_host(const std::string &path, Millis now) = 0;
+
     // Creates the tables that are missing, and notes them for their paths. A new table of a state has no Published.
     // A list that exists without a note, as after a renaming by a user, goes on behind the last row of each key.
     // Error that leaves the store open: INVALID if a name is in use for another kind, path or collection, or if a user
     // has made or changed a table so that it could lose a write, change a row by itself, or return rows in another
     // order.
+    //
+    // The same transaction gives each new table its indexes, also if a migration has made it. The table of a state gets
+    // no unique one if its path has states or claims.
     virtual Status create_tables(std::span<const TableRef> tables) = 0;
+
+    virtual Result<TableIndexes> list_indexes(const Table &table) = 0;
+
+    // Builds an index that a table lacks, however long that takes. It does nothing while another node has its turn, so
+    // only list_indexes() tells the result. If is_parallel(), commits go on, and the connection must not be used again.
+    // Errors that leave the store open: REFUSAL for duplicates, and FAILED for any other reason of the database.
+    virtual Status build_index(const Table &table, const Index &index) = 0;
 
     // Returns the tables that are noted for a path.
     virtual Result<std::vector<FormerTable>> list_tables(const std::string &path) = 0;
@@ -554,17 +610,31 @@ class StoreAdmin {
 
     // Makes the selected messages due if they are parked, and may still run. Each keeps its id, and loses its attempts
     // and its error. A reminder becomes kOverdue, unless fork() has parked it. Returns their number, with that of
-    // the tasks that fork() has paused, which a selection without an id resumes.
+    // the parked tasks, which a selection without an id resumes.
     virtual Result<int64_t> retry(const Selection &selection) = 0;
 
     // Deletes the selected messages, and returns their number. One that is not parked can be in the memory of its
     // owner, so the same transaction revokes the claim of its partition. A message with an origin, whose sender
     // can still be waiting, is parked with is_discarded instead. A commit must then replace it by its outcome.
-    // A selection without an id also deletes and counts the tasks that fork() has paused.
+    // A selection without an id also deletes and counts the parked tasks.
     virtual Result<int64_t> discard(const Selection &selection) = 0;
 
     // Commits a batch that has no claims and no writer. It replaces discarded messages by their outcomes.
     virtual Status commit_outcomes(const Batch &batch) = 0;
+
+    // Returns tasks by serial.
+    virtual Result<std::vector<ListedTask>> list_tasks(const TaskQuery &query) = 0;
+
+    // Gives those of these tasks that are parked new attempts, and ends the pauses that follow errors. Any other delay
+    // stays, because a program has asked for it. Returns how many it has changed.
+    virtual Result<int64_t> retry_tasks(std::span<const int64_t> serials, Millis now) = 0;
+
+    // Cancels tasks, and returns how many had not ended yet. Their actors get a post with the type, data, time and
+    // nonce of the failure, if they wait for one.
+    virtual Result<int64_t> fail_tasks(std::span<const int64_t> serials, const Message &failure) = 0;
+
+    // No attempt of a paused kind begins. Returns false if that kind has never been started or served.
+    virtual Result<bool> pause_kind(const std::string &kind, bool is_paused) = 0;
 
     // Returns the paths that have states or messages, in their order. The number of these does not add to its cost.
     virtual Result<std::vector<StoredPath>> list_paths(const PathQuery &query) = 0;

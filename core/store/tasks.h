@@ -1,5 +1,6 @@
 // The requests of a Store about tasks. A step stores a task, and any node that serves its kind takes it from there. So
-// a task needs no claim, and does not notice that its actor moves. All times are in milliseconds since 1970.
+// a task needs no claim, and does not notice that its actor moves. All times are in milliseconds since 1970,
+// by the clock of the node that asks. PostgreSQL converts them to the clock of its server and back.
 // Knows: which node has a task. Must never know: the meaning of its call.
 #pragma once
 
@@ -10,13 +11,20 @@
 
 namespace motet::store {
 
-constexpr int32_t kCrashesOfSuspect = 2;
+// One exchange gives turns to this many tasks of a kind, beyond those for which it has room.
+constexpr int32_t kMostSorted = 256;
+
+// A node that comes this many microseconds too late for a start that the rate has allowed can still make up for it.
+constexpr int64_t kRateSlack = 50'000;
+
+// Returns how far an exchange looks ahead for ExchangedTasks::next_due.
+constexpr int64_t foresight(bool is_offered) { return is_offered ? 1000 : 60'000; }
 
 struct Task {
     std::string path;  // this and the next two: of its actor, as in Message
     std::string key;
     int32_t count = 1;
-    std::string name;  // unique for its actor. Its timeout and its outcome have it too
+    std::string name;  // unique for its actor. Its outcome has it too
     std::string kind = {};
     int64_t serial = 0;  // unique for ever
     int64_t started = 0;
@@ -24,14 +32,19 @@ struct Task {
     std::string type = {};
     std::string data = {};
     std::string trace = {};
-    std::string terms = {};  // any bytes
+    std::string terms = {};       // any bytes
+    std::string group = {};       // empty: its actor
+    int64_t deadline = 0;         // 0: none
+    std::string on_failure = {};  // the origin of the post for a failure; empty: its actor wants none
+    std::string late = {};        // the data of that post if the deadline comes while no node has the task
 
-    int32_t runs = 0;      // how often a node has taken it
-    int32_t attempts = 0;  // that have failed
-    int32_t crashes = 0;   // runs during which its process has ended
+    std::string node = {};  // that has it
+    int64_t run = 0;        // the nonce of the exchange that has taken it
+    int32_t runs = 0;       // how often a node has taken it
+    int32_t attempts = 0;   // that it has used up
+    int32_t crashes = 0;    // runs during which its process has ended
+    int32_t failures = 0;   // runs in a row that have ended with an error
     std::string error = {};
-
-    bool is_suspect() const { return crashes >= kCrashesOfSuspect; }
 };
 
 // Ends the task with the name of this one; without a name, all tasks of its actor. Then it adds this one, if it has a
@@ -43,18 +56,19 @@ struct TaskEnd {
         succeeds,  // it counts whichever node has the task by now. The others count only for their run
         fails,
         waits,  // for its next run
+        parks,  // until an operator retries it
     };
     Then then = Then::waits;
     int64_t serial = 0;
-    int64_t run = 0;  // the nonce of the exchange that has taken it
+    int64_t run = 0;
 
-    // For one that waits.
-    int64_t due = 0;       // 0: as before
+    // For one that waits or is parked.
+    int64_t due = 0;       // 0: it was interrupted, and gets the next turn
     int32_t attempts = 0;  // this and the next are added
     int32_t crashes = 0;
-    std::string error = {};  // empty: as before
+    std::string error = {};  // without one, only an interrupted task keeps its last
 
-    // For the others. This post replaces the message with the name of the task. Without a type, it only deletes that.
+    // For the others: a post with the name of the task. Without a type, there is none.
     std::string type = {};
     std::string data = {};
     std::string origin = {};
@@ -62,33 +76,32 @@ struct TaskEnd {
 
 // One transaction, in the order of these fields. It can be repeated with a new nonce.
 struct TaskExchange {
+    // The strictest limit and spacing of all TaskHosts hold, so a node that lacks them cannot defeat them.
     struct Offer {
         std::string kind;
-        int32_t room = 0;          // it takes at most this many tasks, those that have been due longest
-        bool takes_failed = true;  // also those with attempts
-        bool is_failing = false;   // for its TaskHost
-    };
-    enum class Suspects : uint8_t {
-        none,
-        one,  // which then runs alone
-        all,  // and none of this node is alone any longer
+        int32_t room = 0;           // it takes at most this many tasks, in the order of their turns
+        int32_t places = 0;         // that are busy on this node, also with attempts that it has given up
+        int32_t cluster_limit = 0;  // of the places of all nodes; 0: none
+        int64_t spacing = 0;        // the microseconds from one start to the next, in the whole cluster
+        bool is_failing = false;
     };
 
     std::string node;
     int64_t now = 0;
     int64_t nonce = 0;  // random
-    int64_t lasts = 0;  // for a TaskHost. As for a Heartbeat, PostgreSQL uses the clock of its server
+    int64_t lasts = 0;  // for a TaskHost that is new, is renewed, or takes a task
     std::vector<TaskEnd> ends = {};
     bool leaves = false;  // all other tasks of the node wait again
     bool renews = false;  // the offers replace all TaskHosts of the node
 
-    // The tasks of these nodes wait again and get a crash, if they have TaskHosts and none of them lasts. A task that
-    // was alone also gets an attempt. The store then forgets these nodes. A node that renews is not among them.
+    // Other nodes. If one has TaskHosts and none of them lasts, its tasks are orphans. Without tasks, it is forgotten.
     std::vector<std::string> lost = {};
 
-    std::vector<Offer> offers = {};  // each one that takes a task has a TaskHost afterwards
-    Suspects suspects = Suspects::one;
-    int64_t most_bytes = 4 << 20;  // it takes no further task when the data of all has reached this size
+    // For each of these kinds, it ends the late tasks, gives turns to those that are due, and takes some.
+    std::vector<Offer> offers = {};  // each kind once, which has a TaskHost afterwards
+    bool tends = false;              // it does the first two also for all kinds without a TaskHost that lasts
+    std::string failure_type = {};   // of the post for a late task
+    int64_t most_bytes = 4 << 20;    // it takes no further task when the data of all has reached this size
     bool lists_own = false;
     bool lists_hosts = false;
 };
@@ -107,13 +120,33 @@ struct ExchangedTasks {
         int64_t run = 0;
     };
     std::vector<int64_t> canceled;  // the serials of tasks that this node had. Each is returned only once
+    std::vector<Task> orphans;      // by node, and without their data. They stay until they get their TaskEnds
+    std::vector<Task> late;         // that it has ended, also without their data
     std::vector<Task> taken;
-    int64_t next_due = 0;  // the first later time of a task whose offer has room left; 0: none
+    std::vector<std::string> backlogged;  // the kinds that are not paused, and have further tasks with turns
+    int64_t next_due = 0;  // when a task of these kinds is due or late, or the rate allows another; 0: not soon
     std::vector<Own> own;  // all tasks that the node has afterwards
     std::vector<TaskHost> hosts;
 };
 
-// The tasks of one kind in the whole store.
+// Selects one page of a list for operators. An empty text selects all.
+struct TaskQuery {
+    std::string kind = {};
+    std::string status = {};  // as in ListedTask, or "failing" for those that TasksOfKind counts so
+    std::string group = {};
+    std::string path = {};
+    std::string key = {};
+    std::string name = {};
+    int64_t after = 0;  // the last serial of the previous page
+    int32_t most = 1000;
+};
+
+struct ListedTask {
+    Task task;           // without its payloads
+    std::string status;  // waiting, delayed, running or parked
+};
+
+// The tasks of one kind in the whole store. A survey leaves out a kind without tasks, a host and a pause.
 struct TasksOfKind {
     struct Example {
         std::string path;  // this and the next: of its actor
@@ -124,15 +157,21 @@ struct TasksOfKind {
     std::string kind;
     int64_t waiting = 0;  // that are due
     int64_t running = 0;
-    int64_t since = 0;  // when the oldest that waits was due
-    int64_t failing = 0;
+    int64_t since = 0;          // when `oldest` was due
+    int64_t failing = 0;        // those with an error that wait, run or are delayed
     int64_t failing_since = 0;  // the start of the oldest with an error
     std::string error = {};     // of `failed`
     bool has_host = false;
-    Example oldest = {};  // that waits
+    Example oldest = {};  // of those whose turn is next
     Example failed = {};  // the oldest that has failed more than once, or else the oldest with an error
-};
+    int64_t delayed = 0;
+    int64_t parked = 0;
+    bool is_paused = false;
 
-constexpr const char *kTaskLostItsNode = "its node was lost while the handler ran";
+    const char *status() const { return is_paused ? "paused" : has_host ? "served" : "unserved"; }
+    int64_t wait(int64_t now) const {
+        return waiting > 0 && since > 0 && since < now ? now - since : 0;
+    }  // of `oldest`
+};
 
 }  // namespace motet::store

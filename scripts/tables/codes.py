@@ -2,7 +2,7 @@
 
 import re
 
-from tables.text import ROOT, aligned, camel, go_columns, mark
+from tables.text import ROOT, aligned, go_camel, go_columns, mark
 
 MARK = mark("core/base/codes.def")
 
@@ -126,16 +126,18 @@ public enum Code {{
 
 
 def go_file(rows):
-    constants = go_columns([(f"Code{camel(name)}", f"Code = {number}", f"// {text}") for name, number, _, text in rows])
+    constants = go_columns(
+        [(f"Code{go_camel(name)}", f"Code = {number}", f"// {text}") for name, number, _, text in rows]
+    )
     errors = go_columns(
         [
-            (f"Err{camel(name)}", f'= &Error{{Code: Code{camel(name)}, Message: "{text}"}}')
+            (f"Err{go_camel(name)}", f'= &Error{{Code: Code{go_camel(name)}, Message: "{text}"}}')
             for name, number, _, text in rows
             if number
         ]
     )
-    retriable = ", ".join(f"Code{camel(name)}" for name, _, again, _ in rows if again)
-    names = go_columns([(f"Code{camel(name)}:", f'"{name}",') for name, _, _, _ in rows])
+    retriable = ", ".join(f"Code{go_camel(name)}" for name, _, again, _ in rows if again)
+    names = go_columns([(f"Code{go_camel(name)}:", f'"{name}",') for name, _, _, _ in rows])
     return f"""// Code {MARK.split(";")[0]}. DO NOT EDIT.
 
 package motet

@@ -3,7 +3,7 @@
 import re
 
 from tables import types
-from tables.text import aligned, camel, go_columns, lower_first, mark, wrap
+from tables.text import aligned, go_camel, go_columns, lower_first, mark, wrap
 
 #: The type of a field, and what stands for none.
 TYPES = {
@@ -37,7 +37,7 @@ VERBS = {"command": "", "request": "", "reply": "is "}
 
 
 def go_name(field):
-    return "UID" if field.type == "id" else camel(field.name)
+    return go_camel(field.name)
 
 
 def field_lines(field):
@@ -74,10 +74,11 @@ def embedded(name):
 
 def consistency():
     members = "".join(
-        f'\t// {camel(word)} is {lower_first(meaning)}\n\t{camel(word)} Consistency = "{word}"\n'
+        f"\t// Consistency{go_camel(word)} is {lower_first(meaning)}\n"
+        f'\tConsistency{go_camel(word)} Consistency = "{word}"\n'
         for word, meaning in types.CONSISTENCIES.items()
     )
-    heading = wrap(f"Consistency is {lower_first(types.CONSISTENCY)} The zero value is Local.", "// ")
+    heading = wrap(f"Consistency is {lower_first(types.CONSISTENCY)} The zero value is ConsistencyLocal.", "// ")
     return f"{heading}\ntype Consistency string\n\nconst (\n{members})\n"
 
 
@@ -88,10 +89,10 @@ def mapping(rows):
 def wrapper(message, number):
     """The case of openWrapper() for one message."""
     inner = next(field for field in message.fields if field.type in types.INNER)
-    others = ", ".join(f'"{field.name}": message.{camel(field.name)}' for field in message.fields if field is not inner)
-    wrapping = f"\t\tfields, err = s.wrap(message.{camel(inner.name)}, fields)\n"
+    others = ", ".join(f'"{field.name}": message.{go_name(field)}' for field in message.fields if field is not inner)
+    wrapping = f"\t\tfields, err = s.wrap(message.{go_name(inner)}, fields)\n"
     if inner.type == "optional_message":
-        wrapping = f"\t\tif message.{camel(inner.name)} != nil {{\n\t{wrapping}\t\t}}\n"
+        wrapping = f"\t\tif message.{go_name(inner)} != nil {{\n\t{wrapping}\t\t}}\n"
     return f"\tcase {message.name}:\n\t\tnumber, fields = {number}, map[string]any{{{others}}}\n{wrapping}"
 
 

@@ -1,7 +1,7 @@
 """The typed options of actors in Go."""
 
 from tables import options
-from tables.text import camel, lower_first, mark, wrap
+from tables.text import go_camel, lower_first, mark, wrap
 
 TYPES = {
     "boolean": "bool",
@@ -41,12 +41,12 @@ def field(option):
     least = option.accepts.partition("..")[0]
     can_be_zero = option.type in ("boolean", "duration") or least in ("0", "-1")
     pointer = "*" if can_be_zero and option.default not in ("off", "0", "0s") else ""
-    comment = wrap(f"{camel(option.name)}: {option.description}.", "\t// ", width=117)
-    return f"{comment}\n\t{camel(option.name)} {pointer}{TYPES.get(option.type, option.type)}\n"
+    comment = wrap(f"{go_camel(option.name)}: {option.description}.", "\t// ", width=117)
+    return f"{comment}\n\t{go_camel(option.name)} {pointer}{TYPES.get(option.type, option.type)}\n"
 
 
 def feature(of):
-    name, parts = camel(of.function), []
+    name, parts = go_camel(of.function), []
     parameters = ["props Props"] * of.is_kind
     first = f'"{of.switch}": "on"' if of.switch else ""
     meaning = f"{name} {lower_first(of.meaning)}"
@@ -63,7 +63,7 @@ def feature(of):
         )
         parts.append(f"{heading}\ntype {of.name}Options struct {{\n{''.join(map(field, of.options))}}}\n")
         parameters.append(f"options {of.name}Options")
-    calls = "".join(f'.\n\t\tPut("{option.key}", options.{camel(option.name)})' for option in of.options)
+    calls = "".join(f'.\n\t\tPut("{option.key}", options.{go_camel(option.name)})' for option in of.options)
     receiver = "" if of.is_kind else "(props Props) "
     if of.is_hosted:
         return (

@@ -101,6 +101,7 @@ def constant(word):
 def features():
     rows = all_rows()
     left = {key: row for key, row in rows.items() if not key.startswith("router")}
+    del left["durable.indexes"]  # only a class declares them, so that no host or test can leave them out
 
     def option(key, name=None):
         row = rows[key]
@@ -155,7 +156,7 @@ def features():
         ),
         Feature(
             "tasks",
-            "Tasks",
+            "TaskServer",
             "Makes actors of these props serve the tasks whose kind is the name under which they are spawned "
             "(docs/tasks.md).",
             None,

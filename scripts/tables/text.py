@@ -16,6 +16,12 @@ def camel(name):
     return "".join(part.capitalize() for part in name.split("_"))
 
 
+def go_camel(name):
+    """Go writes an initialism in capitals."""
+    initialisms = {"id": "ID", "ids": "IDs", "io": "IO", "ok": "OK", "uid": "UID"}
+    return "".join(initialisms.get(part.lower(), part.capitalize()) for part in name.split("_"))
+
+
 def snake(name):
     return re.sub(r"(?<=[a-z])(?=[A-Z])", "_", name).lower()
 

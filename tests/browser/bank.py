@@ -46,7 +46,10 @@ async def pay(system, payments, a_second):
 
 
 async def main():
-    async with motet.System(motet.settings_of(sys.argv[1:]), environment=True) as system, asyncio.TaskGroup() as tasks:
+    async with (
+        motet.System(motet.parse_arguments(sys.argv[1:]), environment=True) as system,
+        asyncio.TaskGroup() as tasks,
+    ):
         await system.cluster.wait_up()
         system.host("accounts", Account, partitions=48, role="bank")
         receipts = system.spawn(lambda context, message: None, "receipts")

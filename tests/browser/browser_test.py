@@ -309,6 +309,10 @@ class Shop(Browser):
         self.click("#problems a.key")
         self.see("#one-key", "^orders/7 busy .*orders.hang")
 
+    def test_each_kind_of_tasks_has_its_counts(self):
+        self.place_order(self.open(False), "orders/4711")
+        self.see("#kinds tbody tr", "^couriers unserved 1 ")
+
     def test_the_backlogs_behind_a_blocked_store_are_folded_under_it(self):
         shop = self.open(False)
         for key in range(3):

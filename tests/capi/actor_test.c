@@ -160,7 +160,7 @@ static void props_are_checked(void) {
     CHECK_ERROR(MOTET_E_INVALID, "", motet_system_spawn(system, empty, "a", NULL, 0, &ref));
     motet_props_free(empty);
     motet_props_t *props = motet_props_new(receive, NULL);
-    CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "colour", motet_props_set(props, "colour", "red"));
+    CHECK_ERROR(MOTET_E_UNKNOWN_SETTING, "colour", motet_props_set(props, "colour", "red"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "explode", motet_props_set(props, "supervision.directive", "explode"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "restart", motet_props_set(props, "supervision.directive", "explode"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "-2", motet_props_set(props, "supervision.max-retries", "-2"));

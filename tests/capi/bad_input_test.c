@@ -99,16 +99,16 @@ static void properties(void) {
         {"supervision.max-retries", "-2", MOTET_E_BAD_VALUE, "-2"},
         {"supervision.max-retries", "2147483648", MOTET_E_BAD_VALUE, "2147483648"},
         {"supervision.max-retries", "1.5", MOTET_E_BAD_VALUE, "1.5"},
-        {"supervision.on.NONSENSE", "stop", MOTET_E_UNKNOWN_KEY, "NONSENSE"},
-        {"supervision.on.OK", "stop", MOTET_E_UNKNOWN_KEY, "OK"},
+        {"supervision.on.NONSENSE", "stop", MOTET_E_UNKNOWN_SETTING, "NONSENSE"},
+        {"supervision.on.OK", "stop", MOTET_E_UNKNOWN_SETTING, "OK"},
         {"supervision.backoff.random", "nan", MOTET_E_BAD_VALUE, "nan"},
         {"supervision.backoff.random", "-0.1", MOTET_E_BAD_VALUE, "-0.1"},
-        {"supervision.backoff.most", "1s", MOTET_E_UNKNOWN_KEY, "most"},
+        {"supervision.backoff.most", "1s", MOTET_E_UNKNOWN_SETTING, "most"},
         {"stash-capacity", "0", MOTET_E_BAD_VALUE, "0"},
         {"stash-capacity", "99999999999", MOTET_E_BAD_VALUE, "99999999999"},
         {"router.instances", "0", MOTET_E_BAD_VALUE, "0"},
-        {"nonsense", "1", MOTET_E_UNKNOWN_KEY, "nonsense"},
-        {"", "1", MOTET_E_UNKNOWN_KEY, "\"\""},
+        {"nonsense", "1", MOTET_E_UNKNOWN_SETTING, "nonsense"},
+        {"", "1", MOTET_E_UNKNOWN_SETTING, "\"\""},
     };
     motet_props_t *props = motet_props_new(ignore, NULL);
     for (size_t i = 0; i < COUNT(durations); i++) {

@@ -47,7 +47,7 @@ static void configuration_is_set_and_read(void) {
     CHECK_CODE(MOTET_E_INVALID, motet_config_duration(config, "system.name"));
     CHECK_CODE(MOTET_E_INVALID, motet_config_duration(NULL, "cluster.heartbeat-interval"));
     CHECK_CODE(MOTET_E_INVALID, motet_config_duration(config, NULL));
-    CHECK_CODE(MOTET_E_UNKNOWN_KEY, motet_config_duration(config, "cluster.heartbeat"));
+    CHECK_CODE(MOTET_E_UNKNOWN_SETTING, motet_config_duration(config, "cluster.heartbeat"));
     CHECK_OK(motet_config_set(config, "cluster.failure-detector.threshold", "9.5"));
     CHECK_TEXT("9.5", motet_config_get(config, "cluster.failure-detector.threshold"));
     motet_config_free(config);
@@ -55,7 +55,7 @@ static void configuration_is_set_and_read(void) {
 
 static void bad_configuration_is_refused_and_changes_nothing(void) {
     motet_config_t *config = motet_config_new();
-    CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "no.such.key", motet_config_set(config, "no.such.key", "1"));
+    CHECK_ERROR(MOTET_E_UNKNOWN_SETTING, "no.such.key", motet_config_set(config, "no.such.key", "1"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "70000", motet_config_set(config, "remote.port", "70000"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "remote.port", motet_config_set(config, "remote.port", "-7"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "65535", motet_config_set(config, "remote.port", "many"));
@@ -99,7 +99,7 @@ static void configuration_comes_from_a_file(void) {
     write_file(path, "[system\nname = 1\n");
     CHECK_ERROR(MOTET_E_MALFORMED, ":1:", motet_config_load_file(config, path));
     write_file(path, "[system]\nnam = \"x\"\n");
-    CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "system.nam", motet_config_load_file(config, path));
+    CHECK_ERROR(MOTET_E_UNKNOWN_SETTING, "system.nam", motet_config_load_file(config, path));
     unlink(path);
     CHECK_ERROR(MOTET_E_IO, path, motet_config_load_file(config, path));
     CHECK_TEXT("choir", motet_config_get(config, "system.name"));
@@ -113,7 +113,7 @@ static void configuration_comes_from_the_environment(void) {
     CHECK_TEXT("7s", motet_config_get(config, "cluster.seed-contact-timeout"));
     unsetenv("MOTET_CLUSTER__SEED_CONTACT_TIMEOUT");
     setenv("MOTET_NO__SUCH_KEY", "1", 1);
-    CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "MOTET_NO__SUCH_KEY", motet_config_load_environment(config));
+    CHECK_ERROR(MOTET_E_UNKNOWN_SETTING, "MOTET_NO__SUCH_KEY", motet_config_load_environment(config));
     unsetenv("MOTET_NO__SUCH_KEY");
     motet_config_free(config);
 }

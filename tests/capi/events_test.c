@@ -218,7 +218,7 @@ static void routers_that_are_none_are_refused_at_the_start(void) {
     refused_at_start("actor.deployment.\"/a\".router", "round", MOTET_E_BAD_VALUE, "round-robin-pool or -group");
     refused_at_start("actor.deployment.\"/a\".router.instances", "-1", MOTET_E_BAD_VALUE, "router.instances: \"-1\"");
     refused_at_start("actor.deployment.\"/a\".router", "random-group", MOTET_E_BAD_VALUE, "router.paths");
-    refused_at_start("actor.deployment.\"/a\".rooter", "x", MOTET_E_UNKNOWN_KEY, "router");
+    refused_at_start("actor.deployment.\"/a\".rooter", "x", MOTET_E_UNKNOWN_SETTING, "router");
 }
 
 int main(int argc, char **argv) {

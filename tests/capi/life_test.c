@@ -183,7 +183,7 @@ static void test_the_directive_may_depend_on_the_code(void) {
     motet_props_t *props = motet_props_new(fail_with, probe);
     CHECK_OK(motet_props_set(props, "supervision.on.TIMEOUT", "resume"));
     CHECK_OK(motet_props_set(props, "supervision.on.FAILED", "stop"));
-    CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "NONSENSE", motet_props_set(props, "supervision.on.NONSENSE", "stop"));
+    CHECK_ERROR(MOTET_E_UNKNOWN_SETTING, "NONSENSE", motet_props_set(props, "supervision.on.NONSENSE", "stop"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "resume", motet_props_set(props, "supervision.on.TIMEOUT", "nonsense"));
     motet_ref_t *ref = NULL;
     CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
@@ -225,7 +225,7 @@ static void test_backoff_waits_before_a_restart(void) {
     CHECK_OK(motet_props_set(props, "supervision.backoff.reset-after", "10s"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "0 to 1", motet_props_set(props, "supervision.backoff.random", "2"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "duration", motet_props_set(props, "supervision.backoff.min", "-1s"));
-    CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "supervision.backoff", motet_props_set(props, "supervision.backoff.no", "1"));
+    CHECK_ERROR(MOTET_E_UNKNOWN_SETTING, "supervision.backoff", motet_props_set(props, "supervision.backoff.no", "1"));
     motet_ref_t *ref = NULL;
     CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
     motet_props_free(props);

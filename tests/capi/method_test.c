@@ -57,7 +57,7 @@ static int32_t ask_other(motet_context_t *context, motet_value_t *self, const mo
 }
 
 static int32_t receive(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
-    const world_t *world = motet_context_state(context);
+    const world_t *world = motet_context_user_data(context);
     const motet_message_t *message = motet_context_message(context);
     return motet_message_type(message) != world->word ? MOTET_E_UNHANDLED
                                                       : motet_value_set_text(self, "note", motet_context_key(context));
@@ -139,8 +139,12 @@ static int32_t failed(motet_context_t *context, motet_value_t *self, const motet
 
 static int32_t work(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     CHECK(motet_context_task_id(context)[0] != '\0');
-    return motet_context_attempt(context) == 1 ? motet_context_fail(context, MOTET_E_FAILED, "not yet")
-                                               : count(context, self, in, out);
+    static bool asks_for_pause = false; /* in every other run of the last attempt */
+    if (motet_context_attempt(context) == 1) {
+        return motet_context_fail(context, MOTET_E_FAILED, "not yet");
+    }
+    asks_for_pause = !asks_for_pause;
+    return asks_for_pause ? motet_context_retry_after(context, 1) : count(context, self, in, out);
 }
 
 /* No node hosts the workers as entities, so this waits until its task is canceled. */
@@ -369,7 +373,7 @@ static void storing_calls(const world_t *world) {
     CHECK_OK(pass_on(world, "remind", "tills.add", 5, NULL));
     await_state(world, 8, "listed");
 
-    CHECK_OK(pass_on(world, "task", "workers.report", 42, NULL));
+    CHECK_OK(pass_on(world, "task", "workers.report", 42, "group"));
     motet_request_t *events = with(motet_request_follow(world->system, "tills.progress", "a b"), "timeout", "60s");
     motet_value_set_text(motet_request_arguments(events), "task", "work");
     for (const motet_value_t *event = NULL; motet_value_int(event, "value") != 42;) {
@@ -385,6 +389,25 @@ static void storing_calls(const world_t *world) {
 }
 
 static void posts_tasks_and_reminders_come_back_as_methods(void) { in_both_worlds(storing_calls, SETTINGS); }
+
+static void serving_a_former_name(const world_t *world) {
+    static const motet_member_t renamed[] = {
+        {"was workers", NULL}, {"work(amount: i64) -> stream of i64", count}, {NULL, NULL}};
+    motet_props_t *workers = NULL, *helpers = NULL;
+    CHECK_OK(motet_system_declare_class(world->system, "workers", WORKER, NULL, &workers));
+    CHECK_OK(motet_system_declare_class(world->system, "helpers", renamed, NULL, &helpers));
+    CHECK_OK(motet_props_set(helpers, "tasks", "2"));
+    CHECK_OK(motet_props_set(helpers, "tasks.cluster-limit", "2"));
+    CHECK_OK(motet_props_set(helpers, "tasks.rate", "0.5"));
+    host_durable(world);
+    CHECK_OK(pass_on(world, "task", "workers.work", 3, NULL));
+    CHECK_OK(motet_system_spawn(world->system, helpers, "helpers", NULL, 0, NULL));
+    await_state(world, 3, "listed");
+    motet_props_free(workers);
+    motet_props_free(helpers);
+}
+
+static void a_renamed_class_runs_its_former_tasks(void) { in_both_worlds(serving_a_former_name, SETTINGS); }
 
 static void a_state_is_read_by_former_names_or_left_alone(void) {
     static const motet_member_t releases[][3] = {
@@ -413,6 +436,17 @@ static void a_state_is_read_by_former_names_or_left_alone(void) {
     snprintf(url, sizeof url, "rm -r %s", folder);
     CHECK(system(url) == 0);
 }
+
+static void duplicate_total(const world_t *world) {
+    static const motet_member_t members[] = {
+        {"total: i64", NULL},         {"index was place: i64", NULL},   {"index index, total", NULL},
+        {"index unique total", NULL}, {"add(amount: i64) -> i64", add}, {NULL, NULL}};
+    host(world, members, "durable", "on");
+    CHECK_CODE(5, number_of(with_amount(world->system, "tills.add", "a", 5)));
+    CHECK_ERROR(MOTET_E_REFUSAL, "\"unique total\"", error_of(with_amount(world->system, "tills.add", "b", 5)));
+}
+
+static void a_declared_index_refuses_a_duplicate(void) { in_both_worlds(duplicate_total, SETTINGS); }
 
 typedef struct seen {
     int64_t sum;
@@ -474,7 +508,8 @@ int main(int argc, char **argv) {
         TEST(only_a_method_that_succeeds_changes_the_fields), TEST(options_choose_how_a_request_is_sent),
         TEST(a_stream_waits_for_its_reader_and_ends_with_it), TEST(rows_are_written_read_and_followed),
         TEST(posts_tasks_and_reminders_come_back_as_methods), TEST(a_state_is_read_by_former_names_or_left_alone),
-        TEST(results_and_items_arrive_only_in_the_loop),
+        TEST(results_and_items_arrive_only_in_the_loop),      TEST(a_renamed_class_runs_its_former_tasks),
+        TEST(a_declared_index_refuses_a_duplicate),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

@@ -327,7 +327,7 @@ static void what_makes_no_router_is_refused(void) {
     for (size_t i = 0; i < sizeof bad / sizeof *bad; ++i) {
         CHECK_ERROR(MOTET_E_BAD_VALUE, bad[i].accepted, motet_props_set(props, bad[i].key, bad[i].value));
     }
-    CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "router.hash-key", motet_props_set(props, "router.colour", "red"));
+    CHECK_ERROR(MOTET_E_UNKNOWN_SETTING, "router.hash-key", motet_props_set(props, "router.colour", "red"));
     CHECK_OK(motet_props_set(props, "router.instances", "2"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "router is not", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     CHECK_OK(motet_props_set(props, "router", "random-group"));

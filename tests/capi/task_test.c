@@ -32,6 +32,7 @@ static int32_t starting(motet_context_t *context, const motet_message_t *message
     if (is(message, "bad")) {
         CHECK_ERROR(MOTET_E_INVALID, "name of a task", start(world, self, "", "", 0, call));
         CHECK_ERROR(MOTET_E_INVALID, "negative", start(world, self, "send", "", -1, call));
+        CHECK_ERROR(MOTET_E_INVALID, "group of a task", start(world, self, "send", "\ngroup=a\ndelay=1h", 0, call));
         CHECK_ERROR(MOTET_E_INVALID, "MessagePack map", start(world, self, "send", "", 0, "\x07"));
         CHECK_ERROR(MOTET_E_INVALID, "name of a task", motet_step_cancel_task(self, NOW, "\n"));
     }

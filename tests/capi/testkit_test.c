@@ -1,8 +1,12 @@
 /* The test kit: probes, the stopped clock, seeds, dead letters, several nodes. */
+#define _POSIX_C_SOURCE 200809L
 #include "check.h"
 
+#include <motet/method.h>
 #include <motet/quorum_lease.h>
 #include <motet/testkit.h>
+
+#include <unistd.h>
 
 #define SECOND INT64_C(1000000000)
 
@@ -645,6 +649,66 @@ static void everything_may_be_freed_in_any_order(void) {
     motet_dead_letter_watch_free(NULL);
 }
 
+static int32_t begin_trial(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    (void)self, (void)in, (void)out;
+    return motet_context_remind(context, "end", "after 8760h",
+                                motet_request_new(motet_context_system(context), "trials.end", NULL));
+}
+
+static int32_t end_trial(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    (void)self, (void)in, (void)out;
+    *(int64_t *)motet_context_user_data(context) = motet_context_now(context);
+    return MOTET_OK;
+}
+
+static void the_next_release_runs_a_reminder_after_a_year(void) {
+    static const motet_member_t releases[2][4] = {
+        {{"plan: text = \"free\"", NULL}, {"begin()", begin_trial}, {"end()", end_trial}, {NULL, NULL}},
+        {{"plan: text = \"free\"", NULL},
+         {"begin()", begin_trial},
+         {"end(why: text = \"over\")", end_trial},
+         {NULL, NULL}},
+    };
+    const int64_t start = 1893456000 * SECOND, day = 86400 * SECOND;
+    char file[] = "/tmp/motet-kit-XXXXXX";
+    CHECK(close(mkstemp(file)) == 0);
+    motet_testkit_t *kit = motet_testkit_new(1);
+    CHECK_OK(motet_testkit_start_at(kit, start / 1000000));
+    CHECK_ERROR(MOTET_E_IO, "/no/such/folder", motet_testkit_store_in(kit, "/no/such/folder/kit.db"));
+    CHECK_OK(motet_testkit_store_in(kit, file));
+    motet_config_t *config = quiet("on");
+    CHECK_OK(motet_config_set(config, "cluster.url", "sqlite:test.db"));
+    motet_system_t *systems[2];
+    int64_t ended[2] = {0, 0};
+    for (int i = 0; i < 2; i++) {
+        motet_props_t *props = NULL;
+        CHECK_OK(motet_testkit_start(kit, 0, config, &systems[i]));
+        CHECK_OK(motet_system_declare_class(systems[i], "trials", releases[i], &ended[i], &props));
+        CHECK_OK(motet_system_host(systems[i], "trials", props, NULL));
+        motet_props_free(props);
+    }
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "before its first system", motet_testkit_start_at(kit, start / 1000000));
+    motet_request_t *request = motet_request_new(systems[0], "trials.begin", "ada");
+    const motet_value_t *result = NULL;
+    CHECK_OK(motet_request_wait(request, &result));
+    motet_request_free(request);
+
+    CHECK_CODE(MOTET_OK, motet_testkit_crash(kit, 1));
+    CHECK_TEXT("a member is joining, leaving or lost", motet_testkit_activity(kit));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 366 * day));
+    CHECK(ended[0] == 0 && ended[1] >= start + 365 * day && ended[1] < start + 365 * day + 10 * SECOND);
+    CHECK_CODE(start + motet_testkit_now(kit), motet_system_now(systems[1]));
+    CHECK_CODE(MOTET_E_CLOSED, motet_system_now(systems[0]));
+    CHECK_CODE(MOTET_E_INVALID, motet_step_now(NULL, MOTET_STEP_CURRENT));
+    motet_testkit_skip_idle(kit, 0);
+    CHECK_TEXT("skipping is turned off", motet_testkit_activity(kit));
+    motet_config_free(config);
+    motet_system_free(systems[0]);
+    motet_system_free(systems[1]);
+    motet_testkit_free(kit);
+    CHECK(unlink(file) == 0);
+}
+
 int main(int argc, char **argv) {
     static const test_t tests[] = {
         TEST(expectations_take_what_fits),
@@ -663,6 +727,7 @@ int main(int argc, char **argv) {
         TEST(what_is_never_quiet_does_not_hang_a_test),
         TEST(nodes_reach_each_other),
         TEST(the_table_of_members_has_faults),
+        TEST(the_next_release_runs_a_reminder_after_a_year),
         TEST(everything_may_be_freed_in_any_order),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

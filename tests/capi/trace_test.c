@@ -2,7 +2,10 @@
 #define _POSIX_C_SOURCE 200809L
 #include "check.h"
 
+#include <motet/binding/step.h>
+#include <motet/binding/support.h>
 #include <msgpack.h>
+#include <stdatomic.h>
 #include <unistd.h>
 
 static const char *const example = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
@@ -149,7 +152,7 @@ static void baggage_follows_its_messages(void) {
     /* Baggage from another library has no traceparent if it has no span. A span below it starts a trace. */
     char traceparent[MOTET_TRACEPARENT_SIZE + 1];
     motet_bytes_t *imported = NULL;
-    CHECK_OK(motet_trace_import(system, "", "plan=gold,flag", &imported));
+    CHECK_OK(motet_trace_import(system, "", "", "plan=gold,flag", &imported));
     CHECK_CODE(0, motet_trace_format(motet_bytes_data(imported), MOTET_TRACE_SIZE, traceparent, sizeof traceparent));
     CHECK_OK(motet_span_start(system, "journey", motet_bytes_data(imported), MOTET_TRACE_SIZE, &span));
     motet_bytes_free(imported);
@@ -158,7 +161,7 @@ static void baggage_follows_its_messages(void) {
     CHECK_OK(motet_trace_baggage_header(system, motet_span_trace(span), MOTET_TRACE_SIZE, &text));
     expect_text("plan=gold", text);
     motet_span_end(span, MOTET_OK, NULL);
-    CHECK_OK(motet_trace_import(system, "nonsense", "", &text));
+    CHECK_OK(motet_trace_import(system, "nonsense", "", "", &text));
     expect_text("", text);
     motet_ref_free(ref);
     end_system(system);
@@ -205,12 +208,107 @@ static void a_ticket_finishes_its_span_once(void) {
     probe_free(probe);
 }
 
+static motet_type_t place, note, mail, remind;
+static atomic_int runs;
+
+static int32_t reply_later(motet_context_t *context, int32_t code, const char *message, const motet_message_t *reply,
+                           void *state) {
+    (void)code, (void)message, (void)reply, (void)state;
+    return motet_context_reply(context, note, (const uint8_t *)"\x80", 1);
+}
+
+/* It names no trace for what it stores. */
+static int32_t order(motet_context_t *context, const motet_message_t *message, void *state) {
+    (void)state;
+    const uint8_t none[] = {0x80};
+    const motet_ref_t *self = motet_context_self(context);
+    const motet_type_t type = motet_message_type(message);
+    if (type == place) {
+        CHECK_OK(motet_step_post(self, MOTET_STEP_CURRENT, self, note, none, 1, NULL, 0));
+        CHECK_OK(motet_step_start_task(self, MOTET_STEP_CURRENT, "mail", "mailers", 0, "", mail, none, 1, 0, NULL, 0, 0,
+                                       NULL, 0, NULL, 0));
+        CHECK_OK(motet_step_remind(self, MOTET_STEP_CURRENT, "soon", "after 1ms", remind, none, 1));
+        motet_bytes_t *name = NULL;
+        CHECK_OK(motet_log_failed_actor(self, &name));
+        expect_text("orders/1", name);
+    } else if (type != note && type != mail && type != remind) {
+        return MOTET_E_UNHANDLED;
+    }
+    motet_bytes_t *tracestate = NULL;
+    CHECK_OK(
+        motet_trace_state(motet_context_system(context), motet_context_trace(context), MOTET_TRACE_SIZE, &tracestate));
+    expect_text("shop=1", tracestate);
+    runs++;
+    return type == place || type == mail ? motet_context_reply(context, note, none, 1) : MOTET_OK;
+}
+
+/* It waits for a future, and is still one run. */
+static int32_t clerk(motet_context_t *context, const motet_message_t *message, void *state) {
+    (void)state;
+    if (motet_message_type(message) != motet_system_type(motet_context_system(context), "clerks.sell")) {
+        return MOTET_E_UNHANDLED;
+    }
+    motet_ref_t *first = NULL;
+    motet_future_t *future = NULL;
+    CHECK_OK(motet_system_ref(motet_context_system(context), "orders/1", &first));
+    CHECK_OK(motet_ref_ask(first, place, (const uint8_t *)"\x80", 1, 60000, motet_context_trace(context),
+                           MOTET_TRACE_SIZE, &future));
+    const int32_t code = motet_context_then(context, future, reply_later, NULL, NULL);
+    motet_ref_free(first);
+    return code;
+}
+
+static int count_in(const char *text, const char *part) {
+    int count = 0;
+    for (; (text = strstr(text, part)) != NULL; text++) {
+        count++;
+    }
+    return count;
+}
+
+static void each_run_is_one_span_in_the_trace_of_its_cause(void) {
+    char path[] = "/tmp/motet-trace-XXXXXX";
+    close(mkstemp(path));
+    motet_system_t *system =
+        start_system("trace.export", "file", "trace.file", path, "cluster.url", "memory", "remote.enabled", "on", NULL);
+    place = motet_system_type(system, "orders.place"), note = motet_system_type(system, "orders.note");
+    mail = motet_system_type(system, "mailers.send"), remind = motet_system_type(system, "orders.remind");
+    motet_props_t *orders = motet_props_new(order, NULL), *mailers = motet_props_new(order, NULL);
+    motet_props_t *clerks = motet_props_new(clerk, NULL);
+    motet_ref_t *front = NULL;
+    motet_bytes_t *trace = NULL;
+    motet_future_t *reply = NULL;
+    CHECK_OK(motet_props_set(orders, "durable", "on"));
+    CHECK_OK(motet_props_set(mailers, "tasks", "1"));
+    CHECK_OK(motet_system_host(system, "orders", orders, NULL));
+    CHECK_OK(motet_system_spawn(system, mailers, "mailers", NULL, 0, NULL));
+    CHECK_OK(motet_system_spawn(system, clerks, "clerk", NULL, 0, &front));
+    CHECK_OK(motet_trace_import(system, example, "shop=1", "", &trace));
+    CHECK_OK(motet_ref_ask(front, motet_system_type(system, "clerks.sell"), (const uint8_t *)"\x80", 1, 60000,
+                           motet_bytes_data(trace), MOTET_TRACE_SIZE, &reply));
+    CHECK_OK(motet_future_wait(reply));
+    CHECK_SOON(runs >= 4);
+    motet_future_free(reply), motet_bytes_free(trace), motet_ref_free(front);
+    motet_props_free(orders), motet_props_free(mailers), motet_props_free(clerks);
+    end_system(system);
+    static char spans[1 << 16];
+    FILE *file = fopen(path, "r");
+    CHECK(file != NULL && fread(spans, 1, sizeof spans - 1, file) > 0);
+    fclose(file);
+    unlink(path);
+    const char *const once[] = {"process clerks.sell", "process orders.place", "send orders.note",
+                                "process mailers.send", "process orders.remind"};
+    for (size_t i = 0; i < sizeof once / sizeof *once; i++) {
+        CHECK(count_in(spans, once[i]) == 1);
+    }
+}
+
 int main(int argc, char **argv) {
     static const test_t tests[] = {
         TEST(a_traceparent_is_read_and_written), TEST(malformed_headers_are_refused),
         TEST(buffers_and_null_are_checked),      TEST(a_trace_follows_its_messages),
         TEST(spans_are_written_to_the_file),     TEST(a_ticket_finishes_its_span_once),
-        TEST(baggage_follows_its_messages),
+        TEST(baggage_follows_its_messages),      TEST(each_run_is_one_span_in_the_trace_of_its_cause),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

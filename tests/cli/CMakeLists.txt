@@ -7,6 +7,7 @@ if(NOT MOTET_SANITIZE)
 endif()
 if(MOTET_BINDINGS)
     add_test(NAME cli/ask COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ask_test.py ${PROJECT_BINARY_DIR})
+    set_tests_properties(cli/ask PROPERTIES LABELS extended)
     foreach(database sqlite postgres)
         add_test(NAME cli/reach/${database}
             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/reach_test.py ${PROJECT_BINARY_DIR} ${database})

@@ -129,7 +129,7 @@ class Usage(Scratch):
             self.assertIn(named, done.stderr)
         done = self.run_motet("node", "--json", "--set", 'no."such"=1')
         self.assertEqual(done.returncode, 1)
-        self.assertEqual(json.loads(done.stdout)["error"]["name"], "UNKNOWN_KEY")
+        self.assertEqual(json.loads(done.stdout)["error"]["name"], "UNKNOWN_SETTING")
 
 
 class Nodes(Scratch):

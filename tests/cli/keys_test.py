@@ -77,7 +77,7 @@ class Order(motet.Entity, name="orders"):
 class Till(motet.Entity, name="tills"):
     notes: list[str] = []
 
-    async def note(self, text: str) -> None: ...
+    async def note(self, text: str, is_loud: bool = True) -> None: ...  # only its schema shows that this is a default
     async def added(self, outcome: int) -> None: ...
 
     async def plan(self) -> str:
@@ -110,6 +110,20 @@ class Register(motet.Entity, name="registers", was="tills"):
 
     async def read(self) -> list[str]:
         return sorted(self.notes)
+
+
+class Plan(motet.Entity, name="plans"):
+    bills: int = 0
+
+    async def begin(self) -> None:
+        self.context.remind("bill", self.bill(), on_start=True)
+
+    async def bill(self) -> None:
+        assert not BROKEN, "no bank"
+        self.bills += 1
+
+    async def count(self) -> int:
+        return self.bills
 
 
 class WithOrders(WithNodes):
@@ -174,14 +188,16 @@ class OfEachStore:
             await self.system.cluster.wait_up(PATIENCE)
         self.assertEqual(refusal.exception.code, motet.Code.INVALID_STATE)
 
-        async def until_a_timeout_names(table, send, method):
-            await self.expect(reason.format(table), lambda: send(method(), timeout=0.5))
+        async def until_a_timeout_names(text, send, method):
+            await self.expect(text, lambda: send(method(), timeout=0.5))
 
-        for system in self.system, await self.start("b", self.system):
+        # The host takes no keys, so a node that only calls cannot ask it for the reason, and names it instead.
+        elsewhere = f"{self.system.address} cannot open its store, or waits for a table"
+        for system, text in (self.system, reason), (await self.start("b", self.system), elsewhere):
             order, register = system.entity(Order, "ada"), system.entity(Register, "ada")
-            await until_a_timeout_names("rows_orders_tags", motet.call, order.notes)
-            await until_a_timeout_names("rows_registers", motet.call, register.read)
-            await until_a_timeout_names("rows_registers", motet.post, register.read)
+            await until_a_timeout_names(text.format("rows_orders_tags"), motet.call, order.notes)
+            await until_a_timeout_names(text.format("rows_registers"), motet.call, register.read)
+            await until_a_timeout_names(text.format("rows_registers"), motet.post, register.read)
         self.sql("DROP TABLE rows_orders_tags")
         self.sql("DROP TABLE rows_registers")
         await self.expect("None", self.system.cluster.wait_up)
@@ -267,6 +283,21 @@ class OfEachStore:
         await second.note("same")
         with self.assertRaisesRegex(motet.ConstraintViolation, "own_notes"):
             await third.note("same")
+
+    async def test_the_failed_time_of_a_repeating_reminder_can_be_retried(self):
+        for is_first in True, False:
+            await self.host()
+            self.system.host(motet.durable(Plan, attempts=2))
+            plan = self.system.entity(Plan, "ada")
+            if is_first:
+                await plan.begin()
+                await self.system.close()
+                BROKEN.add("bank")
+        await self.expect("no bank", lambda: self.output("state", "parked"))
+        BROKEN.clear()
+        before = await plan.count()
+        self.assertEqual(await self.output("state", "retry", "all"), "1\n")
+        await self.expect(str(before + 1), plan.count)
 
     async def test_erase_leaves_only_the_ids_and_the_sent_posts(self):
         await self.host()
@@ -421,10 +452,19 @@ class Copy(OnPostgres):
         columns = self.sql(
             "SELECT table_name || '.' || column_name FROM information_schema.columns WHERE table_schema = 'motet'"
         )
-        both = database.execute("SELECT t.name || '.' || c.name FROM sqlite_master t, pragma_table_info(t.name) c")
+        both = database.execute("SELECT t.name || '.' || c.name FROM sqlite_master t, pragma_table_xinfo(t.name) c")
+        derived = "store_formats.", "task_queues.", "task_notes."  # the copy fills these by itself
         self.assertEqual(
-            {each for each in columns.split() if not each.startswith("store_formats.")} - {name for (name,) in both},
-            {"store.sequence", "states.long_key", "states.upload_expires"}
+            {each for each in columns.split() if not each.startswith(derived)} - {name for (name,) in both},
+            {
+                "store.sequence",
+                "fences.node",
+                "schemas.recorded",
+                "states.long_key",
+                "states.upload_expires",
+                "row_tables.builder",
+                "row_tables.builder_expires",
+            }
             | {"messages.hash", "messages.label", "tasks.hash", "tasks.label"},
         )
 

@@ -120,7 +120,7 @@ async def follow(rows):
 
 
 async def main():
-    async with motet.System(motet.settings_of(sys.argv[1:]), environment=True) as system:
+    async with motet.System(motet.parse_arguments(sys.argv[1:]), environment=True) as system:
         if "--cluster.client.enabled=on" not in sys.argv:
             await system.cluster.wait_up()
             system.host(motet.durable(Order, followed=["items"]), open_to_clients=["add", "hang"])

@@ -37,6 +37,35 @@ class Blob:
     key: bytes
 
 
+class Mailer(motet.Tasks, name="mailers"):
+    def __init__(self, log):
+        self.log = log
+
+    async def send(self, name: str) -> None:
+        self.log.append(f"{name} begins")
+        if name == "bad" and "mended" not in self.log:
+            raise OSError("no mail server")
+        try:
+            await asyncio.sleep(3600 if name == "slow" else 0)
+        finally:
+            self.log.append(f"{name} ends")
+
+
+class Customer(motet.Entity, name="customers"):
+    failures: list[str] = []
+
+    async def mail(self, names: list[str], group: str | None = None, delay: float = 0) -> None:
+        for name in names:
+            task, failed = motet.task(Mailer).send(name), None if name == "bad" else self.gave_up(motet.OUTCOME)
+            self.context.start(name, task, failed=failed, attempts=1, group=group, delay=delay)
+
+    async def gave_up(self, outcome: motet.Failure) -> None:
+        self.failures.append(outcome.code.name)
+
+    async def count_cancels(self) -> list[int]:
+        return [self.failures.count("CANCELED")]
+
+
 def echo(context, message):
     context.reply(message)
 
@@ -118,6 +147,38 @@ class WithNodes(Scratch, unittest.IsolatedAsyncioTestCase):
 
 
 class OfEachStore:
+    async def test_tasks_are_listed_paused_retried_and_canceled(self):
+        system, log = await self.start(), []
+        system.host(Customer, partitions=1)
+        ada, bob = system.entity(Customer, "ada"), system.entity(Customer, "bob")
+        tasks = functools.partial(self.output, "tasks", at=("--store", self.url))
+        await ada.mail(["bad", "slow"])
+        await bob.mail([str(number) for number in range(1001)], "acme", 3600)  # more than a page
+        self.assertIn("mailers\tunserved\t2\t1001\t0\t0\t0\t", await tasks())
+        self.assertIn("shows the kinds", await tasks("pause", "mailer", code=1))
+        self.assertIn("no such task", await tasks("cancel", "mailer", code=1))
+        self.assertIn("failing", await tasks("cancel", "mailers", "--status", "bad", code=1))
+        await tasks("cancel", code=2)
+        await tasks("pause", "mailers")
+        system.serve(motet.Props(Mailer, log), limit=2)
+        self.assertRegex(await self.expect("paused", lambda: self.output("top", "--once")), "mailers +paused +2 ")
+        self.assertEqual(log, [])
+        await self.output("tasks", "resume", "mailers")
+        parked = json.loads(await self.expect("no mail server", lambda: tasks("list", "--status", "parked", "--json")))
+        self.assertEqual([parked[name] for name in ("key", "name", "attempts")], ["ada", "bad", 1])
+        self.assertIn("`discard all` also apply to the parked tasks (1)", await self.output("state", "parked"))
+        log.append("mended")
+        self.assertEqual(await tasks("retry", "mailers"), "1\n")
+        await self.expect("bad ends", lambda: log)
+        self.assertEqual(await tasks("cancel", "mailers", "--entity", "customers/ada", "--name", "slow"), "1\n")
+        await self.expect("slow ends", lambda: log)
+        self.assertEqual(
+            await self.output("tasks", "cancel", "mailers", "--group", "acme", "--json"), '{"tasks":1001}\n'
+        )
+        await self.expect("[1]", ada.count_cancels)
+        await self.expect("[1001]", bob.count_cancels)
+        self.assertEqual(await tasks("list"), "")
+
     async def test_states_are_listed(self):
         system = await self.start()
         counters = Entities(system, "counters", self.durable)
@@ -235,18 +296,23 @@ class Sqlite(OfEachStore, WithNodes):
         for key in keys:
             await self.expect("amount=2", functools.partial(refs[1].ask, Add(key, 0), PATIENCE))
 
-    async def test_the_timeout_of_a_task_is_listed_with_its_name(self):
+    async def test_the_outcome_of_a_task_is_listed_with_its_name(self):
         class Mailer(motet.Tasks, name="mailers"):
             async def send(self) -> None: ...
 
         class Signup(motet.Entity, name="signups"):
             async def register(self) -> None:
-                self.context.start("welcome", motet.task(Mailer).send(), failed=self.register(), timeout=3600)
+                self.context.start("welcome", motet.task(Mailer).send(), failed=self.gave_up(), timeout=0.01)
 
-        system = await self.start()
+            async def gave_up(self) -> None:
+                has_outcome.set()
+                raise OSError("down")
+
+        system, has_outcome = await self.start(), asyncio.Event()
         system.host(Signup, partitions=1)
         await motet.call(system.entity(Signup, "ada").register(), timeout=PATIENCE)
-        self.assertRegex(await self.output("state", "messages"), r"\tada\t.*Z\ttask welcome\t0\t")
+        await asyncio.wait_for(has_outcome.wait(), PATIENCE)
+        self.assertRegex(await self.output("state", "messages"), r"\tada\t.*\ttask welcome\t\d+\t")
         [row] = await self.rows("messages", "--json")
         self.assertEqual((row["task"], row["reminder"]), ("welcome", ""))
 

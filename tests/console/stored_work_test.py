@@ -219,11 +219,11 @@ class Incidents:
 
     async def test_a_constraint_stops_the_filling_of_a_table(self):
         system, shop = await self.shops(publish_state=True)
-        await self.session(f"CREATE UNIQUE INDEX one ON {self.schema}rows_shops ((value->>'visits'))")
         await system.close()
         system, shop = await self.shops()
         for key in "bob", "eve":
             await shop(key).visit()
+        await self.session(f"CREATE UNIQUE INDEX one ON {self.schema}rows_shops ((value->>'visits'))")
         await system.close()
         system = await self.start()
         system.host(motet.durable(Shop, publish_state=True), partitions=4)

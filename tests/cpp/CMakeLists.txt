@@ -9,7 +9,7 @@ add_google_tests(test_cpp)
 # The mistakes that g++ must find. The test reads the diagnostics of GCC, also if another compiler builds Motet.
 add_test(NAME cpp/checker COMMAND_EXPAND_LISTS COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/checker/checker_test.py g++
     "-I$<JOIN:$<TARGET_PROPERTY:test_cpp,INCLUDE_DIRECTORIES>,;-I>")
-set_tests_properties(cpp/checker PROPERTIES TIMEOUT 300 COST 60)
+set_tests_properties(cpp/checker PROPERTIES TIMEOUT 300 COST 60 LABELS extended)
 
 # The program of the layer's description, taken out and run; what it prints stands there too.
 set(readme ${PROJECT_SOURCE_DIR}/bindings/cpp/README.md)

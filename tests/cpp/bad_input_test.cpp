@@ -39,7 +39,7 @@ TEST(CppBadInput, WhatIsNotConfigured) {
                        [&] { system.spawn(idle().set(key, "nowhere")); });
     }
     expect_refused(motet::Code::bad_value, "nowhere", [&] { idle().set("router", "nowhere"); });
-    expect_refused(motet::Code::unknown_key, "nowhere", [&] { idle().set("nowhere", "1"); });
+    expect_refused(motet::Code::unknown_setting, "nowhere", [&] { idle().set("nowhere", "1"); });
     system.close(patience);
     for (const char *property : {"dispatcher", "mailbox", "router"}) {
         const std::string key = std::string("actor.deployment.\"/a\".") + property;

@@ -297,7 +297,7 @@ TEST_F(CppCall, CallKeepsItsStateAfterTheHandler) {
     EXPECT_FALSE(tokens[1].stop_requested());
     EXPECT_EQ(kept[1].reply(Number{7}), Code::ok);
     EXPECT_EQ(answered.get().number, 7);
-    EXPECT_FALSE(kept[1].given_up());
+    EXPECT_FALSE(kept[1].canceled());
     EXPECT_TRUE(tokens[1].stop_requested());
 
     EXPECT_EQ(kept[2].time_left(), 0s);

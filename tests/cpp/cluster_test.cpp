@@ -75,7 +75,7 @@ TEST(CppCluster, CallsBackAndTellsTheWholeState) {
     system.cluster().remove_data("port");
     EXPECT_EQ(system.cluster().data().at(system.address()).count("port"), 0u);
     EXPECT_THROW(system.cluster().set_data("", ""), motet::Error);
-    EXPECT_NE(system.cluster().state_json().find(system.address()), std::string::npos);
+    EXPECT_NE(system.cluster().snapshot().find(system.address()), std::string::npos);
     system.check_alive();
     system.check_ready();
     system.report_health("catalogue", "is being loaded");

@@ -240,7 +240,7 @@ TEST(CppContracts, SchemasDescribeEveryKindOfType) {
             {"name": "parts", "type": {"tuple": [{"set": "u16"}, "duration", "time"]}},
             {"name": "point", "type": "any"},
             {"name": "item", "type": {"record": "Item"}, "default": {"name": "outer", "count": 5}},
-            {"name": "serial", "type": "i32", "computed-default": true},
+            {"name": "serial", "type": "i32", "computed-default": true, "varies": true},
             {"name": "owner", "type": "ref", "computed-default": true}],
         "Deposit": [{"name": "amount", "type": "i64"}],
         "Pay": [{"name": "cents", "type": "i64"}],

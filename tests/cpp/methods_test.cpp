@@ -244,6 +244,46 @@ TEST_F(CppMethods, ComputedDefaultIsStoredBeforeACallerSeesIt) {
               (std::vector{look("back"), look("new"), look("old"), look("stream"), look("newer"), look("older")}));
 }
 
+struct PlainItem {
+    int count = 1;
+    MOTET_FIELDS(count)
+};
+
+struct CodedItem {
+    int count = 1;
+    int code = ++WithCode::codes;
+    MOTET_FIELDS(count, code)
+    MOTET_DEFAULTS(code)
+};
+
+struct WithItems : Customer {
+    std::vector<PlainItem> items{1};
+    MOTET_FIELDS(visits, items)
+};
+
+struct WithCodedItems : Customer {
+    std::vector<CodedItem> items;
+    MOTET_FIELDS(visits, items)
+
+    int look() const { return items.empty() ? 0 : items[0].code; }
+};
+
+TEST_F(CppMethods, ComputedDefaultThatAReleaseAddsToAnInnerStructIsStored) {
+    const auto look = [&](const char *key) {
+        start();
+        system->host(motet::actor<WithCodedItems>());
+        return system->entity<Customer>(key).call<&Customer::look>().ask(patience).get();
+    };
+    start();
+    system->host(motet::actor<WithItems>());
+    system->entity<Customer>("old").call<&Customer::visit>().ask(patience).get();
+    const int code = look("old");
+    EXPECT_NE(code, 0);
+    EXPECT_EQ(look("old"), code);
+    EXPECT_EQ(look("reader"), 0);
+    EXPECT_EQ(system->stored_keys("customers", {}, patience).get().keys, std::vector<std::string>{"old"});
+}
+
 TEST_F(CppMethods, CallsHaveTheTypesAndSchemasOfAllLanguages) {
     host();
     const auto send = [&](const char *type, const std::string &digits) {

@@ -37,7 +37,7 @@ TEST(CppRemoting, TellsOfPeersAndWritable) {
     EXPECT_EQ(notices->take(1)[0].code, motet::Code::ok);
     far.tell(Text{"x"});
     EXPECT_EQ(texts->take(1)[0], Text{"x"});
-    const std::vector<motet::PeerReport> peers = motet::peers(here.get());
+    const std::vector<motet::Peer> peers = here.peers();
     ASSERT_EQ(peers.size(), 1u);
     EXPECT_EQ(peers[0].address, there.address());
     EXPECT_EQ(peers[0].state, "active");
@@ -132,7 +132,7 @@ TEST(CppRemoting, ReloadsKeys) {
     motet::System plain(connected());
     const auto code_of = [](const motet::System &system) {
         try {
-            motet::reload_keys(system.get());
+            system.reload_keys();
             return motet::Code::ok;
         } catch (const motet::Error &error) {
             return error.code();

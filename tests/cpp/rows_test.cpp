@@ -207,7 +207,41 @@ TEST_F(CppRows, FollowerOfTheStateBeginsWithTheDefaults) {
     EXPECT_EQ(states.next().get().value().topic, "none");
     lobby.call<&Chat::rename>("lunch").ask(patience).get();
     EXPECT_EQ(states.next().get().value().topic, "lunch");
+}
+
+struct Renamed {
+    std::optional<std::string> author;
+    MOTET_FIELDS(author)
+};
+
+struct Topic {
+    std::optional<std::string> topic;
+    MOTET_FIELDS(topic)
+};
+
+TEST_F(CppRows, FollowerDoesNotMisreadARenamedField) {
     EXPECT_EQ(motet::follow_state<Text>(lobby).next().get().value().text, "");
+    say("ada");
+    lobby.call<&Chat::rename>("lunch").ask(patience).get();
+    EXPECT_EQ(motet::follow_state<Topic>(lobby).next().get().value().topic, "lunch");
+    EXPECT_THROW((void)motet::follow<Renamed>(lobby, "lines").next().get(), motet::Error);
+    EXPECT_THROW((void)motet::follow_state<Renamed>(lobby).next().get(), motet::Error);
+}
+
+struct Room : motet::Entity {
+    std::string topic;
+    MOTET_FIELDS(topic)
+    MOTET_INDEXES("topic", "unique lower(topic)")
+
+    void rename(const std::string &to) { topic = to; }
+    MOTET_METHODS(Room, "indexed-rooms", (rename, to))
+};
+
+TEST_F(CppRows, DeclaredIndexRefusesADuplicate) {
+    system->host<Room>();
+    system->entity<Room>("a").call<&Room::rename>("Lunch").ask(patience).get();
+    EXPECT_THROW(system->entity<Room>("b").call<&Room::rename>("lunch").ask(patience).get(),
+                 motet::ConstraintViolation);
 }
 
 TEST_F(CppRows, SqlSeesARowAfterTheReplyAndAnIndexRefusesAStep) {

@@ -16,8 +16,8 @@ TEST(CppSystem, ErrorsAreThrownWithCodeAndMessage) {
         motet::Config().set("remote.prot", "1");
         FAIL() << "accepted";
     } catch (const motet::Error &error) {
-        EXPECT_EQ(error.code(), motet::Code::unknown_key);
-        EXPECT_STREQ(error.name(), "UNKNOWN_KEY");
+        EXPECT_EQ(error.code(), motet::Code::unknown_setting);
+        EXPECT_STREQ(error.name(), "UNKNOWN_SETTING");
         EXPECT_NE(std::string(error.what()).find("remote.prot"), std::string::npos);
         EXPECT_FALSE(error.retriable());
     }

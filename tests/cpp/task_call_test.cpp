@@ -3,7 +3,9 @@
 
 #include <motet/testkit.hpp>
 
+#include <atomic>
 #include <functional>
+#include <future>
 #include <stdexcept>
 
 namespace task_call_test {
@@ -29,6 +31,9 @@ struct Provider {
         if (cents == 0) {
             throw std::runtime_error("away");
         }
+        if (cents == 429 && journal.attempts.size() == 1) {
+            throw motet::RetryAfter(20s);
+        }
         return 2 * cents;
     }
 
@@ -43,7 +48,7 @@ struct Provider {
                 co_await motet::attempt().system.ref(path).ask<Ping>(Ping{}, 1h);
             }
         } catch (const motet::Error &) {
-            journal.was_canceled = motet::attempt().call.given_up();
+            journal.was_canceled = motet::attempt().call.canceled();
             throw;
         }
     }
@@ -77,7 +82,7 @@ class CppTaskCall : public testing::Test {
         order.call<&Order::run>().ask(patience).get();
     }
 
-    std::string start(const motet::TaskCall &task, motet::StartOptions options = {}) {
+    std::string start(const motet::TaskCall &task, motet::TaskOptions options = {}) {
         if (options.done.type == 0) {
             options.done = order.call<&Order::charged>();
         }
@@ -128,6 +133,34 @@ TEST_F(CppTaskCall, FailureComesAfterTheTimeoutARefusalOrTheLastAttemptAndARetry
     EXPECT_EQ(journal.ids, (Texts{first, id, id}));
 }
 
+TEST_F(CppTaskCall, RetryAfterCostsNoAttempt) {
+    system.serve<Provider>(1);
+    const std::string id = start(motet::task<&Provider::charge>(429), {.attempts = 1, .group = "acme"});
+    kit.advance(19s);
+    EXPECT_EQ(journal.attempts.size(), 1U);
+    await_outcomes(1);
+    EXPECT_EQ(journal.attempts, (Texts{id + "/1", id + "/1"}));
+    EXPECT_PRED2(contains, error_of([&] { start(motet::task<&Provider::charge>(1), {.group = "\n"}); }),
+                 "group of a task");
+}
+
+struct Supplier {
+    int charge(int cents) { return cents; }
+
+    MOTET_STATE_WAS("providers")
+    MOTET_METHODS(Supplier, "suppliers", (charge, cents))
+};
+
+TEST_F(CppTaskCall, RenamedClassRunsTheTasksOfItsFormerNameAtItsRate) {
+    system.serve<Supplier>(2, {.cluster_limit = 2, .rate = 0.05});
+    start(motet::task<&Provider::charge>(1));
+    await_outcomes(1);
+    start(motet::task<&Provider::charge>(2));
+    kit.advance(10s);
+    EXPECT_EQ(journal.outcomes, Texts{"1"});
+    await_outcomes(2);
+}
+
 TEST_F(CppTaskCall, OutcomeOfAGeneratorHasAllItems) {
     system.serve<Provider>(1);
     const std::string id =
@@ -169,6 +202,39 @@ TEST_F(CppTaskCall, OutcomeCannotGoToAnotherEntity) {
     const auto other = system.entity<Order>("2").call<&Order::charged>();
     EXPECT_PRED2(contains, error_of([&] { start(motet::task<&Provider::charge>(1), {.done = other}); }),
                  "must be one of this actor");
+}
+
+struct Sleeper {
+    static constexpr int limit = 40;
+    static inline std::atomic<int> begun;
+    static inline std::promise<void> all_begun;
+    static inline std::shared_future<void> end;
+
+    void sleep() {
+        if (++begun == limit) {
+            all_begun.set_value();
+        }
+        end.wait();
+    }
+
+    MOTET_METHODS(Sleeper, "sleepers", (sleep))
+};
+
+TEST(CppTaskThreads, AllTasksOfTheLimitBlockAtOnceWhileEntitiesAnswer) {
+    motet::System system(motet::Config::with_messages<>().set("cluster.url", "memory").set("log.level", "off"));
+    std::promise<void> end;  // its destructor lets the tasks return
+    Sleeper::end = end.get_future().share();
+    system.host<Order>();
+    system.serve<Sleeper>(Sleeper::limit);
+    journal.run = [](Context &context) -> motet::Coroutine<> {
+        context.start("sleep", motet::task<&Sleeper::sleep>());
+        co_return;
+    };
+    for (int key = 0; key < Sleeper::limit; ++key) {
+        system.entity<Order>(key).call<&Order::run>().ask(patience).get();
+    }
+    ASSERT_EQ(Sleeper::all_begun.get_future().wait_for(patience), std::future_status::ready);
+    system.entity<Order>("other").call<&Order::run>().ask(patience).get();
 }
 
 }  // namespace task_call_test

@@ -21,6 +21,64 @@ motet::Props echo_props() {
     return motet::actor([](motet::Context &context, const Text &text) { context.reply(text); });
 }
 
+struct OldTrial : motet::Entity {
+    void begin(int days) {
+        context().remind("end", context().self<OldTrial>().call<&OldTrial::end>(),
+                         motet::at(context().now() + days * 24h));
+    }
+    void end() {}
+    MOTET_METHODS(OldTrial, "trials", (begin, days), (end))
+};
+
+struct NewTrial : motet::Entity {
+    std::chrono::system_clock::time_point ended;
+    MOTET_FIELDS(ended)
+
+    void begin(int, std::optional<std::string>) {}
+    void end() { ended = context().now(); }
+    std::chrono::system_clock::time_point when() const { return ended; }
+    MOTET_METHODS(NewTrial, "trials", (begin, days, plan), (end), (when))
+};
+
+TEST(CppTestKit, TheNextReleaseRunsAReminderAfterAYear) {
+    const std::chrono::sys_days start = 2030y / 1 / 1;
+    motet::TestKit kit;
+    kit.start_at(start);
+    const motet::Config config = motet::Config().set("cluster.url", "sqlite:test.db").set("log.level", "off");
+    const motet::System old = kit.start(config, 1), next = kit.start(config, 2);
+    EXPECT_THROW(kit.store_in("too-late.db"), motet::Error);
+    old.host<OldTrial>();
+    EXPECT_NE(old.schemas().find("trials.end.reply"), std::string::npos);
+    EXPECT_EQ(old.schemas().find("trials.when"), std::string::npos);
+    const auto trial = next.entity<NewTrial>("ada");
+    trial.call<&NewTrial::begin>(365, std::nullopt).ask().get();
+
+    next.host<NewTrial>();
+    kit.crash(1);
+    motet::Probe(next).expect_none(366 * 24h);
+    EXPECT_EQ(std::chrono::floor<std::chrono::minutes>(trial.call<&NewTrial::when>().ask().get()), start + 365 * 24h);
+    EXPECT_EQ(next.now(), start + kit.now());
+}
+
+TEST(CppTestKit, ACallWaitsForAHostThatCanReadTheState) {
+    motet::TestKit kit;
+    const motet::Config config = motet::Config().set("cluster.url", "sqlite:test.db").set("log.level", "off");
+    const motet::System first = kit.start(config, 1), caller = kit.start(config, 2);
+    first.host<NewTrial>({.store = {.version = 1}});
+    const auto trial = caller.entity<NewTrial>("ada");
+    trial.call<&NewTrial::end>().ask().get();
+    const auto ended = trial.call<&NewTrial::when>().ask().get();
+
+    kit.crash(1);
+    caller.host<NewTrial>();
+    motet::Probe(caller).expect_none(60s);
+    auto answer = trial.call<&NewTrial::when>().ask(600s);
+    motet::Probe(caller).expect_none(60s);
+    const motet::System repaired = kit.start(config, 1);
+    repaired.host<NewTrial>({.store = {.version = 1}});
+    EXPECT_EQ(answer.get(), ended);
+}
+
 TEST(CppTestKit, ExpectationsGiveMessages) {
     motet::TestKit kit;
     motet::System system = kit.start(quiet());

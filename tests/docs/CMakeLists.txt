@@ -12,3 +12,8 @@ set_tests_properties(docs/c PROPERTIES LABELS docs TIMEOUT 1200)
 add_test(NAME docs/chat COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/chat_test.py)
 set_tests_properties(docs/chat PROPERTIES LABELS docs TIMEOUT 600
     ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python:${PROJECT_SOURCE_DIR}/build/tools/python)
+add_test(NAME docs/tour COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tour_test.py ${PROJECT_BINARY_DIR})
+# The test of the search in the test kit, which needs no model.
+add_test(NAME docs/search COMMAND make --silent -f ${PROJECT_SOURCE_DIR}/examples/apps/search/Makefile
+    ROOT=${PROJECT_SOURCE_DIR} MOTET=${PROJECT_BINARY_DIR} test)
+set_tests_properties(docs/tour docs/search PROPERTIES LABELS docs TIMEOUT 600)

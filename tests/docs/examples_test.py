@@ -17,7 +17,10 @@ BUILD, LANGUAGE, FEATURES = pathlib.Path(sys.argv[1]).resolve(), sys.argv[2], sy
 # Programs in one language, and the pages that show what they print.
 APPLICATIONS = {
     "asio-loop": ("cpp", "docs/event-loops.md"),
+    "backfill": ("python", "docs/changes.md"),
+    "billing": ("python", "docs/testkit.md"),
     "game": ("cpp", "docs/guides/game.md"),
+    "keys": ("c", "capi/README.md"),
     "saga": ("java", "docs/guides/saga.md"),
 }
 FOLDERS = {folder.name: folder for folder in ROOT.glob("examples/*/*")}

@@ -17,7 +17,8 @@ IDS, STEPS, RENEWALS, KEYS, CALLERS = 500_000, 60_000, 3000, 4000, 250
 COUNTED = "FROM pg_stat_statements WHERE query !~ 'pg_stat_statements' AND"
 #: The statements of each request. Those of the fence and the purge are inside of a commit, and count for each commit.
 STATEMENTS = {
-    "fence": "NOT toplevel AND query ~ '^UPDATE motet.(claims SET version|commits)|^SELECT FROM motet.claims'",
+    "fence": "NOT toplevel AND query ~ "
+    "'^UPDATE motet.(claims SET version|commits)|FROM motet.fences|is_suspended AND node'",
     "purge": "NOT toplevel AND query ~ 'DELETE FROM motet.receipts'",
     "renewal": "toplevel AND query ~ 'member_round'",
     "poll": "toplevel AND query ~ 'motet.(read|poll)'",
@@ -79,9 +80,14 @@ class Store:
             while await self.sql(f"SELECT count(*) {COUNTED} {STATEMENTS['purge']}") == "0":
                 await self.post(1)
         pages = {name: await self.mean(name, 1) for name in ("fence", "purge")}
+        # These run in the pool, where a session reads the catalog at its first use. The cost of age is in each sample.
+        samples = [await self.routine_pages() for _ in range(3)]
+        return pages | {name: min(sample[name] for sample in samples) for name in samples[0]}
+
+    async def routine_pages(self):
         await self.sql("SELECT pg_stat_statements_reset()")
         await self.post(1)  # an idle node would not look at its partitions
-        return pages | {name: await self.mean(name, 1) for name in ("survey", "renewal", "poll", "heartbeat")}
+        return {name: await self.mean(name, 1) for name in ("survey", "renewal", "poll", "heartbeat")}
 
     async def grow_old(self):
         await self.sql(

@@ -48,7 +48,7 @@ class Costs(unittest.IsolatedAsyncioTestCase):
             server.sql("SELECT pg_stat_statements_reset()")
             for number in range(first, first + 50):
                 self.assertEqual(await ada.post_for_reply(Text("x"), str(number), PATIENCE), age.Count(number + 1))
-            self.assertLessEqual(int(server.sql(count("recall"))), 2)
+            self.assertLessEqual(int(server.sql(count("recall")) or 0), 2)
             self.assertLessEqual(int(server.sql(count("commit"))), 52)
             for number in 7, first + 49:
                 self.assertEqual(await ada.post_for_reply(Text("x"), str(number), PATIENCE), age.Count(number + 1))

@@ -57,8 +57,8 @@ async def idle(seconds=60):
 
 @contextlib.asynccontextmanager
 async def cold_store():
-    """Yields a server and a node. Each read of the server takes 1 ms, and its cache holds a tenth of the states."""
-    with Postgres(shared_buffers="16MB", autovacuum="off", fsync="off") as server:
+    """Yields a server and a node. Each read of the server takes 1 ms, and its cache holds a twentieth of the states."""
+    with Postgres(shared_buffers="8MB", autovacuum="off", fsync="off") as server:
         library = server.folder / "slow_disk.so"
         subprocess.run(
             ["cc", "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("slow_disk.c")], check=True

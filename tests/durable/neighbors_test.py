@@ -196,6 +196,18 @@ class Neighbors(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await calls, [1] * 5)
         await self.until(SLEEPING, "0")
 
+    async def test_many_steps_that_hang_do_not_stall_the_other_keys_of_their_table(self):
+        await self.start()
+        await self.add_trigger("IF NEW.value->>'text' = 'bad' THEN PERFORM pg_sleep(3600); END IF")
+        bad = [self.say(str(number), "bad") for number in range(100)]
+        await self.find_problem("chats/", "rows_chats_lines", "too slow")
+        for number in range(1, 21):
+            self.assertEqual(await self.say("good", "hello"), number)
+        self.assertFalse(any(call.done() for call in bad))
+        await self.sql("CREATE OR REPLACE FUNCTION own() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RETURN NEW; END$$")
+        self.assertEqual(await asyncio.gather(*bad), [1] * 100)
+        await self.until(SLEEPING, "0")
+
     async def test_a_trigger_that_hangs_ends_with_its_killed_node(self):
         await self.start()
         await self.add_trigger("PERFORM pg_sleep(3600)")

@@ -19,7 +19,7 @@ target_link_libraries(motet_fuzz PRIVATE motet_core motet_warnings nlohmann_json
 set(fuzz ${launcher} $<TARGET_FILE:motet_fuzz>)
 foreach(decoder ${decoders})
     add_test(NAME fuzz/${decoder} COMMAND ${fuzz} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${decoder} ${mutations})
-    set_tests_properties(fuzz/${decoder} PROPERTIES COST 10 ENVIRONMENT MOTET_FUZZER=${decoder})
+    set_tests_properties(fuzz/${decoder} PROPERTIES COST 10 LABELS extended ENVIRONMENT MOTET_FUZZER=${decoder})
 endforeach()
 
 # Shows that the search works: it must find the fault of this decoder, and keep the input.

@@ -3,7 +3,7 @@
 
 #include "core/base/json.h"
 #include "core/features/contract/mismatch.h"
-#include "core/features/contract/payload_check.h"
+#include "core/features/contract/releases.h"
 #include "core/features/contract/sql_json.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -25,6 +25,21 @@ MOTET_FUZZER(schema, data, size) {
     const Status checked = check_payload(first.value(), {data + rest, size - rest});
     require(checked.ok() || (checked.code() == Code::TYPE_MISMATCH && is_utf8(checked.message())),
             "a mismatch has a reason");
+    const Bytes payload(data + rest, size - rest);
+    contract::Releases releases;
+    releases.add({std::make_shared<const Schema>(first.value()), true});
+    bool skips = false;
+    visit_skipped(&first.value(), payload, [&](const contract::Skipped &field) {
+        skips = true;
+        (void)releases.is_default(first.value().name, field);
+    });
+    const std::string renaming = describe_renaming(first.value(), payload, {});
+    require(is_utf8(renaming) && (skips || renaming.empty()), "only an unknown field can look renamed");
+    for (const contract::Record &record : first.value().records) {
+        for (const contract::Field &field : record.fields) {
+            (void)is_default_of(first.value(), field, text.substr(rest));
+        }
+    }
     const Result<std::string> json = sql_json(&first.value(), {data + rest, size - rest});
     require(!json.ok() || (is_utf8(json.value()) && nlohmann::json::accept(json.value())), "SQL gets valid JSON");
 

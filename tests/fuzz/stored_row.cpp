@@ -36,14 +36,16 @@ void use_as_state(const store::State &state) {
     static const Result<contract::Schema> schema = contract::Schema::parse(R"({"name": "bank.Account",
         "type": {"record": "Account"}, "records": {"Entry": [{"name": "amount", "type": "i64"}],
         "Account": [{"name": "owner", "type": "text"}, {"name": "entries", "type": {"list": {"record": "Entry"}}}]}})");
-    (void)describe_erased_fields(&schema.value(), state, {"bank.Account", 0, "\x80"}, {"note"});
+    const contract::Releases none;
+    (void)describe_erased_fields(&schema.value(), state, {"bank.Account", 0, "\x80"}, {"note"}, none);
     if (const auto kept = find_kept_fields(&schema.value(), state, {"note"}); kept.ok() && kept.value()) {
         store::State next{"bank.Account", 0, "\x80"};
         kept.value()->add_to(next);
         fuzz::require(entries_of_map(view_of(next.data)).value().size() == kept.value()->entries.size(),
                       "a save has all fields that are kept");
     }
-    fuzz::require(describe_erased_fields(nullptr, state, state, {}).empty(), "saving the same state erases nothing");
+    fuzz::require(describe_erased_fields(nullptr, state, state, {}, none).empty(),
+                  "saving the same state erases nothing");
 }
 
 }  // namespace

@@ -291,7 +291,7 @@ def main():
     for seed in range(int(sys.argv[3]), int(sys.argv[3]) + int(sys.argv[4])):
         print(f"seed {seed}", end=": ", flush=True)
         if sys.argv[2] == "simulated":
-            kit = TestKit(seed)
+            kit = TestKit(seed, skip_idle=False)
             kit.run(day(Simulated(kit), random.Random(seed)))
         else:
             asyncio.run(with_processes(seed))

@@ -318,7 +318,7 @@ def processes(seed: int) -> tuple[dict[int, Notes], set[int]]:
 def run(mode: str, seed: int) -> list[str]:
     print(f"seed {seed}", end=": ", flush=True)
     if mode == "simulated":
-        kit = TestKit(seed)
+        kit = TestKit(seed, skip_idle=False)
         notes, killed = kit.run(simulated(kit, seed))
     else:
         notes, killed = processes(seed)

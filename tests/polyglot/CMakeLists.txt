@@ -27,6 +27,17 @@ if(MOTET_BINDINGS)
     set_tests_properties(polyglot/methods/pairs PROPERTIES LABELS extended)
 endif()
 
+# Two releases of a class: each kind of change in the kit, and a rolling update of real processes.
+if(MOTET_BINDINGS)
+    add_test(NAME durable/releases COMMAND /usr/bin/python3 -B ${PROJECT_SOURCE_DIR}/tests/durable/releases_test.py ${PROJECT_BINARY_DIR})
+    set(releases /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/releases_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME polyglot/releases/sqlite COMMAND ${releases})
+    add_test(NAME polyglot/releases/postgres COMMAND ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${releases})
+    set_tests_properties(durable/releases polyglot/releases/sqlite polyglot/releases/postgres PROPERTIES TIMEOUT 900 COST 20)
+    set_tests_properties(polyglot/releases/sqlite PROPERTIES LABELS extended)
+    set_tests_properties(polyglot/releases/postgres PROPERTIES LABELS postgres)
+endif()
+
 # Parents of worker processes.
 add_executable(parent_c c/parent.c ${shared}/program.c)
 target_include_directories(parent_c PRIVATE ${shared})
@@ -41,8 +52,8 @@ if(MOTET_BINDINGS)
             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/worker_pools_test.py ${PROJECT_BINARY_DIR} ${class})
         set_tests_properties(polyglot/worker-pools/${class} PROPERTIES TIMEOUT 600 COST 60)
     endforeach()
-    set_tests_properties(polyglot/worker-pools/Processes polyglot/worker-pools/Health polyglot/worker-pools/Sicknesses
-        polyglot/worker-pools/Room PROPERTIES LABELS extended)
+    set_tests_properties(polyglot/worker-pools/Processes polyglot/worker-pools/Crashes polyglot/worker-pools/Health
+        polyglot/worker-pools/Sicknesses polyglot/worker-pools/Room PROPERTIES LABELS extended)
     set(service /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/worker_service_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME polyglot/worker-service/closing COMMAND ${service} Closing)
     add_test(NAME polyglot/worker-service/lifetimes COMMAND ${service} Lifetimes BehindAMappedPort)
@@ -74,7 +85,7 @@ endif()
 # Payments between durable actors of three languages, under faults; failovers behind connection poolers; old stores, copies,
 # maintenance, and what users add to the tables.
 if(MOTET_BINDINGS)
-    foreach(name payments poolers failover age copies maintenance neighbors)
+    foreach(name payments poolers failover age copies maintenance neighbors queue indexes)
         add_test(NAME durable/${name} COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/${name}_test.py ${PROJECT_BINARY_DIR})
         set_tests_properties(durable/${name} PROPERTIES LABELS postgres TIMEOUT 1200)
     endforeach()

@@ -1,4 +1,4 @@
-"""Runs the shell lines of README.md in the working directory, which has its two programs. The caller has done what
+"""Runs the shell lines of README.md in the working directory, which has its three programs. The caller has done what
 their first line does. They must print what the page shows."""
 
 import contextlib

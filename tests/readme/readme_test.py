@@ -112,11 +112,12 @@ class Readme(unittest.TestCase):
 
     def test_customers_survive_a_kill(self):
         """Runs the programs as the page says, in the environment of scripts/activate."""
-        for language, name in ("java", "Visit.java"), ("python", "customers.py"):
+        for language, name in ("c", "visit.c"), ("python", "customers.py"):
             self.take(language, name)
             self.assertEqual(
                 (self.folder / name).read_text(), (ROOT / "examples/entities/customers" / name).read_text()
             )
+        shutil.copy(ROOT / "examples/entities/customers/Visit.java", self.folder)
         self.environment["CLASSPATH"] = f"{sys.build}/java/lib/*:."
         self.run_program("/usr/bin/python3", ROOT / "tests/readme/customers_check.py")
 
@@ -155,7 +156,7 @@ class Readme(unittest.TestCase):
         )
 
     def test_testkit_with_real_processes(self):
-        output = self.take("python", "processes.py", "docs/testkit.md")
+        output = self.take("python", "processes.py", "docs/testkit.md", which=1, of=2)
         (self.folder / "examples").symlink_to(ROOT / "examples")
         self.environment |= {
             "PATH": f"{sys.build}/cli:/usr/bin:{os.environ['PATH']}",
@@ -310,8 +311,6 @@ class Readme(unittest.TestCase):
         self.check_examples(
             "operations/tracing/tickets.py", "operations/tracing/tree.py", "operations/tracing/lifecycle.py"
         )
-        self.take("toml", "motet.toml", "docs/tracing.md")
-        self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
 
     def test_partitions(self):
         self.check_examples(

@@ -8,13 +8,16 @@ import json
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
+import sqlite3
 import statistics
 import subprocess
 import sys
 import threading
 import time
+import urllib.request
 from multiprocessing.pool import ThreadPool
 
 from selenium import webdriver
@@ -24,7 +27,7 @@ from selenium.webdriver.chrome.service import Service
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "examples/apps/search"), str(ROOT / "tests/durable")]
 import run  # noqa: E402
-from postgres import Postgres, state_and_parent  # noqa: E402
+from postgres import Postgres  # noqa: E402
 
 PORT = 21080
 # A query shares no important word with its document.
@@ -56,21 +59,16 @@ class Client:
         return self.application.request(method, path, customer=self.customer, **fields)
 
     def bill(self):
-        return 200, [
-            {
-                "Documents": len(self.texts),
-                "Quota": 500,
-                "Cents": sum(-(-len(text) // 100) for text in self.texts.values()),
-            }
-        ]
+        return len(self.texts), sum(-(-len(text) // 100) for text in self.texts.values())
 
     def upload(self, name, text):
         self.texts[name] = text
-        response = self.request("POST", "/account", id=f"{self.customer}/{name}", text=text)
-        assert response == self.bill(), (self.customer, response, self.bill())
-        self.cents[self.customer] = response[1][0]["Cents"]
+        status, bill = self.request("POST", "/account", id=f"{self.customer}/{name}", text=text)
+        assert status == 200 and (bill["Documents"], bill["Cents"]) == self.bill(), (self.customer, bill, self.bill())
+        self.cents[self.customer] = bill["Cents"]
 
     def search(self, query, name):
+        wait_until(lambda: self.request("GET", "/account")[1]["Searchable"] == len(self.texts), "the vectors")
         status, hits = self.request("GET", "/search", text=query)
         ids = [hit["ID"] for hit in hits]
         assert status == 200 and ids[0] == f"{self.customer}/{name}", (query, hits)
@@ -120,7 +118,7 @@ class Scenario:
 
     def wait_up(self, name):
         def is_up():
-            return self.motet("members", "--socket", f"{name}.sock").split().count("up") == len(self.application.ports)
+            return self.motet("members", "--socket", f"{name}.sock").split().count("up") == len(self.application.names)
 
         wait_until(is_up, f"all members at {name}")
 
@@ -130,29 +128,33 @@ class Scenario:
         self.start(name)
         self.wait_up(name)
 
-    def workers(self):
-        pool = self.application.processes["model"].pid
-        return [int(name) for name in os.listdir("/proc") if name.isdigit() and state_and_parent(name)[1] == pool]
-
-    def signal_worker(self, number):
-        worker = self.workers()[0]
-        os.kill(worker, number)
-        wait_until(lambda: len(set(self.workers()) - {worker}) == 2, "a new worker")
+    def freeze(self, name):
+        """The other node must take over the tasks and the keys."""
+        frozen = self.application.processes[name]
+        frozen.send_signal(signal.SIGSTOP)
+        try:
+            self.progress()
+        finally:
+            frozen.kill()
+        self.restart(name, signal.SIGKILL)
 
     def build_next_version(self):
-        """It adds a field to the state, and one to a reply that the old web server reads."""
-        source = (run.HERE / "Customers.java").read_text()
-        for old, new in (
-            ("long cents) {}", 'long cents, @Field(orElse = "1") long tariff) {}'),
-            ("List.of(), 0)", "List.of(), 0, 2)"),
-            ("toList(), cents)", "toList(), cents, 2)"),
-            ("QUOTA, account.cents())", "QUOTA, account.cents(), account.tariff())"),
-            ("Durable.of()", "Durable.of().version(1)"),
-        ):
-            assert old in source, old
-            source = source.replace(old, new)
-        pathlib.Path("Customers.java").write_text(source)
-        subprocess.run(["javac", "-cp", f"{self.build}/java/lib/*", "-d", "next", "Customers.java"], check=True)
+        """It adds a field to the state, and one to a result that the old web server reads."""
+        changes = {
+            "Signatures.java": [("long cents) {}", 'long cents, @Field(orElse = "1") long tariff) {}')],
+            "Customers.java": [
+                ("long cents;", "long cents; long tariff = 1;"),
+                ("count++;", "count++; tariff = 2;"),
+                ("quota, cents)", "quota, cents, tariff)"),
+            ],
+        }
+        for name, pairs in changes.items():
+            source = (run.HERE / name).read_text()
+            for old, new in pairs:
+                assert old in source, old
+                source = source.replace(old, new)
+            pathlib.Path(name).write_text(source)
+        subprocess.run(["javac", "-parameters", "-cp", f"{self.build}/java/lib/*", "-d", "next", *changes], check=True)
 
     def roll_out(self):
         self.application.commands["customers"][-2] = f"{self.build}/java/lib/*:next"
@@ -161,17 +163,15 @@ class Scenario:
             self.progress()
 
     def faults(self):
-        yield "freeze a worker", lambda: self.signal_worker(signal.SIGSTOP)
-        yield "kill a worker", lambda: self.signal_worker(signal.SIGKILL)
-        for name in "model", "customers-1", "index-1", "web":
+        yield "freeze model-2", lambda: self.freeze("model-2")
+        for name in "model-1", "customers-1", "index-1", "web":
             yield f"kill {name}", lambda name=name: self.restart(name, signal.SIGKILL)
         yield "kill the database", lambda: (self.database.kill(), self.database.start())
         yield "roll out", self.roll_out
 
     def measure(self):
-        processes = {name: process.pid for name, process in self.application.processes.items()}
-        for name, pid in (processes | {f"worker {pid}": pid for pid in self.workers()}).items():
-            folder = pathlib.Path(f"/proc/{pid}")
+        for name, process in self.application.processes.items():
+            folder = pathlib.Path(f"/proc/{process.pid}")
             yield (name, "MiB"), int((folder / "statm").read_text().split()[1]) * os.sysconf("SC_PAGESIZE") >> 20
             yield (name, "threads"), len(os.listdir(folder / "task"))
             yield (name, "descriptors"), len(os.listdir(folder / "fd"))
@@ -192,8 +192,10 @@ class Scenario:
             assert late - early <= MAX_GROWTH[key[1]], key
 
     def check_store(self):
-        states = [json.loads(line) for line in self.motet("state", "export", "--store", self.database.url).splitlines()]
-        accounts = {state["key"]: state["value"] for state in states}
+        lines = self.motet("state", "export", "--store", self.database.url).splitlines()
+        accounts = {
+            state["key"]: state["value"] for state in map(json.loads, lines) if "cents" in state.get("value", {})
+        }
         billed = {customer: cents for client in self.clients for customer, cents in client.cents.items()}
         assert {customer: account["cents"] for customer, account in accounts.items()} == billed, billed
         assert all(accounts[client.customer]["tariff"] == 2 for client in self.clients)
@@ -206,13 +208,17 @@ class Scenario:
             client.upload(number, "a" if number else KNOWN["I have a headache"])
             if number in (0, 499):
                 client.search("I have a headache", 0)
-        for status, name, text in (403, "new", "a"), (409, "greedy/0", "b"), (400, "", "a"), (400, "long", "a" * 2001):
-            assert client.request("POST", "/account", id=name, text=text)[0] == status, status
-        assert client.request("GET", "/account") == client.bill()
+        refused = ("new", "a", "quota"), ("greedy/0", "b", "another"), ("", "a", "needs"), ("long", "a" * 2001, "needs")
+        for name, text, reason in refused:
+            status, answer = client.request("POST", "/account", id=name, text=text)
+            assert status == 400 and reason in answer["Error"], answer
+        assert self.application.request("GET", "/account", customer="")[0] == 400
+        bill = client.request("GET", "/account")[1]
+        assert (bill["Documents"], bill["Cents"]) == client.bill()
 
     def run(self, seconds):
         self.build_next_version()
-        for name in self.application.ports:
+        for name in self.application.names:
             self.start(name)
         self.wait_up("web")
         ending, pool = (
@@ -237,6 +243,33 @@ class Scenario:
         print(sum(client.rounds for client in self.clients), "rounds of two uploads and a query")
         self.check_store()
         self.check_refusals()
+
+
+def get(path):
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+        f"http://127.0.0.1:{PORT}{path}"
+    ) as response:
+        return json.load(response)
+
+
+def check_readme(build):
+    """Runs the commands and the queries of the page. Each query must use an index of the class."""
+    page = (run.HERE / "README.md").read_text()
+    upload, *others = re.search(r"```sh\n(.*?)```", page, re.DOTALL)[1].splitlines()
+
+    def shell(line):
+        line = line.replace(":8080", f":{PORT}").replace("build/search", "sqlite")
+        environment = os.environ | {"PATH": f"{build}/cli:{os.environ['PATH']}", "no_proxy": "*"}
+        return subprocess.run(line, shell=True, env=environment, capture_output=True, text=True, check=True).stdout
+
+    shell(upload)
+    wait_until(lambda: get("/account?customer=ada")["Searchable"], "the vector")
+    bill, hits, asked = map(shell, others)
+    assert f"# {bill}" in page and "Knead" in hits and json.loads(asked)["cents"] == 1, (bill, hits, asked)
+    with contextlib.closing(sqlite3.connect("file:sqlite/search.db?mode=ro", uri=True)) as database:
+        for query in re.search(r"```sql\n(.*?)```", page, re.DOTALL)[1].split(";")[:-1]:
+            assert database.execute(query).fetchall(), query
+            assert "_motet_" in str(database.execute(f"EXPLAIN QUERY PLAN {query}").fetchall()), query
 
 
 def check_page():
@@ -268,6 +301,7 @@ def check_page():
         enter("#upload [name=id]", "recipe")
         enter("#upload [name=text]", "Knead <b>flour</b> and yeast." + Keys.ENTER)
         expect("bill", "1 of 500 documents, 1 cents")
+        wait_until(lambda: get("/account?customer=reader")["Searchable"], "the vector")
         enter("#search [name=text]", "bread" + Keys.ENTER)
         expect("hits", "Knead <b>flour</b> and yeast.")
         enter("#upload [name=text]", "Boil water." + Keys.ENTER)
@@ -281,6 +315,7 @@ def check_command(build):
             output = "".join(itertools.takewhile(lambda line: not line.startswith("Search at"), program.stdout))
             print(output, flush=True)
             check_page()
+            check_readme(build)
         finally:
             program.terminate()
     assert program.returncode == 0 and "durable-actors.md" in output
@@ -288,8 +323,8 @@ def check_command(build):
     for line in pathlib.Path("sqlite/motet-trace.jsonl").read_text().splitlines():
         for span in json.loads(line)["resourceSpans"][0]["scopeSpans"][0]["spans"]:
             traces[span["traceId"]].add(span["name"])
-    in_each_language = {"/search", "process search.Query", "process search.Find", "process search.Embed"}
-    assert any(names >= in_each_language for names in traces.values()), traces
+    in_each_language = "/search", "indexes.find", "customers.vectors", "queries.embed"
+    assert any(all(part in " ".join(names) for part in in_each_language) for names in traces.values()), traces
 
 
 def main():

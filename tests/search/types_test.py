@@ -1,4 +1,4 @@
-"""The generated messages of examples/apps/search are those of its Customers.java: types_test.py BUILD"""
+"""The generated files of examples/apps/search have the types of its Signatures.java: types_test.py BUILD"""
 
 import pathlib
 import subprocess
@@ -11,6 +11,6 @@ EXAMPLE = ROOT / "examples/apps/search"
 with tempfile.TemporaryDirectory() as folder:
     variables = f"ROOT={ROOT}", f"MOTET={pathlib.Path(sys.argv[1]).resolve()}", "TYPES=."
     subprocess.run(["make", "--silent", "-f", EXAMPLE / "Makefile", *variables, "types"], cwd=folder, check=True)
-    for name in "messages.go", "messages.hpp", "messages.py":
+    for name in "signatures.go", "signatures.hpp", "signatures.py":
         if subprocess.run(["diff", "-u", EXAMPLE / name, name], cwd=folder).returncode != 0:
             sys.exit(f"{name} is not current: examples/apps/search/README.md says how to write it again")

@@ -164,9 +164,10 @@ class Services(unittest.TestCase):
             self.assertEqual(trace, spans.get(parent, [trace])[0])
             return [name] if parent == "0" * 16 else [*chain(parent), name]
 
-        python = ["process shop.Order", "python query"]
-        java = ["process shop.Order", "java query", *python]
-        go = ["process shop.Order", "go query", *java]
+        order = ["call shop.Order", "process shop.Order"]
+        python = [*order, "python query"]
+        java = [*order, "java query", *python]
+        go = [*order, "go query", *java]
         self.assertCountEqual(
             [chain(own) for own, (_, _, name) in spans.items() if name == "python query"],
             [["go request", *go], ["go request", *go], ["java request", *java], ["python request", *python]],

@@ -147,10 +147,13 @@ std::string state_after_a_lag(bool checks_claims) {
     EXPECT_EQ(notes.add("a", "2"), "12");
     notes.run_for(3 * kSecond);
     const Ptr<Future> write = notes.ask({"a", "3"});
-    notes.run_for(5 * kSecond);
-    const durable::StoreReport report = durable::Durables::of(notes.system()).report();
-    EXPECT_EQ(report.error.find("outdated copy") != std::string::npos, checks_claims);
-    EXPECT_EQ(report.lost_claims, 0u);
+    bool is_reported = false;  // from each answer until the next load leaves
+    for (int i = 0; i < 500; ++i) {
+        notes.run_for(10 * kMillisecond);
+        is_reported = is_reported || notes.report().error.find("outdated copy") != std::string::npos;
+    }
+    EXPECT_EQ(is_reported, checks_claims);
+    EXPECT_EQ(notes.report().lost_claims, 0u);
     notes.store().set_lagging(false);
     return Notes::reply(write);
 }

@@ -52,6 +52,60 @@ TEST(PostReplies, RepetitionsDuringTheHandlerWaitForItsReply) {
     EXPECT_EQ(runs, 4);
 }
 
+// The second round has too many ids for the host to remember.
+TEST(PostReplies, CallsOfABusyKeyRunInTheirOrderWithoutRows) {
+    Notes notes(1, 1, append_and_reply);
+    for (const int first : {0, 2 * store::Recall::kMaxListed}) {
+        std::string expected = notes.get("a");
+        notes.run_for(3 * kSecond);
+        std::deque<std::pair<Ptr<Future>, std::string>> calls;
+        for (int number = first; number < std::max(store::Recall::kMaxListed + 10, first + 100); ++number) {
+            const Note note{"a", std::string(1, static_cast<char>('a' + number % 26))};
+            expected += note.text;
+            for (int times = number % 7 == 0 ? 2 : 1; times > 0; --times) {
+                calls.emplace_back(notes.begin_request(note, std::to_string(number)).value(), expected);
+            }
+            for (; calls.size() > 20; calls.pop_front()) {
+                ASSERT_EQ(Notes::reply(calls.front().first), calls.front().second);
+            }
+        }
+        EXPECT_EQ(Notes::reply(calls.back().first), expected);
+        EXPECT_EQ(notes.store().run_sql("SELECT last_message FROM store"), 0);
+        notes.restart_all();
+    }
+}
+
+TEST(PostReplies, BusyKeyStillGetsItsRemindersAndPlainAsks) {
+    Notes notes(1, 1, on("set", [](Turn &turn) { turn.remind("!", "after 2s"); }));
+    notes.add("a", "set");
+    std::deque<Ptr<Future>> calls;
+    Ptr<Future> plain;
+    for (int number = 0; number < 60; ++number, notes.run_for(0)) {
+        for (const char *id : {"x", "y"}) {
+            calls.push_back(notes.begin_request({"a", "slow"}, id + std::to_string(number)).value());
+        }
+        notes.script = on("slow", [](Turn &turn) { turn.take(50 * kMillisecond); });
+        plain = number == 50 ? notes.ask({"a", ""}) : plain;
+        for (; calls.size() > 4; calls.pop_front()) {
+            EXPECT_TRUE(calls.front()->wait().ok());
+        }
+    }
+    ASSERT_TRUE(plain->done());
+    EXPECT_EQ(Notes::reply(plain), "!");
+}
+
+TEST(PostReplies, FirstCallOfAKeyWithRowsTakesALoadAndACommit) {
+    Notes notes(1, 1, append_and_reply, {{"durable.row-lists", "lines"}});
+    notes.run_for(10 * kSecond);
+    int64_t least = INT64_MAX;  // others can come in between
+    for (const char *key : {"a", "b", "c"}) {
+        const int64_t before = notes.store().requests();
+        EXPECT_EQ(notes.request({key, "1"}, "x"), "1");
+        least = std::min(least, notes.store().requests() - before);
+    }
+    EXPECT_EQ(least, 2);
+}
+
 TEST(PostReplies, CallsThatWaitForOneIdAreLimited) {
     Notes notes(1, 1, on("slow", [&](Turn &turn) { turn.reply("done"), turn.take(2 * kSecond); }));
     (void)notes.get("a");
@@ -220,6 +274,20 @@ TEST(PostReplies, CallThatHasFailedDoesNotRunThroughItsOwnRepetition) {
             EXPECT_EQ(notes.get(key), "") << seed;
         }
     }
+}
+
+// A copy can wait in a proxy during a move, and reach the next host when its caller has been told of a failure.
+TEST(PostReplies, CopyOfACallThatHasEndedDoesNotRun) {
+    Notes notes(1, 1);
+    const Ref ended = notes.system().resolve(notes.system().address().text() + "/temp/$a#17").value();
+    for (const bool is_repeated : {false, true}) {
+        const Note note{"a", "x"};
+        const ByteVector bytes = note.bytes();
+        const ByteVector body = encode_post({"test.DurableNote", bytes, "id", true, is_repeated, 0});
+        (void)EntityRef::make(notes.system(), "notes", "a").value()->tell(types::post, body, ended.get(), {});
+    }
+    notes.run_for(5 * kSecond);
+    EXPECT_EQ(notes.get("a"), "");
 }
 
 // "call TEXT" posts that text to "b". The sender appends the outcomes to its state.
@@ -427,6 +495,61 @@ std::string check_replies_in_troubles(uint64_t seed) {
 TEST(Durable, PostsHaveOneReplyThroughCrashes) {
     for (const uint64_t seed : sim_seeds()) {
         EXPECT_EQ(check_replies_in_troubles(seed), "") << "seed " << seed;
+    }
+}
+
+// Bursts of calls queue at two keys, each sent twice. Some fail, are slow, or stop their actor.
+TEST(Durable, CallsOfBusyKeysTakeEffectOnceThroughCrashes) {
+    const auto script = [](Turn &turn) -> std::optional<Code> {
+        if (!turn.text.starts_with("<")) {
+            return std::nullopt;
+        }
+        turn.append(turn.text);
+        turn.reply(std::to_string(turn.state().size()));
+        turn.text.ends_with("13>") ? turn.stop() : turn.text.ends_with("7>") ? turn.take(300 * kMillisecond) : void();
+        return turn.text.ends_with("21>") ? Code::FAILED : Code::OK;
+    };
+    for (const uint64_t seed : sim_seeds()) {
+        Notes notes(seed, 3, script);
+        notes.store().set_faults(0.05);
+        std::vector<std::pair<Note, Ptr<Future>>> calls;
+        int next = 0;
+        bool sends = true;
+        std::function<void()> send = [&] {
+            for (const int end = next + 6; sends && next < end; ++next) {
+                const Note note{next % 3 == 0 ? "a" : "b", "<" + std::to_string(next) + ">"};
+                for (const uint8_t node : {notes.any(), notes.any()}) {
+                    if (auto made = notes.nodes[node]->closed()
+                                        ? Status(Code::CLOSED)
+                                        : notes.begin_request(note, note.text, node, 600 * kSecond);
+                        made.ok()) {
+                        calls.emplace_back(note, made.value());
+                    }
+                }
+            }
+            notes.simulation.scheduler.after(notes.some(next % 5 == 0 ? 10 * kSecond : 200 * kMillisecond), send);
+        };
+        send();
+        for (int i = 0; i < 3; ++i) {
+            notes.trouble();
+            notes.store().revoke("/user/notes", store::partition_of_key("b", 5));
+        }
+        sends = false;
+        notes.store().set_faults(0);
+        notes.calm_down();
+        const std::string a = notes.get("a"), b = notes.get("b");
+        int answered = 0;
+        for (const auto &[note, call] : calls) {
+            const std::string &state = note.key == "a" ? a : b;
+            const size_t place = state.find(note.text);
+            ASSERT_EQ(place, note.text.ends_with("21>") ? state.npos : state.rfind(note.text)) << "seed " << seed;
+            if (call->done() && call->status().ok()) {
+                ASSERT_EQ(Note::read(call->reply()->payload()).text, std::to_string(place + note.text.size()))
+                    << "seed " << seed;
+                ++answered;
+            }
+        }
+        EXPECT_GT(answered, 20) << "seed " << seed;
     }
 }
 

@@ -103,6 +103,33 @@ TEST(Durable, FailingReminderGoesOnAtItsNextTime) {
     notes.script = nullptr;
     notes.run_for(10 * kSecond);
     EXPECT_EQ(notes.get("a"), "r");
+    const std::vector<store::StoredMessage> rows = notes.rows();
+    EXPECT_EQ(std::ranges::count(rows, store::kParked, [](auto &row) { return row.message.due; }), 1);
+}
+
+TEST(Durable, RepeatedAttemptsDoNotShiftAnInterval) {
+    Notes notes(1, 1, on("+", [](Turn &turn) { turn.remind("r", "every 100s"); }));
+    (void)notes.add("a", "+");
+    notes.script = on(
+        "r", [](Turn &) {}, Code::FAILED);
+    notes.run_for(120 * kSecond);
+    notes.script = nullptr;
+    notes.run_for(78 * kSecond);
+    EXPECT_EQ(notes.get("a"), "r");
+    notes.run_for(4 * kSecond);
+    EXPECT_EQ(notes.get("a"), "rr");
+}
+
+TEST(Durable, FailingReminderHoldsUpNoPostOrKeyedCall) {
+    Notes notes(1, 1, on("+", [](Turn &turn) { turn.remind("r", "after 1s"); }));
+    (void)notes.add("a", "+");
+    notes.script = on(
+        "r", [](Turn &) {}, Code::FAILED);
+    notes.run_for(30 * kSecond);
+    EXPECT_EQ(notes.request({"a", "k"}, "id"), "Posted");
+    notes.script = nullptr;
+    notes.run_for(60 * kSecond);
+    EXPECT_EQ(notes.get("a"), "kr");
 }
 
 TEST(Durable, PostWakesItsNodeAtOnce) {

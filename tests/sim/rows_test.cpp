@@ -309,6 +309,27 @@ TEST_F(RowsTest, SlowFollowerMissesNothingAndDelaysNoOther) {
     EXPECT_TRUE(all.ends_with(" 9000=x 9001=end "));
 }
 
+TEST_F(RowsTest, FollowersOfANodeShareTheirAsksAndLeaveOneByOne) {
+    constexpr int kCrowd = 300;
+    const durable::FollowerCounts &counts = durable::Durables::of(notes.system()).queue().followers();
+    std::deque<Follow> crowd;
+    for (int i = 0; i < kCrowd; ++i) {
+        crowd.emplace_back(notes.system(), "a", FollowFields{"lines"});
+    }
+    notes.run_for(4 * kSecond);
+    EXPECT_EQ(counts.total(), kCrowd);
+    const auto asks = [&] { return notes.system().asks().all().size(); };
+    EXPECT_LE(asks(), kCrowd + 2u);  // the streams, and an ask for each 256
+    crowd.pop_front();
+    run("say x");
+    notes.run_for(4 * kSecond);
+    EXPECT_TRUE(std::ranges::all_of(crowd, [](Follow &each) { return each.take() == "1=x "; }));
+    EXPECT_EQ(counts.total(), kCrowd - 1);
+    crowd.clear();
+    notes.run_for(kMillisecond);
+    EXPECT_EQ(asks(), 0u);
+}
+
 TEST_F(RowsTest, FollowersAreCountedWhileTheirListIsBusyAndUntilTheyLeave) {
     const durable::FollowerCounts &counts = durable::Durables::of(notes.system()).queue().followers();
     Follow other(notes.system(), "b", {"lines"});
@@ -414,6 +435,46 @@ TEST_F(SetAsideTest, StepIsBlamedOnlyIfItsTableTakesOthers) {
         EXPECT_EQ(std::ranges::count_if(calls, [](const auto &call) { return call->wait().ok(); }), 7);
         EXPECT_EQ(notes.add("3", "say alone"), "NOT_STORED");
         EXPECT_EQ(run("read - - 10", "3"), "");
+    }
+}
+
+TEST_F(SetAsideTest, ManyStepsThatHangDoNotStallTheOtherKeysOfTheirTable) {
+    for (int key = 0; key < 200; ++key) {
+        break_lines(std::to_string(key), key % 20 == 0 ? TableFault::none : TableFault::hangs);
+    }
+    const std::vector<Ptr<Future>> calls = ask_many(200, "say a");
+    notes.run_for(5 * kSecond);
+    for (int second = 0; second < 40; ++second) {
+        const Ptr<Future> healthy = notes.ask({"other", "say b"});
+        notes.run_for(kSecond);
+        ASSERT_TRUE(healthy->done() && healthy->status().ok()) << second;
+    }
+    EXPECT_EQ(count("rows_notes_lines"), 40 + 10);  // with the healthy steps among those that hang
+}
+
+TEST(SetAside, CloseBesideALockedRowDoesNotStallTheOtherKeysOfItsPartition) {
+    for (const uint8_t leaver : {1, 2}) {
+        Notes notes(1, 2, run_row_commands, kWithRows);
+        const auto staying = static_cast<uint8_t>(3 - leaver);
+        std::string neighbor = "b";
+        while (store::partition_of_key(neighbor, 5) != store::partition_of_key("a", 5)) {
+            neighbor += "b";
+        }
+        notes.add("a", "say first");
+        notes.run_for(20 * kSecond);
+        notes.store().set_table_fault("rows_notes_lines", "a", TableFault::locks);
+        EXPECT_EQ(notes.stored({"a", "say posted"}), Code::OK);
+        notes.run_for(kSecond);
+        ASSERT_TRUE(notes.nodes[leaver]->begin_shut_down(ShutdownReason::actor_system_terminate, {}, -1).ok());
+        for (int turn = 0; turn < 25; ++turn) {
+            const Ptr<Future> healthy = notes.ask({neighbor, "say b"}, nullptr, staying);
+            notes.run_for(2 * kSecond);
+            ASSERT_TRUE(healthy->done() && healthy->status().ok()) << turn;
+        }
+        EXPECT_EQ(notes.rows().at(0).message.attempts, 0);
+        notes.store().set_table_fault("rows_notes_lines", "a", TableFault::none);
+        notes.run_for(5 * kSecond);
+        EXPECT_EQ(Notes::reply(notes.ask({"a", "read - - 10"}, nullptr, staying)), "1=first 2=posted");
     }
 }
 

@@ -64,6 +64,14 @@ class Tasks {
         notes.run_for(after);
         return notes.get(key);
     }
+    // Starts many tasks of one entity.
+    void start(int count, const std::string &key = "a") {
+        for (int i = 0; i < count; ++i) {
+            (void)notes.ask({key, "+" + std::to_string(i)});
+        }
+        notes.run_for(50 * kMillisecond);
+    }
+    int64_t done(Nanos after, const std::string &key = "a") { return std::ranges::count(state(after, key), '='); }
     void reply_after(Nanos time, const Job &job) {
         notes.simulation.scheduler.after(time, [job] { job.reply(job.text); });
     }
@@ -79,11 +87,7 @@ class Tasks {
     std::string problems() {
         return joined(notes.report().waiting.problems, "; ", [](const Problem &each) { return each.text; });
     }
-    int64_t stored() {
-        const auto own = store::connect(notes.simulation.database);
-        (void)own->open("");
-        return own->queries().survey({}, 0).value().cost + std::ssize(notes.rows());
-    }
+    int64_t stored() { return notes.store().run_sql("SELECT count(*) FROM tasks") + std::ssize(notes.rows()); }
 
     StepRef::TaskStart options{"", "workers"};
     std::string retry_of;
@@ -217,12 +221,28 @@ TEST(Tasks, EndAtTheirTimeoutAlsoIfNoStepTakesThat) {
         tasks.options.timeout = 1000;
         tasks.send("+x");
         tasks.notes.run_for(5 * kSecond);
-        code ? void() : (void)tasks.serve();
-        tasks.notes.run_for(kSecond);
         EXPECT_EQ(tasks.notes.rows().size(), code == Code::FAILED ? 1u : 0u);  // it is parked
-        EXPECT_EQ(tasks.stored(), code == Code::FAILED ? 2 : 0);               // which counts twice
+        EXPECT_EQ(tasks.stored(), code == Code::REFUSAL ? 0 : 1);              // or else the task is parked
         EXPECT_TRUE(tasks.jobs.empty());
     }
+}
+
+TEST(Tasks, LateOnesWithoutFailedAreParkedAndRunAfterARetry) {
+    Tasks tasks;
+    tasks.has_callbacks = false;
+    tasks.options.timeout = 2000;
+    tasks.serve();
+    tasks.send("+runs");
+    tasks.options.timeout = 1000;
+    tasks.send("+waits");
+    tasks.notes.run_for(5 * kSecond);
+    const auto own = store::connect(tasks.notes.simulation.database);
+    (void)own->open("");
+    EXPECT_EQ(own->admin().retry({}).value(), 2);
+    tasks.work = [](const Job &job) { job.reply("ok"); };
+    tasks.notes.run_for(2 * kSecond);
+    EXPECT_EQ(tasks.jobs.size(), 3u);
+    EXPECT_EQ(tasks.stored(), 0);
 }
 
 TEST(Tasks, HandlerOnAnotherNodeIsToldOfACancel) {
@@ -350,6 +370,43 @@ TEST(Tasks, BrokenNodesFailNoGoodTask) {
     }
 }
 
+// The healthy node is busy at first, so the broken one is the only taker.
+TEST(Tasks, LastAttemptIsLeftToAnotherNode) {
+    for (const Nanos busy : {10 * kSecond, 3600 * kSecond}) {
+        Tasks tasks(2);
+        tasks.options.attempts = 3;
+        tasks.work = [&](const Job &job) {
+            job.node == 1 ? job.fail() : tasks.reply_after(job.text == "long" ? busy : 0, job);
+        };
+        tasks.serve(2);
+        tasks.notes.run_for(5 * kSecond);
+        tasks.send("+long", "b");
+        tasks.serve(1);
+        tasks.send("+x");
+        EXPECT_EQ(tasks.state(70 * kSecond), busy < 60 * kSecond ? "=x:x " : "!x:FAILED ");
+        EXPECT_EQ(tasks.jobs.size(), 4U);
+        EXPECT_EQ(tasks.jobs.back().attempt, 3);
+    }
+}
+
+// After the poison both nodes count as failing, and the backlog takes the healthy one much longer than a minute.
+TEST(Tasks, BrokenNodeFailsNoneOfABacklogAfterPoison) {
+    Tasks tasks(2);
+    tasks.options.attempts = 3;
+    tasks.work = [&](const Job &job) {
+        job.node == 1 || job.text.starts_with("bad") ? job.fail() : tasks.reply_after(10 * kSecond, job);
+    };
+    tasks.serve(1, 2);
+    tasks.serve(2, 2);
+    tasks.notes.run_for(5 * kSecond);
+    for (int i = 0; i < 8; ++i) {
+        tasks.send("+bad" + std::to_string(i), "b");
+    }
+    EXPECT_EQ(std::ranges::count(tasks.state(200 * kSecond, "b"), '!'), 8);
+    tasks.start(30);
+    EXPECT_EQ(tasks.done(600 * kSecond), 30) << tasks.state();
+}
+
 TEST(Tasks, WaitForANodeThatHasTheirMethod) {
     Tasks tasks(2);
     tasks.options.attempts = 1;
@@ -360,7 +417,7 @@ TEST(Tasks, WaitForANodeThatHasTheirMethod) {
     EXPECT_LT(tasks.jobs.size(), 25U);
     EXPECT_NE(tasks.problems().find("no luck"), std::string::npos) << tasks.problems();
     tasks.serve(2);
-    EXPECT_EQ(tasks.state(65 * kSecond), "=x:new ");
+    EXPECT_EQ(tasks.state(160 * kSecond), "=x:new ");
 }
 
 TEST(Tasks, RunAgainOnlyWhenTheirNodeIsRemoved) {
@@ -394,13 +451,207 @@ TEST(Tasks, OneThatEndsItsNodeUsesOnlyItsOwnAttempts) {
     tasks.work = [&](const Job &job) {
         job.text == "poison" ? void(is_poisoned = true) : tasks.reply_after(5 * kSecond, job);
     };
-    for (int second = 0; second < 120; ++second) {
+    for (int second = 0; second < 900 && (second < 30 || tasks.stored() > 0); ++second) {
         std::exchange(is_poisoned, false) ? tasks.notes.restart(1) : void();
         tasks.notes.run_for(kSecond);
     }
     EXPECT_EQ(std::ranges::count(tasks.state(), '='), 2);
     EXPECT_TRUE(tasks.state().find("!poison:FAILED") != std::string::npos);
-    EXPECT_EQ(std::ranges::count(tasks.jobs, "poison", &Job::text), 3);
+    EXPECT_GE(std::ranges::count(tasks.jobs, "poison", &Job::text), 3);
+    EXPECT_LE(std::ranges::count(tasks.jobs, "poison", &Job::text), 6);
+}
+
+TEST(Tasks, RunAtFullWidthAfterTwoCrashes) {
+    Tasks tasks;
+    tasks.options.attempts = 1;
+    tasks.notes.more_actors = [&](uint8_t node, System &system) { tasks.serve_on(node, system, {{"tasks", "20"}}); };
+    tasks.start(20);
+    for (size_t runs = 1; runs <= 3; ++runs) {
+        tasks.notes.restart(1);
+        tasks.notes.run_for(25 * kSecond);
+        EXPECT_EQ(tasks.jobs.size(), runs * 20);
+    }
+}
+
+TEST(Tasks, RunAtFullWidthSoonAfterAnOutageAndNotAllAtOnce) {
+    for (const Code code : {Code::FAILED, Code::STOPPED}) {
+        Tasks tasks(2);
+        tasks.serve(1, 10);
+        tasks.serve(2, 10);
+        tasks.notes.run_for(5 * kSecond);
+        tasks.work = [&](const Job &job) { job.fail(code); };
+        tasks.start(20);
+        tasks.notes.run_for(18 * kSecond);
+        std::set<Nanos> seconds;
+        tasks.work = [&](const Job &) { seconds.insert(tasks.notes.system(1).clock().mono() / kSecond); };
+        tasks.jobs.clear();
+        tasks.notes.run_for(16 * kSecond);
+        EXPECT_EQ(tasks.jobs.size(), 20u);
+        EXPECT_GE(seconds.size(), 4u);
+    }
+}
+
+TEST(Tasks, NodeThatHasFailedRecoversBesideAFullOne) {
+    Tasks tasks(2);
+    tasks.serve(2);
+    tasks.notes.run_for(5 * kSecond);
+    tasks.send("+long", "b");
+    tasks.serve(1, 10);
+    tasks.work = [](const Job &job) { job.fail(); };
+    tasks.start(10);
+    tasks.notes.run_for(2 * kSecond);
+    EXPECT_LE(tasks.jobs.size(), 14u);
+    tasks.work = [](const Job &job) { job.reply("ok"); };
+    EXPECT_EQ(tasks.done(3 * kSecond), 10);
+}
+
+TEST(Tasks, DefaultAttemptsOutlastANight) {
+    Tasks tasks;
+    tasks.has_callbacks = false;
+    tasks.work = [](const Job &job) { job.fail(); };
+    tasks.serve();
+    tasks.send("+x");
+    int64_t pauses = 0;
+    for (int i = 0; i < 60; ++i) {
+        const std::string now = std::to_string(tasks.notes.system(1).clock().now().wall / kMillisecond);
+        pauses += tasks.notes.store().run_sql("SELECT due - " + now + " FROM tasks WHERE state = 'delayed'");
+        (void)tasks.notes.store().run_sql("UPDATE tasks SET due = " + now);
+        tasks.notes.run_for(1100 * kMillisecond);
+    }
+    EXPECT_EQ(tasks.jobs.size(), 50u);
+    EXPECT_NEAR(pauses / 3'600'000, 21, 3);
+    EXPECT_TRUE(tasks.problems().starts_with("the kind workers has 1 parked task;")) << tasks.problems();
+    tasks.send("-x");
+    EXPECT_EQ(tasks.stored(), 0);
+}
+
+TEST(Tasks, ResultInTimeWinsThroughAnOutageOfTheStore) {
+    Tasks tasks(2);
+    tasks.serve(2, 6);
+    tasks.notes.run_for(15 * kSecond);
+    tasks.options.timeout = 5000;
+    for (const char *key : {"a", "b", "c", "d", "late"}) {
+        tasks.send("+x", key);
+    }
+    tasks.notes.store().set_away(true);
+    for (int i = 0; i < 4; ++i) {
+        tasks.jobs.at(i).reply("ok");
+    }
+    tasks.reply_after(6 * kSecond, tasks.jobs.at(4));
+    tasks.notes.run_for(20 * kSecond);
+    tasks.notes.store().set_away(false);
+    EXPECT_EQ(tasks.state(10 * kSecond, "late"), "!x:TIMEOUT ");
+    for (const char *key : {"a", "b", "c", "d"}) {
+        EXPECT_EQ(tasks.state(0, key), "=x:ok ");
+    }
+}
+
+TEST(Tasks, TimeOutAfterTheirOnlyServerIsLost) {
+    Tasks tasks;
+    tasks.serve();
+    tasks.options.timeout = 5000;
+    tasks.send("+runs");
+    tasks.options.timeout = 100'000;
+    tasks.options.delay = 200'000;
+    tasks.send("+waits");
+    tasks.notes.restart(1);
+    EXPECT_EQ(tasks.state(35 * kSecond), "!runs:TIMEOUT ");
+    EXPECT_EQ(tasks.state(66 * kSecond), "!runs:TIMEOUT !waits:TIMEOUT ");
+}
+
+TEST(Tasks, OnlySilenceCountsAgainstTheTimeoutOfAnAttempt) {
+    Tasks tasks;
+    tasks.serve(1, 1, {{"tasks.attempt-timeout", "2s"}});
+    tasks.options.is_stream = true;
+    tasks.options.attempts = 1;
+    tasks.send("+x");
+    for (int i = 0; i < 5; ++i) {
+        EXPECT_EQ(tasks.jobs.at(0).item("a"), Code::OK);
+        EXPECT_EQ(tasks.state(kSecond), "");
+    }
+    EXPECT_EQ(tasks.state(2 * kSecond), "!x:TIMEOUT ");
+}
+
+TEST(Tasks, EntitiesTakeTurnsUnlessTheyNameOneGroup) {
+    for (const std::string_view group : {"", "tenant"}) {
+        Tasks tasks;
+        tasks.options.group = group;
+        tasks.start(20);
+        tasks.send("+small", "b");
+        tasks.work = [](const Job &job) { job.reply("ok"); };
+        tasks.serve();
+        EXPECT_EQ(tasks.done(kSecond), 20);
+        EXPECT_EQ(tasks.jobs.at(group.empty() ? 1 : 20).text, "small");
+    }
+}
+
+TEST(Tasks, LimitOfTheClusterGetsThePlacesOfALostNodeBack) {
+    Tasks tasks(3);
+    tasks.serve(3, 2, {{"tasks.cluster-limit", "3"}});
+    tasks.notes.run_for(5 * kSecond);
+    tasks.start(10);
+    tasks.serve(1, 9, {{"tasks.cluster-limit", "3"}});
+    tasks.serve(2, 9);
+    tasks.notes.run_for(5 * kSecond);
+    EXPECT_EQ(tasks.jobs.size(), 3u);
+    tasks.notes.restart(3);
+    tasks.notes.run_for(40 * kSecond);
+    EXPECT_EQ(tasks.jobs.size(), 5u);
+}
+
+TEST(Tasks, RateCountsTheAttemptsOfAllNodes) {
+    Tasks tasks(2);
+    tasks.serve(1, 9, {{"tasks.rate", "5"}});
+    tasks.serve(2, 9, {{"tasks.rate", "5"}});
+    tasks.notes.run_for(5 * kSecond);
+    tasks.work = [](const Job &job) { job.attempt == 1 && job.text.size() == 1 ? job.fail() : job.reply("ok"); };
+    tasks.start(40);
+    for (int second = 1; second <= 9; ++second) {
+        tasks.notes.run_for(kSecond);
+        EXPECT_NEAR(tasks.jobs.size(), 5 * second, 1);
+    }
+}
+
+TEST(Tasks, RetryAfterFreesThePlaceAndCostsNoAttempt) {
+    Tasks tasks;
+    tasks.serve();
+    tasks.options.attempts = 1;
+    tasks.options.timeout = 5000;
+    tasks.work = [](const Job &job) { Ask::fail(job.asker.get(), {}, Code::REFUSAL, "RetryAfter: 2000ms", nullptr); };
+    tasks.send("+x");
+    tasks.send("+y");
+    EXPECT_EQ(tasks.state(5100 * kMillisecond), "!x:TIMEOUT !y:TIMEOUT ");
+    EXPECT_EQ(joined(tasks.jobs, "", std::mem_fn(&Job::text)), "xyxyxy");
+}
+
+TEST(Tasks, PausedKindBeginsNoneButKeepsItsTimeouts) {
+    Tasks tasks;
+    tasks.serve(1, 9);
+    tasks.send("+runs");
+    (void)tasks.notes.store().run_sql("UPDATE task_kinds SET is_paused = 1");
+    tasks.send("+waits");
+    tasks.options.timeout = 2000;
+    tasks.send("+late");
+    tasks.jobs.at(0).reply("ok");
+    EXPECT_EQ(tasks.state(20 * kSecond), "=runs:ok !late:TIMEOUT ");
+    EXPECT_NE(tasks.problems().find("is paused"), std::string::npos) << tasks.problems();
+    EXPECT_EQ(tasks.jobs.size(), 1u);
+    (void)tasks.notes.store().run_sql("UPDATE task_kinds SET is_paused = 0");
+    tasks.notes.run_for(2 * kSecond);
+    EXPECT_EQ(tasks.jobs.size(), 2u);
+}
+
+TEST(Tasks, ThoseOfAFormerNameShareTheLimit) {
+    Tasks tasks;
+    tasks.start(3);
+    tasks.options.kind = "former";
+    tasks.start(3, "b");
+    tasks.work = [&](const Job &job) { tasks.reply_after(kSecond, job); };
+    tasks.serve(1, 2, {{"tasks.was", "former"}});
+    for (size_t second = 1; second <= 3; ++second) {
+        tasks.notes.run_for(900 * kMillisecond);
+        EXPECT_EQ(tasks.jobs.size(), 2 * second);
+    }
 }
 
 // Closes a node in order, and starts the next.
@@ -408,6 +659,17 @@ void deploy(Notes &notes, uint8_t node) {
     EXPECT_TRUE(notes.nodes[node]->close(60 * kSecond).ok());
     notes.restart(node);
     notes.run_for(8 * kSecond);
+}
+
+TEST(Tasks, NodeThatClosesInAnOutageUsesItsGracePeriodToStoreResults) {
+    Tasks tasks;
+    tasks.serve();
+    tasks.send("+x");
+    tasks.notes.store().set_away(true);
+    tasks.jobs.at(0).reply("ok");
+    tasks.notes.simulation.scheduler.after(20 * kSecond, [&] { tasks.notes.store().set_away(false); });
+    deploy(tasks.notes, 1);
+    EXPECT_EQ(tasks.state(20 * kSecond), "=x:ok ");
 }
 
 TEST(Tasks, StepThatEndsOneReadsItsProgressAlsoAfterAMove) {

@@ -80,7 +80,12 @@ struct Helper {
     MOTET_METHODS(Helper, "helpers", (help), (linger))
 };
 
-// Does the same for a post.
+// Its methods never block, so they need no thread for each task.
+motet::Ref serve_helpers(const motet::System &system, int limit) {
+    return system.serve(motet::with_dispatcher(motet::actor<Helper>(), "helpers"), limit);
+}
+
+// Does the work of a Helper for a post.
 struct Colleague : motet::Entity {
     void help() {}
 
@@ -162,7 +167,7 @@ double appends(const motet::System &system, const std::string &scenario, double 
 double delegation_microseconds(const motet::System &system, bool as_task, double seconds, bool is_first) {
     if (is_first) {
         system.host<Order>();
-        as_task ? system.serve<Helper>(kCallers) : system.host<Colleague>();
+        as_task ? serve_helpers(system, kCallers) : system.host<Colleague>();
     }
     const double began = now();
     end_of_turn = began + seconds;
@@ -179,7 +184,7 @@ double asks(const motet::System &system, bool has_tasks, double seconds, bool is
     }
     if (is_first && has_tasks) {
         system.spawn(motet::actor([](motet::Context &, const Unanswered &) {}), "silent");
-        system.serve<Helper>(kSlowTasks);
+        serve_helpers(system, kSlowTasks);
         call_orders<&Order::start_slow_task>(system, kSlowTasks);
         wait_for(slow_tasks, kSlowTasks);
     }
@@ -205,8 +210,11 @@ double measure(const motet::System &system, const std::string &scenario, double 
 }  // namespace
 
 int main(int count, char **arguments) {
-    const motet::System system(
-        motet::Config().load_environment().set("log.level", "error").set("store.url", count > 1 ? arguments[1] : ""));
+    const motet::System system(motet::Config()
+                                   .load_environment()
+                                   .set("log.level", "error")
+                                   .set("actor.dispatcher.helpers.threads", "0")
+                                   .set("store.url", count > 1 ? arguments[1] : ""));
     std::string scenario;  // a process runs only one
     bool is_first = true;
     for (double seconds = 0; std::cin >> scenario >> seconds; is_first = false) {

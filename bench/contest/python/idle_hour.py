@@ -1,4 +1,4 @@
-"""Prints the processor time in which a test kit waits an hour for a reminder: idle_hour.py [PARTITIONS]"""
+"""Prints the processor time of an idle hour that a test kit does not skip: idle_hour.py [PARTITIONS]"""
 
 import asyncio
 import sys
@@ -26,7 +26,8 @@ async def story(partitions):
         system.host("orders", motet.durable(order), partitions=partitions)
         await system.entity("orders", "first").ask(Order(False), 60)
         began = time.process_time()
-        await expired.wait()
+        while not expired.is_set():
+            await asyncio.sleep(10)  # the kit skips no part of so short a wait
         return time.process_time() - began
 
 

@@ -20,25 +20,28 @@ import (
 // those of its message.
 type Bridge struct{}
 
-// Current returns the values of the headers traceparent and baggage for a context.
+// Current returns the values of the headers traceparent, tracestate and baggage for a context.
 //
 // It does not use the propagator for baggage: that writes the members in any order, and older versions write a space
 // as "+", which other languages read as a plus sign.
-func (Bridge) Current(ctx context.Context) (traceparent, header string) {
+func (Bridge) Current(ctx context.Context) (traceparent, tracestate, header string) {
 	if span := trace.SpanContextFromContext(ctx); span.IsValid() {
 		traceparent = "00-" + span.TraceID().String() + "-" + span.SpanID().String() + "-" + span.TraceFlags().String()
+		if span.IsSampled() {
+			tracestate = span.TraceState().String()
+		}
 	}
 	var members []string
 	for _, member := range baggage.FromContext(ctx).Members() {
 		members = append(members, member.Key()+"="+url.PathEscape(member.Value()))
 	}
 	sort.Strings(members)
-	return traceparent, strings.Join(members, ",")
+	return traceparent, tracestate, strings.Join(members, ",")
 }
 
 // Enter returns a context with the span and the baggage of these headers. It leaves out members that OpenTelemetry
 // rejects.
-func (Bridge) Enter(ctx context.Context, traceparent, header string) context.Context {
+func (Bridge) Enter(ctx context.Context, traceparent, tracestate, header string) context.Context {
 	var all baggage.Baggage
 	for _, text := range strings.Split(header, ",") {
 		text, _, _ = strings.Cut(text, ";")
@@ -48,5 +51,5 @@ func (Bridge) Enter(ctx context.Context, traceparent, header string) context.Con
 		}
 	}
 	ctx = baggage.ContextWithBaggage(ctx, all)
-	return propagation.TraceContext{}.Extract(ctx, propagation.MapCarrier{"traceparent": traceparent})
+	return propagation.TraceContext{}.Extract(ctx, propagation.MapCarrier{"traceparent": traceparent, "tracestate": tracestate})
 }

@@ -49,6 +49,28 @@ func Run(t testing.TB, seed uint64, story func(ctx context.Context, kit *Kit)) {
 	story(kit.world.With(context.Background()), kit)
 }
 
+// StartAt sets the date, before the first system starts. The default is 2023-11-14 22:13:20 UTC.
+func (k *Kit) StartAt(date time.Time) {
+	k.t.Helper()
+	failOn(k.t, raw.Testkit_start_at(k.world.Kit(), date.UnixMilli()))
+}
+
+// StoreIn keeps the store in a new SQLite file, which the test can query. Call it before the first system starts.
+func (k *Kit) StoreIn(file string) {
+	k.t.Helper()
+	failOn(k.t, raw.Testkit_store_in(k.world.Kit(), file))
+}
+
+// SkipIdle with false makes the kit also simulate the heartbeats of a long idle time, instead of jumping over it.
+func (k *Kit) SkipIdle(skips bool) { raw.Testkit_skip_idle(k.world.Kit(), flagOf(skips)) }
+
+func flagOf(is bool) int {
+	if is {
+		return 1
+	}
+	return 0
+}
+
 // Now returns the time that has passed.
 func (k *Kit) Now() time.Duration { return k.world.Now() }
 
@@ -122,22 +144,14 @@ func (k *Kit) StoreFaults(share float64) {
 
 // StoreAway makes each request to the store fail, until it is called with false.
 func (k *Kit) StoreAway(away bool) {
-	flag := 0
-	if away {
-		flag = 1
-	}
-	raw.Testkit_store_away(k.world.Kit(), flag)
+	raw.Testkit_store_away(k.world.Kit(), flagOf(away))
 }
 
 // TableBlock cuts one node off from the table of members, until it is called with false. Nodes with any value of
 // cluster.url share one table in memory. The faults of the store apply to it too, but those of the network do not.
 func (k *Kit) TableBlock(node int, blocked bool) {
 	k.t.Helper()
-	flag := 0
-	if blocked {
-		flag = 1
-	}
-	k.check(raw.Testkit_table_block(k.world.Kit(), node, flag), "there is no node %d; use 1 to 255", node)
+	k.check(raw.Testkit_table_block(k.world.Kit(), node, flagOf(blocked)), "there is no node %d; use 1 to 255", node)
 }
 
 // TableFailover replaces the table of members by a standby that lacks the changes of the last time.
@@ -148,7 +162,7 @@ func (k *Kit) TableFailover(lost time.Duration) {
 
 func (k *Kit) check(code int, format string, args ...any) {
 	k.t.Helper()
-	if code != int(motet.CodeOk) {
+	if code != int(motet.CodeOK) {
 		k.t.Fatalf(format, args...)
 	}
 }

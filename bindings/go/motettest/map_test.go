@@ -26,14 +26,14 @@ func TestHandlesOfAMapWorkInAKit(t *testing.T) {
 		visits, err := here.Counter("visits").Changes(ctx)
 		check(err, second.Cluster().WaitUp(ctx), there.PutEphemeral(ctx, "till", location{}))
 		for i := 0; i < 100; i++ {
-			check(there.Counter("visits").Add(ctx, 1, motet.All))
+			check(there.Counter("visits").Add(ctx, 1, motet.ConsistencyAll))
 		}
 		kit.Advance(time.Second)
 		if count, err := visits.Next(ctx); count != 100 {
 			t.Fatal("a slow reader got", count, err)
 		}
 
-		check(here.Flag("visits").Set(ctx, true, motet.Local))
+		check(here.Flag("visits").Set(ctx, true, motet.ConsistencyLocal))
 		minute, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
 		if count, err := visits.Next(minute); !errors.Is(err, context.DeadlineExceeded) {

@@ -36,7 +36,7 @@ func NewProcessKit(t testing.TB, size int) *ProcessKit {
 	t.Helper()
 	kit := &ProcessKit{t: t, size: size}
 	var handle uintptr
-	kit.checkError(raw.Process_kit_new(size, &handle))
+	failOn(kit.t, raw.Process_kit_new(size, &handle))
 	kit.handle = handle
 	t.Cleanup(func() {
 		raw.Process_kit_free(kit.handle)
@@ -51,13 +51,13 @@ func (k *ProcessKit) Start(node int, command string) {
 	if strings.Contains(command, "\x00") {
 		k.t.Fatalf("the command has a zero byte: %q", command)
 	}
-	k.checkError(raw.Process_kit_start(k.handle, node, command))
+	failOn(k.t, raw.Process_kit_start(k.handle, node, command))
 }
 
 // Kill ends the process of a node with SIGKILL. It can start again at the same address.
 func (k *ProcessKit) Kill(node int) {
 	k.t.Helper()
-	k.checkNodes(raw.Process_kit_kill(k.handle, node) == int(motet.CodeOk), node)
+	k.checkNodes(raw.Process_kit_kill(k.handle, node) == int(motet.CodeOK), node)
 }
 
 // Address returns the address of a node, also before its start.
@@ -80,13 +80,13 @@ func (k *ProcessKit) Status(observer, node int) string {
 // Block blocks the network between two nodes. Data that they send waits until HealAll.
 func (k *ProcessKit) Block(node, other int) {
 	k.t.Helper()
-	k.checkNodes(raw.Process_kit_block(k.handle, node, other) == int(motet.CodeOk), node, other)
+	k.checkNodes(raw.Process_kit_block(k.handle, node, other) == int(motet.CodeOK), node, other)
 }
 
 // Partition creates a network partition: it blocks the network between these nodes and all others.
 func (k *ProcessKit) Partition(nodes ...int) {
 	k.t.Helper()
-	k.checkNodes(raw.Process_kit_partition(k.handle, nodeNumbers(nodes)) == int(motet.CodeOk), nodes...)
+	k.checkNodes(raw.Process_kit_partition(k.handle, nodeNumbers(nodes)) == int(motet.CodeOK), nodes...)
 }
 
 // HealAll repairs the network between all nodes.
@@ -99,10 +99,10 @@ func (k *ProcessKit) checkNodes(exist bool, nodes ...int) {
 	}
 }
 
-func (k *ProcessKit) checkError(failure uintptr) {
-	k.t.Helper()
+func failOn(t testing.TB, failure uintptr) {
+	t.Helper()
 	if failure != 0 {
 		defer raw.Error_free(failure)
-		k.t.Fatalf("%s", raw.Error_message(failure))
+		t.Fatalf("%s", raw.Error_message(failure))
 	}
 }

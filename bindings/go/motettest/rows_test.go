@@ -234,13 +234,17 @@ func TestFollowersContinueAfterTheHostRestarts(t *testing.T) {
 func TestFollowReportsAGapAndWhatIsNotOffered(t *testing.T) {
 	inClub(t, "errors", func(c *club) {
 		c.say("a", "b", "c")
-		c.step(func(r *room, ctx *motet.Context) { r.Lines.Trim(ctx, 2) })
+		c.step(func(r *room, ctx *motet.Context) { r.Topic = "lunch"; r.Lines.Trim(ctx, 2) })
 		first := func(name string, after int64) any {
 			return take(opened(motet.FollowRows[line](c.ctx, c.lobby, name, after)), 1)[0]
 		}
 		c.is("{3 {c}}")(first("lines", 0))
 		c.fails(first("lines", 1).(error), motet.ErrNotFound, "")
 		c.fails(first("people", 0).(error), motet.ErrUntrusted, "")
+		type renamed struct{ Body *string }
+		c.fails(take(opened(motet.FollowRows[renamed](c.ctx, c.lobby, "lines", 0)), 1)[0].(error), motet.ErrTypeMismatch, "looks like a rename")
+		type retitled struct{ Title string }
+		c.fails(take(opened(motet.FollowState[retitled](c.ctx, c.lobby)), 1)[0].(error), motet.ErrTypeMismatch, "looks like a rename")
 		c.fails(take(opened(motet.FollowRows[int](c.ctx, c.lobby, "lines", 0)), 1)[0].(error), motet.ErrTypeMismatch, "")
 	})
 }

@@ -25,6 +25,9 @@ func (k *cook) note(ctx *motet.Context, what any) {
 
 func (k *cook) Cook(ctx *motet.Context, dish action) (string, error) {
 	k.note(ctx, dish.Name)
+	if dish.Name == "later" && len(*k.Log) == 1 {
+		return "", fmt.Errorf("the oven is full: %w", motet.RetryAfter(30*time.Second))
+	}
 	return "cooked " + dish.Name, map[string]error{"bug": errors.New("planted"), "refuse": errNoFunds}[dish.Name]
 }
 
@@ -113,6 +116,32 @@ func TestTaskWaitsForItsServerAndHasOneOutcome(t *testing.T) {
 	})
 }
 
+func TestRetryAfterCostsNoAttempt(t *testing.T) {
+	inClub(t, "later", func(c *club) {
+		log := c.serve(c.system)
+		id := c.order(dish("later"), motet.TaskOptions{Attempts: 1, Group: "acme"})
+		c.is("1 []")(len(*log), c.outcomes)
+		c.kit.Advance(20 * time.Second)
+		c.endedAs(id + " done cooked later")
+	})
+}
+
+type baker struct{ cook }
+
+var bakers = motet.NewEntity[*baker]("bakers", motet.Was("cooks"))
+
+func TestRenamedClassRunsTheTasksOfItsFormerNameAtItsRate(t *testing.T) {
+	inClub(t, "renamed", func(c *club) {
+		create := func() *baker { return &baker{cook{new([]string), c.kit}} }
+		c.must(errorOf(bakers.Serve(c.system, create, 2, motet.TaskServerOptions{ClusterLimit: 2, Rate: 0.02})))
+		c.endedAs(c.order(dish("bread"), motet.TaskOptions{}) + " done cooked bread")
+		id := c.order(dish("cake"), motet.TaskOptions{})
+		c.is("[]")(c.outcomes)
+		c.kit.Advance(20 * time.Second)
+		c.endedAs(id + " done cooked cake")
+	})
+}
+
 func TestCancelEndsTheContextOfATaskAndKeepsItsProgress(t *testing.T) {
 	inClub(t, "cancel", func(c *club) {
 		log := c.serve(c.system)
@@ -134,6 +163,7 @@ func TestInvalidTaskDropsTheStep(t *testing.T) {
 		for text, start := range map[string]func(ctx *motet.Context){
 			"TaskCall is empty": func(ctx *motet.Context) { ctx.StartTask("meal", motet.TaskCall{}) },
 			"zero byte":         func(ctx *motet.Context) { ctx.StartTask("a\x00", dish("soup")) },
+			"group of a task":   func(ctx *motet.Context) { ctx.StartTask("meal", dish("soup"), motet.TaskOptions{Group: "a\ndelay=1h"}) },
 			"use Entity.Self": func(ctx *motet.Context) {
 				ctx.StartTask("meal", dish("soup"), motet.Done(motet.Call(rooms.Get(ctx.System(), "other"), (*room).Cooked, cooked{})))
 			},

@@ -2,7 +2,6 @@
 
 import asyncio
 import functools
-import re
 
 import pytest
 
@@ -439,5 +438,5 @@ def test_errors_name_the_child_of_an_entity_without_the_proxies(caplog):
         await await_until(lambda: "is not handled" in caplog.text, 60)
 
     simulate(story)
-    assert re.search(r"rooms/a/cart#\d+ failed: ValueError", caplog.text)
+    assert "rooms/a/cart failed: ValueError" in caplog.text
     assert "Terminated of rooms/a/cart#" in caplog.text and "$proxy" not in caplog.text

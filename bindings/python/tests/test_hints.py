@@ -295,7 +295,7 @@ def test_names_defaults_and_fallbacks(wire):
         {"name": "note", "type": {"optional": "text"}},
         {"name": "level", "type": {"optional": {"enum": [0, 7], "fallback": 0}}, "default": 7},
         {"name": "seal", "type": "bytes", "computed-default": True},
-        {"name": "id", "type": "uuid", "computed-default": True},
+        {"name": "id", "type": "uuid", "computed-default": True, "varies": True},
     ]
 
 

@@ -79,7 +79,7 @@ def test_harmless_dead_letters_hide_no_others_and_all_are_counted():
         await system.close()
         return lost
 
-    lost = Kit(1).run(story())
+    lost = Kit(1, skip_idle=False).run(story())
     assert len(lines.having("dead letter, cause MAILBOX_FULL")) == 10
     [summary] = lines.having(f"{lost - 10} more dead letters with cause MAILBOX_FULL")
     assert summary.endswith("/user/orders")
@@ -113,7 +113,7 @@ def test_only_a_message_to_a_node_that_has_left_causes_a_warning():
             await node.close()
         return gone
 
-    assert not lines.having(Kit(1).run(story()))
+    assert not lines.having(Kit(1, skip_idle=False).run(story()))
     assert lines.having("cannot associate with motet.tcp://motet@10.0.0.99")
 
 

@@ -10,7 +10,6 @@ import json
 import logging
 import pickle
 import threading
-import uuid
 from collections.abc import AsyncIterator, Iterator
 from typing import Annotated, ClassVar
 
@@ -581,74 +580,6 @@ def test_hooks_save_their_changes_unless_a_method_has_failed():
     simulate(story)
 
 
-def customer_class(has_code):
-    class Customer(motet.Entity, name="customers"):
-        visits: int = 0
-        tags: list[str] = dataclasses.field(default_factory=lambda: ["new"])
-        if has_code:
-            code: uuid.UUID = dataclasses.field(default_factory=uuid.uuid4)
-
-        async def visit(self) -> None:
-            self.visits += 1
-
-        async def look(self) -> str:
-            return str(getattr(self, "code", ""))
-
-        async def show(self) -> AsyncIterator[str]:
-            yield await self.look()
-
-        async def leave(self) -> None:
-            self.context.delete_state()
-
-        def post_stop(self):
-            pass
-
-    return Customer
-
-
-def cart_class(has_code):
-    @dataclasses.dataclass
-    class Item:
-        name: str
-        if has_code:
-            code: uuid.UUID = dataclasses.field(default_factory=uuid.uuid4)
-
-    class Cart(motet.Entity, name="carts"):
-        items: list[Item] = []
-
-        async def add(self) -> None:
-            self.items.append(Item("tea"))
-
-        async def look(self) -> str:
-            return repr(self.items)
-
-    return Cart
-
-
-def test_a_computed_default_that_a_release_adds_to_a_record_is_stored():
-    async def whole():
-        seen = []
-        for has_code in False, True, True:
-            async with motet.System(MEMBER) as system:
-                system.host(cls := cart_class(has_code), partitions=1)
-                cart = system.entity(cls, "ada")
-                seen.append(await (cart.look() if has_code else cart.add()))
-        assert seen[1] == seen[2] and "code" in seen[1]
-
-    TestKit(1).run(whole())
-
-
-def test_a_follower_sees_no_computed_default_before_it_is_stored():
-    async def story(kit, system):
-        system.host(motet.durable(cls := customer_class(True), followed=["state"]))
-        ada = system.entity(cls, "ada")
-        states = motet.follow_state(ada)
-        assert (await anext(states)).code is None
-        assert await ada.look() == str((await anext(states)).code)
-
-    simulate(story)
-
-
 def test_an_outcome_that_its_method_cannot_read_is_logged(caplog):
     class Small(motet.Entity, name="smalls"):
         async def begin(self) -> None:
@@ -665,38 +596,6 @@ def test_an_outcome_that_its_method_cannot_read_is_logged(caplog):
 
     simulate(story, MEMBER | {"log.level": "warning"})
     assert "smalls.got" in caplog.text and "300" in caplog.text
-
-
-def test_a_computed_default_is_stored_before_a_caller_sees_it():
-    kit = TestKit(1)
-
-    @contextlib.asynccontextmanager
-    async def release(has_code):
-        async with motet.System(MEMBER) as system:
-            system.host(cls := customer_class(has_code), partitions=1)
-            yield system, lambda key: system.entity(cls, key)
-
-    async def whole():
-        async with release(False) as (system, customer):
-            await customer("old").visit()
-            await customer("reader").look()
-        async with release(True) as (system, customer):
-            seen = {key: await customer(key).look() for key in ("old", "new", "gone")}
-            seen["stream"] = await anext(aiter(customer("stream").show()))
-            await customer("gone").leave()
-            await customer("back").leave()
-            assert [code async for code in customer("back").show()]
-            seen["back"] = await customer("back").look()
-        async with release(True) as (system, customer):
-            assert list((await system.stored_keys("customers")).keys) == ["back", "new", "old", "stream"]
-            del seen["gone"]
-            assert {key: await customer(key).look() for key in seen} == seen
-            await asyncio.sleep(60)
-            kit.store_away(True)  # a save would now hold back the reply
-            assert await customer("old").look() == seen["old"]
-            kit.store_away(False)
-
-    kit.run(whole())
 
 
 def test_calls_take_effect_once_while_keys_move_and_the_store_fails():
@@ -933,6 +832,24 @@ def test_a_blocking_method_has_its_context_and_does_not_block_the_loop(tmp_path)
         return len(await lines_of(report)) == 3
 
     asyncio.run(main())
+
+
+def test_a_cell_can_define_tasks_while_a_class_is_hosted():
+    result = script("""
+from motet.testkit import TestKit
+
+class Cart(motet.Entity, name="carts"):
+    async def size(self) -> int: return 0
+
+async def story():
+    async with motet.System({"log.level": "error"}) as system:
+        system.host(Cart)
+        exec('class Mailer(motet.Tasks, name="mailers"):\\n    async def send(self) -> None: ...', globals())
+        print(await system.entity(Cart, "a").size())
+
+TestKit().run(story())
+""")
+    assert (result.stdout, result.stderr) == ("0\n", "")
 
 
 def test_a_cell_that_runs_again_replaces_its_class():

@@ -81,6 +81,18 @@ def test_span_and_baggage_reach_each_handler(tracer):
     run(main)
 
 
+def test_tracestate_travels_in_both_directions():
+    async def main(system):
+        def report(context, _):
+            context.reply(motet.Message("otel.State", trace.get_current_span().get_span_context().trace_state["shop"]))
+
+        parent = trace.SpanContext(1, 2, True, trace.TraceFlags(1), trace.TraceState([("shop", "a")]))
+        with trace.use_span(trace.NonRecordingSpan(parent)):
+            assert (await system.spawn(report).ask(Order(), PATIENCE)).value == "a"
+
+    run(main)
+
+
 def test_baggage_travels_without_a_span():
     async def main(system):
         actor, seen = witness(system)
@@ -112,7 +124,8 @@ def test_spans_of_both_are_parents_of_each_other(tmp_path):
     lines = [json.loads(line) for line in file.read_text().splitlines()]
     spans = {span["name"]: span for line in lines for span in line["resourceSpans"][0]["scopeSpans"][0]["spans"]}
     assert spans["sell"]["parentSpanId"] == request
-    assert spans["process otel.Order"]["parentSpanId"] == spans["sell"]["spanId"]
+    assert spans["call otel.Order"]["parentSpanId"] == spans["sell"]["spanId"]
+    assert spans["process otel.Order"]["parentSpanId"] == spans["call otel.Order"]["spanId"]
     assert (parent_of_query, plan) == (spans["process otel.Order"]["spanId"], "gold")
 
 

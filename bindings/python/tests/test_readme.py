@@ -8,11 +8,12 @@ from pathlib import Path
 import pytest
 
 TEXT = (Path(__file__).resolve().parents[1] / "README.md").read_text()
-PAIRS = re.findall(r"```python\n(.*?)```\n\nprints\n\n```text\n(.*?)```", TEXT, re.DOTALL)
+PAIRS = re.findall(r"```python\n((?:(?!```).)*)```\n\nprints\n\n```text\n(.*?)```", TEXT, re.DOTALL)
 
 
 def test_every_program_says_what_it_prints():
-    assert len(PAIRS) == TEXT.count("\n```python") == 5
+    """scripts/check/pages compares the excerpts with their programs."""
+    assert len(PAIRS) == TEXT.count("\n```python") - TEXT.count(".py):\n\n```python") == 5
 
 
 @pytest.mark.parametrize(("program", "printed"), PAIRS, ids=["entity", "actor", "calls", "script", "cluster"])

@@ -198,6 +198,7 @@ def test_an_old_release_cannot_erase_a_newer_field_of_a_row(tmp_path):
     class Tagged:
         text: str
         tag: str | None = None
+        at: datetime = NOON
 
     class Newer(motet.Entity, name="chats"):
         lines: motet.RowList[Tagged]

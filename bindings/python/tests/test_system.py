@@ -126,10 +126,10 @@ def test_settings_are_checked_by_name_and_value():
     with pytest.raises(motet.Error) as missing:
         motet.System(file="/nonexistent/motet.toml")
     assert missing.value.code is motet.Code.IO and "/nonexistent/motet.toml" in str(missing.value)
-    assert motet.settings_of(["--system.name=choir", "--x=a=b"]) == {"system.name": "choir", "x": "a=b"}
+    assert motet.parse_arguments(["--system.name=choir", "--x=a=b"]) == {"system.name": "choir", "x": "a=b"}
     for bad in ("system.name=x", "--system.name", "--=x"):
         with pytest.raises(ValueError, match="--key=value"):
-            motet.settings_of([bad])
+            motet.parse_arguments([bad])
 
 
 def test_settings_come_from_file_environment_and_code(tmp_path, monkeypatch):

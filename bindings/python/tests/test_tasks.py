@@ -6,7 +6,9 @@ import json
 import os
 import signal
 import sys
+import threading
 from collections.abc import AsyncIterator, Iterator
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from conftest import PATIENCE
@@ -36,6 +38,16 @@ class Provider(motet.Tasks, name="providers"):
             raise Declined("no")
         if task == "fail":
             raise OSError("down")
+        if task.startswith("after ") and len(self.log) <= 3:
+            raise motet.RetryAfter(float(task.split()[1]))
+        if task == "exhaust":
+            await motet.blocking(next)(iter([]))
+        if task == "call":
+            for _ in range(10):
+                await asyncio.sleep(1)
+                await motet.attempt().system.entity(Order, "other").look()
+        if task == "freeze":
+            threading.Event().wait()
         if task == "kill":
             os.kill(os.getpid(), signal.SIGKILL)
         try:
@@ -54,13 +66,18 @@ class Provider(motet.Tasks, name="providers"):
         try:
             for word in text.split():
                 yield Word(word)
-                await asyncio.sleep(10)
+                await asyncio.sleep(0.1 if word == "quick" else 10)
         finally:
             self.log.append("closed")
 
     @motet.blocking
     def count(self) -> Iterator[Word]:
         yield Word(str(motet.attempt().number))
+
+    @motet.blocking
+    def block(self) -> None:
+        self.log.append(end := threading.Event())
+        end.wait(PATIENCE)
 
 
 #: For each name of a task, its id and outcome.
@@ -77,11 +94,20 @@ class Order(motet.Entity, name="orders"):
             name, work, done=done, failed=failed, timeout=timeout, attempts=2, delay=delay, retry_of=retry_of
         )
 
+    async def begin_for(self, tenant: str) -> str:
+        return self.context.start("work", motet.task(Provider).work("slow"), group=tenant)
+
     async def ask(self, text: str) -> None:
         self.context.start("answer", motet.task(Provider).generate(text), done=self.answered(motet.OUTCOME))
 
     async def count(self) -> None:
         self.context.start("count", motet.task(Provider).count(), done=self.answered(motet.OUTCOME))
+
+    async def block(self) -> None:
+        self.context.start("block", motet.task(Provider).block())
+
+    @motet.blocking
+    def look(self) -> None: ...
 
     async def stop(self, name: str) -> list[Word]:
         self.context.cancel(name)
@@ -90,6 +116,7 @@ class Order(motet.Entity, name="orders"):
         return words
 
     async def worked(self, name: str, outcome: str) -> None:
+        assert name not in outcomes.get("bugs", ())
         outcomes[name] = self.context.task_id, outcome
 
     async def answered(self, outcome: list[Word]) -> None:
@@ -167,6 +194,161 @@ def test_a_close_cancels_a_task_that_outlasts_the_grace_period():
         assert log[1:] == ["canceled"] and 30 <= asyncio.get_running_loop().time() - began < 35
 
     TestKit(1).run(whole())
+
+
+def test_entities_answer_the_tasks_of_a_closing_node():
+    async def whole():
+        async with motet.System(MEMBER) as system:
+            system.host(Order, partitions=1)
+            system.serve(motet.Props(Provider, log := []), limit=1)
+            id = await motet.call(system.entity(Order, "first").begin("import", "call"), timeout=60)
+            await await_until(lambda: log)
+            began = asyncio.get_running_loop().time()
+        assert asyncio.get_running_loop().time() - began < 15
+        async with motet.System(MEMBER) as system:  # which does not serve the task
+            system.host(Order, partitions=1)
+            assert await outcome_of("import") == (id, id)
+
+    TestKit(1).run(whole())
+
+
+def test_entities_move_while_a_closing_node_waits_for_its_tasks():
+    class Room(motet.Entity, name="rooms"):
+        async def where(self) -> str:
+            return str(self.context.system.address)
+
+    async def whole():
+        async with motet.System(MEMBER) as staying, motet.System(MEMBER) as closing:
+
+            async def hosts():
+                return {await staying.entity(Room, key).where() for key in range(12)}
+
+            for system in staying, closing:
+                system.host(Room, partitions=4)
+            staying.host(Order, partitions=1)
+            closing.serve(motet.Props(Provider, log := []), limit=1)
+            await motet.call(staying.entity(Order, "first").begin("long", "hang"), timeout=60)
+            await asyncio.sleep(10)
+            assert len(await hosts()) == 2
+            close = asyncio.ensure_future(closing.close())
+            await asyncio.sleep(5)
+            assert await hosts() == {str(staying.address)} and len(log) == 1
+            await close
+
+    TestKit(1).run(whole())
+
+
+def test_a_node_that_only_serves_tasks_joins_the_default_cluster():
+    async def whole():
+        async with motet.System({"log.level": "off"}) as host, motet.System({"log.level": "off"}) as server:
+            server.serve(Provider, limit=1)
+            host.host(Order, partitions=1)
+            await server.cluster.wait_up(60)
+            await await_until(lambda: len(host.cluster.state().members) == 2, 60)
+
+    TestKit(1).run(whole())
+
+
+@pytest.mark.parametrize(("delay", "runs"), [(20, 1), (-5, 4)])
+def test_retry_after_costs_no_attempt(delay, runs):
+    async def story(order, log):
+        id = await order.begin("charge", f"after {delay}")
+        await asyncio.sleep(19)
+        assert len(log) == runs
+        await asyncio.sleep(45)
+        assert outcomes["charge"] == (id, id) and log == [(id, 1)] * 4
+
+    simulate(story)
+
+
+def test_a_renamed_class_runs_the_tasks_of_its_former_name_within_one_limit():
+    class Supplier(Provider, name="suppliers", was="providers"): ...
+
+    async def whole():
+        async with motet.System(MEMBER) as system:
+            system.host(Order, partitions=1)
+            order = system.entity(Order, "first")
+            ids = [await motet.call(order.begin(name, "slow"), timeout=60) for name in "ab"]
+            system.serve(motet.Props(Supplier, log := []), limit=1)
+            await asyncio.sleep(9)
+            assert len(log) == 1
+            assert [(await outcome_of(name))[1] for name in "ab"] == ids
+            await order.ask("word")
+            assert (await outcome_of("answer"))[1] == [Word("word")]
+
+    TestKit(1).run(whole())
+
+
+@pytest.mark.parametrize("quota", [{"cluster_limit": 1}, {"rate": 0.1}])
+def test_groups_take_turns_within_the_quota_of_the_cluster(quota):
+    async def whole():
+        async with motet.System(MEMBER) as system, motet.System(MEMBER) as other:
+            system.host(Order, partitions=1)
+            tenants, log = ["large"] * 5 + ["small"], []
+            ids = [await system.entity(Order, key).begin_for(tenant) for key, tenant in enumerate(tenants)]
+            for each in system, other:
+                each.serve(motet.Props(Provider, log), limit=5, **quota)
+            await asyncio.sleep(15)
+            assert [id for id, _ in log] == [ids[0], ids[-1]]
+
+    TestKit(1).run(whole())
+
+
+def test_a_bug_in_one_done_holds_up_no_other_outcome():
+    async def story(order, log):
+        outcomes["bugs"] = {"mended", "canceled"}
+        for name in "mended", "a", "canceled", "b":
+            await order.begin(name, "")
+        await asyncio.sleep(5)
+        assert set(outcomes) == {"bugs", "a", "b"}
+        await order.stop("canceled")
+        outcomes.clear()
+        await asyncio.sleep(20)
+        assert set(outcomes) == {"mended"} and len(log) == 4
+
+    simulate(story)
+
+
+async def test_all_tasks_of_the_limit_block_at_once_while_entities_answer():
+    async with motet.System({"cluster.url": "memory", "log.level": "off"}) as system:
+        system.host(Order, partitions=1)
+        system.serve(motet.Props(Provider, log := []), limit=40)
+        await asyncio.gather(*(system.entity(Order, key).block() for key in range(40)))
+        await await_until(lambda: len(log) == 40, PATIENCE)
+        await system.entity(Order, "other").look()
+        for end in log:
+            end.set()
+
+
+async def test_a_blocking_method_that_raises_stop_iteration_fails():
+    async with motet.System({"cluster.url": "memory", "log.level": "off"}) as system:
+        system.host(Order, partitions=1)
+        system.serve(Provider, limit=1)
+        await system.entity(Order, "first").begin("bug", "exhaust")
+        assert "raised StopIteration" in (await outcome_of("bug"))[1].error
+
+
+async def test_a_task_that_is_canceled_before_its_thread_has_started_never_begins(monkeypatch):
+    submit, started, attempts = ThreadPoolExecutor.submit, threading.Event(), []
+
+    def slowly(threads, function, *arguments):
+        attempts.append(motet.attempt())
+        return submit(threads, lambda: started.wait(PATIENCE) and function(*arguments))
+
+    async with motet.System({"cluster.url": "memory", "log.level": "off"}) as system:
+        system.host(Order, partitions=1)
+        system.serve(motet.Props(Provider, log := []), limit=1)
+        order = system.entity(Order, "first")
+        with monkeypatch.context() as patch:
+            patch.setattr(ThreadPoolExecutor, "submit", slowly)
+            await order.block()
+            await await_until(lambda: attempts, PATIENCE)
+        await order.stop("block")
+        await await_until(lambda: attempts[0].canceled, PATIENCE)
+        started.set()
+        id = await order.begin("next", "")
+        await await_until(lambda: log, PATIENCE)
+        assert log == [(id, 1)]
 
 
 def test_a_cancel_and_a_timeout_cancel_the_coroutine():
@@ -281,6 +463,48 @@ with motet.System() as system:
     system.register_actor("Provider", test_tasks.Provider)
     asyncio.run(system.run_until_terminated())
 """
+
+
+async def test_a_task_that_hangs_keeps_one_thread_and_no_place():
+    class Hook(motet.Entity, name="hooks"):
+        async def send(self) -> None:
+            self.context.start("hook", motet.task(Provider).block(), failed=self.failed(motet.OUTCOME), attempts=3)
+
+        async def failed(self, outcome: motet.Failure) -> None:
+            outcomes["hook"] = outcome
+
+    async with motet.System({"cluster.url": "memory", "log.level": "off"}) as system:
+        system.host(Hook, partitions=1)
+        system.host(Order, partitions=1)
+        system.serve(motet.Props(Provider, log := []), limit=1, cluster_limit=1, attempt_timeout=1)
+        await motet.call(system.entity(Hook, "silent").send(), timeout=PATIENCE)
+        failure = await outcome_of("hook")
+        (end,) = log
+        id = await motet.call(system.entity(Order, "good").begin("good", ""), timeout=PATIENCE)
+        assert await outcome_of("good") == (id, id)
+        end.set()
+        assert failure.code is Code.TIMEOUT and "attempt-timeout" in failure.error
+
+
+async def test_a_worker_process_is_replaced_if_its_task_hangs_but_not_while_it_has_progress():
+    async with motet.System({"cluster.url": "memory", "log.level": "off"}) as system:
+        system.host(Order, partitions=1)
+        command, folder = [sys.executable, "-c", WORKER], os.path.dirname(__file__)
+        worker = motet.worker_process(motet.Props.of_type("Provider"), command, directory=folder, max_in_flight=1)
+        system.serve(worker, limit=2, name="providers", attempt_timeout=1)
+        order = system.entity(Order, "first")
+
+        async def succeeds(task=""):  # a slow machine can use up the attempts
+            id = await motet.call(order.begin("job", task), timeout=PATIENCE)
+            return await outcome_of("job") == (id, id)
+
+        await await_until(succeeds, PATIENCE)
+        await order.ask("quick " * 35)
+        behind = await order.begin("behind", "", delay=0.1)  # its wait for the worker costs it no attempt
+        assert await outcome_of("behind") == (behind, behind)
+        assert len((await outcome_of("answer"))[1]) == 35
+        assert not await succeeds("freeze")
+        await await_until(succeeds, PATIENCE)
 
 
 async def test_a_task_that_kills_its_worker_process_fails_alone(tmp_path):

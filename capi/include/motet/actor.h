@@ -104,7 +104,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_system_register_actor(motet_system_t *system, const char *type, const motet_props_t *props);
 
 /* Sets a property. Values are written as those of settings: durations have a unit, such as "500ms". A spawn fails with
- * BAD_VALUE if a property lacks another one that it needs. Errors: UNKNOWN_KEY, BAD_VALUE, INVALID.
+ * BAD_VALUE if a property lacks another one that it needs. Errors: UNKNOWN_SETTING, BAD_VALUE, INVALID.
  *
  * The properties, with their defaults in parentheses:
  *
@@ -182,13 +182,14 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *
  *   durable (off)                 on: the state, posts and reminders of the actor are in the store, and outlive its
  *                                 process (docs/durable-actors.md). Accepted: on or off
- *   durable.version (0)           the version of its state. It refuses a state that was saved with a higher one. Raise
- *                                 it for a change that an older program cannot save, such as a new nested field, so
- *                                 that a rolling update moves no state back. Needs durable. Accepted: 0 to 1000000
- *   durable.retired-fields        fields of stored states that a save may erase, such as bonus or address.fax, and
- *                                 collections of rows that were removed. A save keeps any other unknown field at the
- *                                 top of the state, and is refused if it would erase a nested one. Needs durable.
- *                                 Accepted: the name of a field
+ *   durable.version (0)           the version of its state. It refuses a state that was saved with a higher one, and
+ *                                 keys do not move back to a lower one. Raise it when stored values change their
+ *                                 meaning, which their names and types do not show (docs/changes.md). Needs durable.
+ *                                 Accepted: 0 to 1000000
+ *   durable.retired-fields        what this release has removed, and may drop: fields such as bonus or address.fax,
+ *                                 collections of rows, parameters such as pay(note), and methods such as nudge().
+ *                                 Otherwise work that would lose such a value waits for another release
+ *                                 (docs/changes.md). Needs durable. Accepted: the name of a field
  *   durable.attempts (20)         how often the handler of a post or reminder may fail or end its process, before that
  *                                 message is parked. Needs durable. Accepted: 1 to 1000000
  *   durable.remember-ids (168h)   the least time for which the idempotency key of a post is remembered, with its reply.
@@ -202,12 +203,23 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *                                 fields. Needs durable. Accepted: the name of a field
  *   durable.publish-state (off)   on: each state is also a row of a table that you can query with SQL. The states that
  *                                 exist are added in the background. Needs durable. Accepted: on or off
+ *   durable.indexes               the indexes of hosted entities, with semicolons between them. Each language sets this
+ *                                 from the declarations of a class (docs/rows.md). Needs durable. Accepted: any text
  *   durable.followed              what callers may follow: names of its lists of rows, state, and progress for that of
  *                                 its tasks (docs/follow.md). Needs durable. Accepted: the name of a field
  *   tasks                         the actor serves the tasks whose kind is its name, and runs at most this many at once
  *                                 on this node (docs/tasks.md). Accepted: 1 to 1000000
- *   tasks.attempt-timeout (1h)    the time after which an attempt without a result has failed. The loss of a node or
- *                                 worker is noticed without it. Needs tasks. Accepted: a duration
+ *   tasks.attempt-timeout         the time after which an attempt without a result or an item has failed. By default
+ *                                 that is an hour, unless the task has a timeout. Needs tasks. Accepted: a duration
+ *   tasks.cluster-limit           how many of these tasks run at once on all nodes together. Without it, only the limit
+ *                                 of each node applies. Needs tasks. Accepted: 1 to 1000000
+ *   tasks.rate                    how many attempts begin in a second on all nodes together, at even gaps, such as 0.5.
+ *                                 Repetitions count too. Needs tasks. Accepted: 0.00001 to 1000000
+ *   tasks.retired                 parameters and methods that were removed, such as send(note) and fax(). A stored task
+ *                                 runs without such a parameter, and one of such a method is refused (docs/changes.md).
+ *                                 Needs tasks. Accepted: the name of a field
+ *   tasks.was                     former names, whose stored tasks it runs too. A class sets this from its own. Needs
+ *                                 tasks. Accepted: the name of a class
  *
  * A worker process:
  *

@@ -8,7 +8,7 @@
 
 #define MOTET_OK 0                     /* success */
 #define MOTET_E_INVALID (-1)           /* an argument is not valid */
-#define MOTET_E_UNKNOWN_KEY (-2)       /* no such configuration key */
+#define MOTET_E_UNKNOWN_SETTING (-2)   /* no such configuration key */
 #define MOTET_E_BAD_VALUE (-3)         /* the value is not accepted by its configuration key */
 #define MOTET_E_BAD_NAME (-4)          /* not a valid actor name or path */
 #define MOTET_E_ALREADY_EXISTS (-5)    /* the name is already in use */
@@ -24,7 +24,7 @@
 #define MOTET_E_BAD_ADDRESS (-15)      /* the address is malformed or does not resolve */
 #define MOTET_E_ADDRESS_IN_USE (-16)   /* the address is in use by another process */
 #define MOTET_E_TRANSPORT (-17)        /* the transport failed */
-#define MOTET_E_REFUSED (-18)          /* the peer refused the handshake */
+#define MOTET_E_PEER_REFUSED (-18)     /* the peer refused the handshake or the request */
 #define MOTET_E_VERSION_MISMATCH (-19) /* protocol versions do not overlap */
 #define MOTET_E_QUARANTINED (-20)      /* the peer is quarantined */
 #define MOTET_E_GATED (-21)            /* the peer cannot be reached for now */

@@ -38,7 +38,7 @@ typedef struct motet_config motet_config_t;
  * Since 0.1. */
 MOTET_API MOTET_OWNED motet_config_t *motet_config_new(void);
 
-/* Sets one value. Errors: UNKNOWN_KEY, BAD_VALUE. Since 0.1. */
+/* Sets one value. Errors: UNKNOWN_SETTING, BAD_VALUE. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_set(motet_config_t *config, const char *key,
                                                                      const char *value);
 
@@ -46,12 +46,12 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_set(motet_confi
  * until the next call with this configuration. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_config_get(motet_config_t *config, const char *key);
 
-/* Returns the value of a duration in nanoseconds. Errors: UNKNOWN_KEY, INVALID (the value is not a duration). Since
+/* Returns the value of a duration in nanoseconds. Errors: UNKNOWN_SETTING, INVALID (the value is not a duration). Since
  * 0.1. */
 MOTET_API int64_t motet_config_duration(const motet_config_t *config, const char *key);
 
 /* Reads a TOML file. Its values replace the present ones; all others stay. Errors: IO, TOO_LARGE, MALFORMED (the
- * message names the line), UNKNOWN_KEY, BAD_VALUE. Since 0.1. */
+ * message names the line), UNKNOWN_SETTING, BAD_VALUE. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_load_file(motet_config_t *config, const char *path);
 
 /* Every system reads the environment variables whose names begin with MOTET_ when it starts, but lets the values of
@@ -59,8 +59,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_load_file(motet
  * values that are set so far, and an unknown name is an error.
  *
  * The name of a variable is its key in upper case, with
- * "__" for each dot and "_" for each dash: MOTET_CLUSTER__SEED_NODES sets "cluster.seed-nodes". Errors: UNKNOWN_KEY,
- * BAD_VALUE. Since 0.1. */
+ * "__" for each dot and "_" for each dash: MOTET_CLUSTER__SEED_NODES sets "cluster.seed-nodes". Errors:
+ * UNKNOWN_SETTING, BAD_VALUE. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_load_environment(motet_config_t *config);
 
 /* Frees a configuration. Systems that were started with it are not affected. Since 0.1. */

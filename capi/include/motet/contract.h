@@ -67,7 +67,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas_of(mote
 
 /* Compares two results of motet_system_schemas(), of an older and a newer release, in both directions. Returns a line
  * for each difference that matters, the worst first: "incompatible", "suspect" or "narrower", a tab, and a description.
- * Free the result with motet_bytes_free(). Errors: INVALID (the message names the file and the reason). Since 0.1. */
+ * The lines with "rollback" follow: what the older release of a class would not understand, and so would wait. Free the
+ * result with motet_bytes_free(). Errors: INVALID (the message names the file and the reason). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schemas_compare(const char *older, const char *newer,
                                                                           MOTET_OWNED motet_bytes_t **out);
 

@@ -132,6 +132,10 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  *   state purge path=PATH
  *   state messages|parked [path=PATH] [key=KEY] [values=on]
  *   state retry|discard id=ID|all
+ *   state kinds
+ *   state tasks [kind=KIND] [status=STATUS] [group=GROUP] [path=PATH] [key=KEY] [name=NAME]
+ *   state retry-tasks|cancel-tasks serials=NUMBER,...
+ *   state pause|resume kind=KIND
  *   state paths
  *   state move path=PATH to=PATH [skip-existing=on]
  *   state backup file=FILE
@@ -140,7 +144,7 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  *   state create system=NAME
  *   state tables path=PATH [lists=FIELD,...] [maps=FIELD,...] [state=on]
  *
- * In a value, % and two hexadecimal digits stand for a byte, such as a space. list, export, messages, parked and
+ * In a value, % and two hexadecimal digits stand for a byte, such as a space. list, export, messages, parked, tasks and
  * paths return one page. Append its first line to the command to get the next page, until the reply is empty. move
  * fails with ADDRESS_IN_USE while a node hosts the path, and for up to 12 s after the end of that node. So does
  * fork while any node uses the store, and so does copy.

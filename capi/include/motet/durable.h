@@ -91,7 +91,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(cons
  * reply comes to this actor as a post, and a MOTET_TYPE_POST_FAILED comes if it is refused, parked or discarded.
  *
  * target: the actor itself, a durable entity, or a durable actor or singleton that this node has spawned.
- * trace: MOTET_TRACE_SIZE bytes, or none.
+ * trace: MOTET_TRACE_SIZE bytes, or size 0 for the trace of the handler.
  *
  * Errors: NOT_FOUND (the target is none of these), INVALID (it cannot be stored), INCOMPATIBLE (the members
  * that run the target have another store, or none). Since 0.1.
@@ -121,6 +121,12 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_remind(const mote
 /* Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step,
                                                                                const char *name);
+
+/* Returns the time of the step, in nanoseconds since 1970 UTC, rounded down to milliseconds. Its first use reads
+ * motet_system_now(), and it then stays the same until the handler ends. Reminders and tasks count their delays from
+ * it. In a reminder, it is never before the time that was asked for. Outside a step, as in an actor that is not
+ * durable, it keeps moving. Returns INVALID for NULL. Since 0.1. */
+MOTET_API int64_t motet_step_now(const motet_ref_t *actor, int64_t step);
 
 /* Returns the id of the post or reminder that the step handles; an empty text for any other message. The id has at most
  * 36 digits, letters and hyphens, and is the same in each attempt. No other message ever has it, not even after a

@@ -53,6 +53,7 @@ typedef int32_t (*motet_method_fn)(motet_context_t *context, motet_value_t *self
  *   say(text: text, to: optional text) -> i64   a method. Without the arrow, it has no result
  *   statement(count: i32 = 10) -> stream of Line
  *   record Line(text: text, at: time)           the name begins with a capital letter
+ *   index unique lower(email)                   an index, also of rows: index lines: at (docs/rows.md)
  *   was rooms                                   a former name of the class
  *   receive                                     gets all other messages and signals; see motet_context_message()
  *
@@ -66,25 +67,25 @@ typedef struct motet_member {
 
 /* Declares a class, so that this system can call its methods, and compares them with those of other nodes.
  *
- *   members  ends with {NULL, NULL}, and is copied. A program that only calls lists what it uses, without functions
- *   state    for motet_context_state()
- *   out      receives props that run the class, for motet_system_host() or motet_system_spawn(). They are durable if
- *            the class has fields or rows. Free them with motet_props_free(). NULL if the program only calls
+ *   members    ends with {NULL, NULL}, and is copied. A program that only calls lists what it uses, without functions
+ *   user_data  for motet_context_user_data()
+ *   out        receives props that run the class, for motet_system_host() or motet_system_spawn(). They are durable if
+ *              the class has fields or rows. Free them with motet_props_free(). NULL if the program only calls
  *
  * Errors: INVALID (with the member, and what is accepted there), ALREADY_EXISTS (a member was declared differently
  * before), INCOMPATIBLE (docs/contracts.md), CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members,
-                           MOTET_NULLABLE void *state, MOTET_OWNED MOTET_NULLABLE motet_props_t **out);
+                           MOTET_NULLABLE void *user_data, MOTET_OWNED MOTET_NULLABLE motet_props_t **out);
 
 /* ---- In a method
  *
  * These functions return MOTET_OK or a code, unless they say otherwise. Outside of a class, they return INVALID_STATE,
  * NULL, 0 or "". motet/durable.h, motet/rows.h and motet/task.h cancel reminders and tasks, and delete rows. */
 
-/* Returns the state of motet_system_declare_class(), which is valid as long as the program keeps it. All entities of
- * the class share it, also on several threads, and it is neither stored nor rolled back. Since 0.1. */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE void *motet_context_state(const motet_context_t *context);
+/* Returns the user_data of motet_system_declare_class(), which is valid as long as the program keeps it. All entities
+ * of the class share it, also on several threads, and it is neither stored nor rolled back. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE void *motet_context_user_data(const motet_context_t *context);
 
 /* Returns memory for what one function of a call leaves to the next. It is zeroed at first, and stays valid until the
  * call has ended. Returns NULL if the size is more than it was at first. Since 0.1. */
@@ -97,12 +98,20 @@ MOTET_API MOTET_BORROWED const char *motet_context_key(const motet_context_t *co
  * id, so it serves as an idempotency key for another service. It is valid until the call has ended. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_context_task_id(const motet_context_t *context);
 
+/* Returns the time in nanoseconds since 1970 UTC, on the clock that reminders use. It is fixed within a step; see
+ * motet_step_now(). Since 0.1. */
+MOTET_API int64_t motet_context_now(const motet_context_t *context);
+
 /* Returns the number of this attempt of a task, post or reminder, from 1; 0 for any other call. Since 0.1. */
 MOTET_API int32_t motet_context_attempt(const motet_context_t *context);
 
 /* Returns REFUSAL, which the method returns to say no. Its step is undone, and its caller gets the name of the refusal,
  * such as "NoFunds", and the text, which is formatted as by printf(). Since 0.1. */
 MOTET_API int32_t motet_context_refuse(motet_context_t *context, const char *refusal, const char *format, ...);
+
+/* Returns the refusal "RetryAfter", which the method of a task returns to run again after a time, as a provider's
+ * Retry-After asks. That costs no attempt, so only the timeout of the task limits it. Since 0.1. */
+MOTET_API int32_t motet_context_retry_after(motet_context_t *context, int64_t delay_ms);
 
 /* Returns the text of a refusal with this name, which is valid as long as the error. Returns NULL for any other error,
  * and for none. Since 0.1. */
@@ -185,8 +194,9 @@ MOTET_API int32_t motet_request_target(motet_request_t *request, const motet_ref
  *                wait             for the result, which is the default; until the call is stored; or none
  *                traceparent      a W3C header; by default, the trace of the running handler
  *   for a task   timeout          from now until it fails, also if it has not begun; by default none
- *                attempts         how often its method may fail; by default the property durable.attempts
+ *                attempts         how often its method may fail; by default 50, which take about 21 hours
  *                delay            before its first attempt
+ *                group            such as a tenant; the groups of a kind take turns. By default, its entity
  *                retry-of         the id of a task that has failed, which this one keeps
  *
  * Returns MOTET_OK, INVALID, or INVALID_STATE if it was used. Since 0.1. */

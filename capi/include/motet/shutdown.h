@@ -25,7 +25,7 @@
  *   service-requests-done          5 s   for the program: finish the accepted work
  *   service-stop                   5 s
  *   before-cluster-shutdown        5 s
- *   partitions-shutdown            10 s
+ *   tasks-done                     30 s  the running tasks of entities end; the time is actor.grace-period
  *   cluster-leave                  5 s   the node leaves the cluster
  *   cluster-exiting                10 s  the node waits until the other members know this
  *   calls-done                     30 s  the asks and streams under way end; the time is actor.grace-period

@@ -40,7 +40,7 @@ typedef int32_t motet_type_t;
 /* Starts a system. config: its settings, which are copied; NULL: all defaults. The system listens on its port unless
  * remote.enabled is off. If cluster.seed-nodes is set, it begins to join the cluster. Free it with motet_system_free().
  *
- * Errors: BAD_VALUE, BAD_ADDRESS, ADDRESS_IN_USE, TRANSPORT, NO_THREAD, NO_MEMORY, IO, UNKNOWN_KEY (a property in
+ * Errors: BAD_VALUE, BAD_ADDRESS, ADDRESS_IN_USE, TRANSPORT, NO_THREAD, NO_MEMORY, IO, UNKNOWN_SETTING (a property in
  * actor.deployment), INVALID_STATE (cluster.seed-nodes in untrusted mode without keys). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_start(MOTET_NULLABLE const motet_config_t *config,
@@ -92,6 +92,10 @@ MOTET_API int64_t motet_system_address(const motet_system_t *system, char *buffe
 /* Returns the uid of this instance of the node, which is also its uid as a member. It changes when the node joins its
  * cluster again (docs/cluster.md). 0: the system is closed. Since 0.1. */
 MOTET_API uint64_t motet_system_uid(const motet_system_t *system);
+
+/* Returns the time on the clock that reminders use, in nanoseconds since 1970 UTC: that of the machine, or that of a
+ * test kit. Returns CLOSED if the system is closed. A method uses motet_context_now() instead. Since 0.1. */
+MOTET_API int64_t motet_system_now(const motet_system_t *system);
 
 /* Returns the number of a message type. If the name is new, it gets a number now. The number is positive, and the same
  * in all systems of the process.

@@ -56,6 +56,24 @@ MOTET_API MOTET_OWNED motet_testkit_t *motet_testkit_new(uint64_t seed);
 /* Frees a test kit. Systems that are not closed end as with motet_testkit_crash(). Since 0.1. */
 MOTET_API void motet_testkit_free(MOTET_TAKES MOTET_NULLABLE motet_testkit_t *kit);
 
+/* Sets the date at which the kit starts, in milliseconds since 1970 UTC. The default is 2023-11-14 22:13:20 UTC.
+ * Errors: BAD_VALUE (not in the years 1971 to 2199), INVALID_STATE (a system has started). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_testkit_start_at(motet_testkit_t *kit, int64_t time_ms);
+
+/* Keeps the store in a new SQLite file instead of in memory, so that the test can query it with any driver. The kit
+ * never waits for a lock, so its commits fail while the test has an open transaction that writes. Errors:
+ * ALREADY_EXISTS (the file has a store), INCOMPATIBLE (it has another database), BAD_VALUE, IO, INVALID_STATE (a system
+ * has started). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_testkit_store_in(motet_testkit_t *kit, const char *file);
+
+/* In a wait of over a minute, a kit jumps over the time in which its nodes would only exchange heartbeats. With
+ * skips = 0 it simulates all of them. Since 0.1. */
+MOTET_API void motet_testkit_skip_idle(motet_testkit_t *kit, int32_t skips);
+
+/* Returns what keeps the kit from skipping time at present, for the error of a test that has run out of time. Valid
+ * until the next call. Since 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_testkit_activity(motet_testkit_t *kit);
+
 /* Starts a system in a test kit, as motet_system_start() does. Free it with motet_system_free().
  *
  * node: a number from 1 to 255, or 0 for the lowest free one. With remoting, the address of the system is
@@ -81,12 +99,12 @@ MOTET_API int64_t motet_testkit_run(motet_testkit_t *kit, int64_t most);
  */
 MOTET_API int32_t motet_testkit_advance(motet_testkit_t *kit, int64_t duration_ns);
 
-/* Passes time until the next timer is due, but does not run it. For event loops that run in simulated time. most_ns:
- * the longest time. Returns how much time has passed, in nanoseconds; or INVALID, as motet_testkit_advance(). Since
- * 0.1. */
+/* Passes time until the next timer is due or an idle time ends, but runs nothing. For event loops that run in simulated
+ * time. most_ns: the longest time. Returns how much time has passed, in nanoseconds; or INVALID, as
+ * motet_testkit_advance(). Since 0.1. */
 MOTET_API int64_t motet_testkit_skip(motet_testkit_t *kit, int64_t most_ns);
 
-/* Returns the time that has passed in a test kit, in nanoseconds. Since 0.1. */
+/* Returns the time that has passed in a test kit, also skipped time, in nanoseconds. Since 0.1. */
 MOTET_API int64_t motet_testkit_now(const motet_testkit_t *kit);
 
 /* A condition of a test. Returns 0 while it does not hold. */

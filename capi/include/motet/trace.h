@@ -96,11 +96,19 @@ MOTET_API int64_t motet_trace_format(const uint8_t *trace, size_t trace_size, ch
  * MOTET_TRACE_SIZE; INVALID; or MALFORMED: then start a new trace. Since 0.1. */
 MOTET_API int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capacity);
 
-/* Makes a context of this system from the values of a traceparent and a baggage header, without a new span. Either can
- * be empty. What is malformed or exceeds the limits of baggage is left out. out gets MOTET_TRACE_SIZE bytes, or none if
- * nothing is left; free it with motet_bytes_free(). Errors: INVALID, CLOSED, FORKED. Since 0.1. */
+/* Reads the value for the tracestate header of a context of this system; free out with motet_bytes_free(). The
+ * parameters and errors are those of motet_trace_baggage_header(). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_state(motet_system_t *system,
+                                                                      MOTET_NULLABLE const uint8_t *trace,
+                                                                      size_t trace_size,
+                                                                      MOTET_OWNED motet_bytes_t **out);
+
+/* Makes a context of this system from the values of the headers traceparent, tracestate and baggage, without a new
+ * span. Each can be empty. What is malformed or exceeds the limits is left out, and so is the tracestate of a trace
+ * that is not sampled. out gets MOTET_TRACE_SIZE bytes, or none if nothing is left; free it with motet_bytes_free().
+ * Errors: INVALID, CLOSED, FORKED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent,
-                                                                       const char *baggage,
+                                                                       const char *tracestate, const char *baggage,
                                                                        MOTET_OWNED motet_bytes_t **out);
 
 #ifdef __cplusplus

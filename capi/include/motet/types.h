@@ -572,10 +572,12 @@
 /* Follows a durable entity. Open a stream with it, which has the appended rows, the latest state, or the progress of a
  * task. The stream continues when the entity moves.
  *
- *   what   text: the name of a list of rows, or state, or progress. The host must list it in durable.followed
- *   after  integer: for rows, the number of the last one that the caller has. 0: all that exist; -20: the last 20
- *          numbers, and all later ones
- *   task   text: for progress, the name of the task
+ *   what    text: the name of a list of rows, or state, or progress. The host must list it in durable.followed
+ *   after   integer: for rows, the number of the last one that the caller has. 0: all that exist; -20: the last 20
+ *           numbers, and all later ones
+ *   task    text: for progress, the name of the task
+ *   reader  text: the schema with which the program reads an item, so that the stream fails at a renamed field. Empty:
+ *           the declared one, if there is any
  */
 #define MOTET_TYPE_FOLLOW 87
 

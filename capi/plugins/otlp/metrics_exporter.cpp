@@ -69,7 +69,10 @@ std::string request_json(const Node &node, const std::vector<Metric> &metrics, s
     const Nanos now = std::max(node.system().clock().now().wall, node.started());
     json request;
     json &resource = request["resourceMetrics"][0];
-    for (const Attribute &attribute : node.resource()) {
+    // Prometheus makes the label job from the service, and the alerts compare the nodes of one job.
+    std::vector<Attribute> attributes = node.resource();
+    std::ranges::find(attributes, "service.name", &Attribute::first)->second = node.system().name();
+    for (const Attribute &attribute : attributes) {
         const auto &[key, value] = attribute;
         const int64_t *const number = std::get_if<int64_t>(&value);
         resource["resource"]["attributes"].push_back(number ? attribute_json(key, *number)

@@ -8,7 +8,9 @@
 
 #include "capi/plugins/otlp/metrics_exporter.h"
 #include "capi/plugins/otlp/sender.h"
+#include "core/base/config/otel_variables.h"
 #include "core/base/text.h"
+#include "core/base/trace/baggage.h"
 #include "core/base/trace/exporter.h"
 
 namespace motet::otlp {
@@ -38,6 +40,14 @@ std::string read_settings(const Config &config, SenderSettings &settings) {
                " does not begin with http:// or https://, as http://127.0.0.1:4318 does";
     }
     settings.endpoint = base.substr(0, base.find_last_not_of('/') + 1) + settings.signal.path;
+    // The headers of the environment can be secrets, so they go only to its endpoint.
+    if (const std::string url = otlp_url(settings.signal.name, settings.signal.path);
+        !url.empty() && !config.is_set("otlp.endpoint")) {
+        settings.endpoint = url;
+        for (const auto &[name, value] : keys_and_values(otlp_variable(settings.signal.name, "HEADERS"))) {
+            settings.headers.push_back(printable(name + ": " + value));
+        }
+    }
     settings.ca_file = config.text("otlp.ca-file");
     settings.timeout = std::chrono::milliseconds(config.duration("otlp.timeout") / kMillisecond);
     if (!settings.ca_file.empty() && access(settings.ca_file.c_str(), R_OK) != 0) {

@@ -84,7 +84,7 @@ Outcome Sender::read_success(size_t &lost) const {
     }
     lost = refused;
     const json why = partial.value("errorMessage", json(""));
-    return {MOTET_E_REFUSED,
+    return {MOTET_E_PEER_REFUSED,
             collector() + "refuses " + count + " of them: " + (why.is_string() ? why.get<std::string>() : why.dump())};
 }
 
@@ -150,8 +150,9 @@ Outcome Sender::post(const char *request, size_t size, Clock::time_point deadlin
         curl_easy_getinfo(curl, CURLINFO_RETRY_AFTER, &seconds);
         again = std::chrono::seconds(seconds);
     }
-    return status / 100 == 2 ? Outcome{}
-                             : Outcome{MOTET_E_REFUSED, where + "refuses them: HTTP status " + std::to_string(status)};
+    return status / 100 == 2
+               ? Outcome{}
+               : Outcome{MOTET_E_PEER_REFUSED, where + "refuses them: HTTP status " + std::to_string(status)};
 }
 
 }  // namespace motet::otlp

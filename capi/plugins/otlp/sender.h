@@ -28,9 +28,10 @@ struct Outcome {
 struct Signal {
     const char *path;      // what OTLP appends to the URL of the collector
     const char *rejected;  // the field in which a collector counts what it has refused
+    const char *name;      // in the variables of OpenTelemetry
 };
-constexpr Signal kSpans = {"/v1/traces", "rejectedSpans"};
-constexpr Signal kMetrics = {"/v1/metrics", "rejectedDataPoints"};
+constexpr Signal kSpans = {"/v1/traces", "rejectedSpans", "TRACES"};
+constexpr Signal kMetrics = {"/v1/metrics", "rejectedDataPoints", "METRICS"};
 
 struct SenderSettings {
     Signal signal = kSpans;

@@ -24,9 +24,9 @@ inline bool uses_member_table(const Config &config) {
     return allows_cluster(config) && !url.empty() && url != kMemoryUrl;
 }
 
-// Whether the node may join the other programs that use its store, when it hosts or calls durable entities. That is the
-// default, because two clusters cannot share a store. A node with a fixed port or with keys is meant to be found in
-// another way, and a store on another machine would need both a reachable address and keys.
+// Whether the node may join the other programs that use its store, when it hosts or calls durable entities, or serves
+// tasks. That is the default, because two clusters cannot share a store. A node with a fixed port or with keys is meant
+// to be found in another way, and a store on another machine would need both a reachable address and keys.
 inline bool has_cluster_of_store(const Config &config) {
     return allows_cluster(config) && !is_cluster_client(config) && !config.is_set("cluster.url") &&
            config.list("cluster.seed-nodes").empty() && config.text("cluster.discovery.method") == "none" &&

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/config/key.h"
+#include "core/base/config/otel_variables.h"
 #include "core/base/config/value.h"
 #include "core/base/text.h"
 
@@ -29,7 +30,7 @@ Result<Found> find(std::string_view key) {
     const Setting *setting = parts ? find_setting(*parts) : nullptr;
     if (setting == nullptr) {
         const std::optional<std::string_view> nearest = nearest_key(key);
-        return Status(Code::UNKNOWN_KEY,
+        return Status(Code::UNKNOWN_SETTING,
                       "unknown key " + quoted(key) + "; " +
                           (nearest ? "did you mean " + quoted(*nearest) + "?" : kWhereKeysAreListed));
     }
@@ -106,7 +107,7 @@ std::string Config::standard(const Setting &setting) const {
             return is_store ? url->second : "3s";
         }
     }
-    return std::string(setting.standard);
+    return std::string(wants_spans_ && setting.key == "trace.export" ? "otlp" : setting.standard);
 }
 
 std::string Config::value(const Setting &setting, std::string_view name) const {
@@ -217,7 +218,7 @@ static void read_environment(Config &config, const auto &use) {
         const std::string key = key_of(text.substr(kPrefix.size(), equals - kPrefix.size()));
         const Status status = config.set(key, text.substr(std::min(equals + 1, text.size())));
         std::string error = status.message();
-        if (status.code() == Code::UNKNOWN_KEY) {
+        if (status.code() == Code::UNKNOWN_SETTING) {
             const std::optional<std::string_view> nearest = nearest_key(key);
             error = "unknown key \"" + key + "\"; " +
                     (nearest ? "did you mean " + variable_of(*nearest) + "?" : kWhereKeysAreListed);
@@ -243,8 +244,9 @@ Status Config::load_environment() {
 }
 
 void Config::adopt_environment() {
+    wants_spans_ = environment_wants_spans();
     read_environment(*this, [this](const std::string &key, const Status &status) {
-        if (status.code() == Code::UNKNOWN_KEY) {
+        if (status.code() == Code::UNKNOWN_SETTING) {
             unknown_variables_.push_back(printable(status.message()));
         } else {
             adopted_[find(key).value().key].error = status.ok() ? "" : status.message();
@@ -255,6 +257,7 @@ void Config::adopt_environment() {
 Config Config::without_environment() const {
     Config own = *this;
     own.unknown_variables_.clear();
+    own.wants_spans_ = false;
     for (const auto &[key, adopted] : std::exchange(own.adopted_, {})) {
         own.values_.erase(key);
         if (adopted.of_file) {

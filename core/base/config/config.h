@@ -16,25 +16,26 @@ namespace motet {
 
 class Config {
   public:
-    // Errors: UNKNOWN_KEY with a similar key, if any, or BAD_VALUE with the accepted values. An error changes nothing.
+    // Errors: UNKNOWN_SETTING with a similar key, if any, or BAD_VALUE with the accepted values. An error changes
+    // nothing.
     Status set(std::string_view key, std::string_view value);
 
-    // Returns the value as text, or the one that applies if it is not set. Errors: UNKNOWN_KEY.
+    // Returns the value as text, or the one that applies if it is not set. Errors: UNKNOWN_SETTING.
     Result<std::string> get(std::string_view key) const;
 
     // Returns whether a key without a name of the user has a value of its own.
     bool is_set(std::string_view key) const { return values_.contains(key); }
 
     // Reads a TOML file. Its values replace the present ones, except those of adopt_environment(). Tables form keys
-    // with dots, and arrays form lists. Errors: IO, TOO_LARGE, MALFORMED, UNKNOWN_KEY or BAD_VALUE, with the line. An
-    // error changes nothing.
+    // with dots, and arrays form lists. Errors: IO, TOO_LARGE, MALFORMED, UNKNOWN_SETTING or BAD_VALUE, with the line.
+    // An error changes nothing.
     Status load_file(const std::string &path);
 
     // Does the same for the text of such a file. where: a prefix for the line in errors.
     Status load(std::string_view toml, const std::string &where);
 
-    // Reads the environment: MOTET_CLUSTER__SEED_NODES sets cluster.seed-nodes. Errors: UNKNOWN_KEY or BAD_VALUE, with
-    // the variable. An error changes nothing.
+    // Reads the environment: MOTET_CLUSTER__SEED_NODES sets cluster.seed-nodes. Errors: UNKNOWN_SETTING or BAD_VALUE,
+    // with the variable. An error changes nothing.
     Status load_environment();
 
     // Reads the environment although the program has not asked for that. So the program's own values win, and a
@@ -82,6 +83,7 @@ class Config {
     };
     std::map<std::string, Adopted, std::less<>> adopted_;  // by key
     std::vector<std::string> unknown_variables_;
+    bool wants_spans_ = false;  // see environment_wants_spans()
     std::vector<std::string> schemas_;
 };
 

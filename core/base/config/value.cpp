@@ -6,6 +6,7 @@
 #include <set>
 
 #include "core/base/host.h"
+#include "core/base/text.h"
 
 namespace motet {
 namespace {
@@ -39,8 +40,6 @@ template <size_t kCount> std::optional<int64_t> parse_with_unit(std::string_view
     }
     return static_cast<int64_t>(std::llround(*number * unit->factor));
 }
-
-bool is_letter_or_digit(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9'); }
 
 // Returns whether a text has only letters, digits and the characters of more, and begins with a letter or digit.
 bool is_word(std::string_view text, std::string_view more) {

@@ -53,6 +53,41 @@ std::string checked_member(std::string_view member) {
     return result;
 }
 
+std::string percent_decoded(std::string_view text) {
+    std::string decoded;
+    while (!text.empty()) {
+        uint8_t byte = 0;
+        const bool is_escape = text.size() >= 3 && text[0] == '%' &&
+                               std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr == text.data() + 3;
+        decoded += is_escape ? static_cast<char>(byte) : text[0];
+        text.remove_prefix(is_escape ? 3 : 1);
+    }
+    return decoded;
+}
+
+constexpr std::string_view kTracestateKey = "$tracestate";
+
+bool is_tracestate(std::string_view member) { return key_of_member(member) == kTracestateKey; }
+
+// W3C asks that 512 bytes are passed on, and that a longer header loses whole entries from its end.
+std::string fitting_tracestate(std::string_view header) {
+    constexpr size_t kMaxSize = 512;
+    std::string fitting;
+    for (const std::string_view part : baggage_parts(header, ',')) {
+        const std::string_view entry = without_blanks(part);
+        const size_t key = key_of_member(entry).size();
+        if (key == 0 || key + 1 >= entry.size() ||
+            std::ranges::any_of(entry, [](char c) { return c < ' ' || c > '~'; })) {
+            continue;
+        }
+        if (fitting.size() + (fitting.empty() ? 0 : 1) + entry.size() > kMaxSize) {
+            break;
+        }
+        fitting.append(fitting.empty() ? "" : ",").append(entry);
+    }
+    return fitting;
+}
+
 Status too_much_baggage(const std::string &found) {
     return {Code::TOO_LARGE, "baggage: " + found + "; at most " + std::to_string(kMaxBaggageMembers) + " members and " +
                                  std::to_string(kMaxBaggageSize) + " bytes are accepted"};
@@ -73,7 +108,7 @@ Result<std::string> merge_baggage(std::string_view baggage, std::string_view hea
         }
         std::erase_if(members, [&](const std::string &old) { return key_of_member(old) == key_of_member(member); });
         members.push_back(std::move(member));
-        if (members.size() > kMaxBaggageMembers) {
+        if (members.size() > kMaxBaggageMembers + (std::ranges::any_of(members, is_tracestate) ? 1 : 0)) {
             return too_much_baggage("it would have " + std::to_string(members.size()) + " members or more");
         }
     }
@@ -117,21 +152,39 @@ Result<std::string> baggage_member(std::string_view key, std::string_view value)
 }
 
 std::string baggage_value(std::string_view baggage, std::string_view key) {
-    std::string value;
     for (const std::string_view member : baggage_parts(baggage, ',')) {
-        if (key_of_member(member) != key) {
-            continue;
-        }
-        std::string_view rest = member.substr(0, member.find(';')).substr(key.size() + 1);
-        while (!rest.empty()) {
-            uint8_t byte = 0;
-            const bool is_escape = rest.size() >= 3 && rest[0] == '%' &&
-                                   std::from_chars(rest.data() + 1, rest.data() + 3, byte, 16).ptr == rest.data() + 3;
-            value += is_escape ? static_cast<char>(byte) : rest[0];
-            rest.remove_prefix(is_escape ? 3 : 1);
+        if (key_of_member(member) == key) {
+            return percent_decoded(member.substr(0, member.find(';')).substr(key.size() + 1));
         }
     }
-    return value;
+    return {};
+}
+
+std::string tracestate_member(std::string_view tracestate) {
+    const std::string fitting = fitting_tracestate(tracestate);
+    return fitting.empty() ? fitting : std::move(baggage_member(kTracestateKey, fitting).value());
+}
+
+// A peer can have written the member, so it is checked again.
+std::string tracestate_in(std::string_view baggage) {
+    return fitting_tracestate(baggage_value(baggage, kTracestateKey));
+}
+
+std::string without_tracestate(std::string_view baggage) {
+    std::vector<std::string_view> members = baggage_parts(baggage, ',');
+    std::erase_if(members, is_tracestate);
+    return joined(members, ",");
+}
+
+std::vector<std::pair<std::string, std::string>> keys_and_values(std::string_view list) {
+    std::vector<std::pair<std::string, std::string>> pairs;
+    for (const std::string_view member : baggage_parts(list, ',')) {
+        const std::string_view key = key_of_member(member);
+        if (key.size() < member.size() && !without_blanks(key).empty()) {
+            pairs.emplace_back(without_blanks(key), percent_decoded(without_blanks(member.substr(key.size() + 1))));
+        }
+    }
+    return pairs;
 }
 
 }  // namespace motet

@@ -1,10 +1,14 @@
 // Baggage is a list of keys and values that travels with a trace. The engine keeps it in the form of its header,
 // without spaces: "user=ada,plan=gold;ttl=60".
-// Source: W3C Baggage.
+//
+// The header tracestate must travel the same ways, so it is one more member, which programs do not see as baggage.
+// Source: W3C Baggage, W3C Trace Context.
 #pragma once
 
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "core/base/status.h"
 
@@ -26,5 +30,17 @@ Result<std::string> baggage_member(std::string_view key, std::string_view value)
 
 // Returns the decoded value of a key, without its properties; empty if there is none.
 std::string baggage_value(std::string_view baggage, std::string_view key);
+
+// Returns the member for the value of a tracestate header; empty if nothing of it is valid. Entries beyond 512 bytes
+// are left out.
+std::string tracestate_member(std::string_view tracestate);
+
+// Return the value of that header, and the baggage without it.
+std::string tracestate_in(std::string_view baggage);
+std::string without_tracestate(std::string_view baggage);
+
+// Splits "key=value,key=value" as the variables of OpenTelemetry have it. It removes blanks, decodes the percent signs
+// of values, and leaves out what has no key.
+std::vector<std::pair<std::string, std::string>> keys_and_values(std::string_view list);
 
 }  // namespace motet

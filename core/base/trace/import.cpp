@@ -10,9 +10,13 @@ namespace motet {
 
 static constexpr uint64_t kCarrierId = UINT64_MAX;
 
-TraceContext import_context(BaggageTable &table, std::string_view traceparent, std::string_view baggage) {
+TraceContext import_context(BaggageTable &table, std::string_view traceparent, std::string_view tracestate,
+                            std::string_view baggage) {
     TraceContext context = TraceContext::from_traceparent(traceparent).value_or(TraceContext());
-    const std::string members = fitting_baggage(baggage);
+    std::string members = without_tracestate(fitting_baggage(baggage));
+    if (context.sampled() && !tracestate.empty()) {
+        members = fitting_baggage(tracestate_member(tracestate) + "," + members);
+    }
     if (context.none() && !members.empty()) {
         context = {kCarrierId, stable_hash(members), kCarrierId, 0};  // equal baggage shares its entry in the table
     }

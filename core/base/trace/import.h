@@ -10,8 +10,10 @@
 
 namespace motet {
 
-// Leaves out what is malformed or exceeds the limits. Returns an empty context if nothing is left.
-TraceContext import_context(BaggageTable &table, std::string_view traceparent, std::string_view baggage);
+// Leaves out what is malformed or exceeds the limits. Returns an empty context if nothing is left. Only a sampled trace
+// keeps its tracestate, because each message of the others would pay for it in vain.
+TraceContext import_context(BaggageTable &table, std::string_view traceparent, std::string_view tracestate,
+                            std::string_view baggage);
 
 // Returns whether a context only carries baggage. No span may have it as its parent.
 bool is_baggage_carrier(const TraceContext &context);

@@ -28,7 +28,12 @@ void put_span(std::string &out, const Span &span) {
     if (span.parent != 0) {
         out += "\",\"parentSpanId\":\"" + span_id_hex(span.parent);
     }
-    out += "\",\"flags\":" + std::to_string(span.context.flags & TraceContext::kKnownFlags) + ",\"name\":";
+    out += "\",\"flags\":" + std::to_string(span.context.flags & TraceContext::kKnownFlags);
+    if (!span.state.empty()) {
+        out += ",\"traceState\":";
+        put_json_text(out, span.state);
+    }
+    out += ",\"name\":";
     put_json_text(out, span.name);
     out += ",\"kind\":" + std::to_string(static_cast<int>(span.kind));
     out += ",\"startTimeUnixNano\":\"" + std::to_string(span.start.wall);
@@ -39,7 +44,7 @@ void put_span(std::string &out, const Span &span) {
                span_id_hex(span.link.span) + "\"}]";
     }
     out += ",\"status\":{";
-    if (span.code != Code::OK) {
+    if (span.has_failed()) {
         out += "\"code\":2,\"message\":";
         put_json_text(out, std::string(code_name(span.code)) + (span.message.empty() ? "" : ": ") + span.message);
     }

@@ -1,9 +1,12 @@
 #include "core/base/trace/recorder.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 
 #include "core/base/assertion.h"
+#include "core/base/text.h"
+#include "core/base/trace/baggage.h"
 
 namespace motet {
 namespace {
@@ -14,6 +17,26 @@ constexpr uint64_t kRandomBits = uint64_t{1} << 56;
 // different ratios, all of them sample the traces of the lowest ratio.
 uint64_t rejection_threshold(double ratio) {
     return static_cast<uint64_t>(std::llround((1.0 - std::clamp(ratio, 0.0, 1.0)) * static_cast<double>(kRandomBits)));
+}
+
+// In a tracestate, the threshold has 14 hexadecimal digits, without the zeros at its end: "ot=th:fd70a".
+constexpr size_t kThresholdDigits = 14;
+
+std::string tracestate_of_threshold(uint64_t threshold) {
+    const std::string digits = hex(threshold, kThresholdDigits);
+    return "ot=th:" + digits.substr(0, digits.find_last_not_of('0') + 1);
+}
+
+uint64_t threshold_in(std::string_view tracestate) {
+    uint64_t threshold = 0;
+    for (const auto &[key, value] : keys_and_values(tracestate)) {
+        if (const size_t at = (";" + value).find(";th:"); key == "ot" && at != std::string::npos) {
+            std::string digits = value.substr(at + 3, value.find(';', at) - at - 3);
+            digits.resize(kThresholdDigits, '0');
+            std::from_chars(digits.data(), digits.data() + digits.size(), threshold, 16);
+        }
+    }
+    return threshold;
 }
 
 // A context has no field for its depth. So the lowest 20 bits of a span id hold a mark and the depth, and every
@@ -46,6 +69,9 @@ TraceContext SpanRecorder::root() {
     TraceContext context = TraceContext::root(generator, false);
     if (context.trace_low % kRandomBits >= threshold_) {
         context.flags |= TraceContext::kSampled;
+        if (threshold_ > 0) {
+            context = baggage_.receive(context, tracestate_member(tracestate_of_threshold(threshold_)));
+        }
     }
     return with_depth(context, 0);
 }
@@ -58,18 +84,42 @@ TraceContext SpanRecorder::below(const TraceContext &parent) {
     return with_depth(parent.child(generator), depth_of(parent));
 }
 
-std::unique_ptr<Span> SpanRecorder::start(std::string_view name, SpanKind kind, const TraceContext &parent, Now now) {
-    return std::make_unique<Span>(name, kind, parent.none() ? root() : below(parent), parent.span, now);
+std::unique_ptr<Span> SpanRecorder::make(std::string_view name, SpanKind kind, const TraceContext &own, uint64_t parent,
+                                         Now now) {
+    auto span = std::make_unique<Span>(name, kind, own, parent, now);
+    if (records(own)) {
+        span->state = tracestate_in(baggage_.get(own));
+    }
+    return span;
 }
 
-std::unique_ptr<Span> SpanRecorder::start_handler(std::string_view name, const TraceContext &message, Now now) {
+std::unique_ptr<Span> SpanRecorder::start(std::string_view name, SpanKind kind, const TraceContext &parent, Now now) {
+    return make(name, kind, parent.none() ? root() : below(parent), parent.span, now);
+}
+
+std::unique_ptr<Span> SpanRecorder::start_handler(std::string_view name, SpanKind kind, const TraceContext &message,
+                                                  Now now) {
     MOTET_ASSERT(records(message));
     if (const uint64_t depth = depth_of(message) + 1; depth <= kMaxDepth) {
-        return std::make_unique<Span>(name, SpanKind::consumer, with_depth(below(message), depth), message.span, now);
+        return make(name, kind, with_depth(below(message), depth), message.span, now);
     }
-    std::unique_ptr<Span> first = start(name, SpanKind::consumer, {}, now);
+    std::unique_ptr<Span> first = start(name, kind, {}, now);
     first->link = message;
-    first->context = baggage_.receive(first->context, baggage_.get(message));
+    first->context = baggage_.receive(first->context, without_tracestate(baggage_.get(message)));
+    return first;
+}
+
+// The new id is above the threshold of the cause, or a collector that samples again would take the trace for invalid.
+std::unique_ptr<Span> SpanRecorder::start_later(std::string_view name, SpanKind kind, const TraceContext &cause,
+                                                Now now) {
+    MOTET_ASSERT(records(cause));
+    const std::string baggage = baggage_.get(cause);
+    const uint64_t threshold = threshold_in(tracestate_in(baggage));
+    Random generator = random();
+    TraceContext own = with_depth(TraceContext::root(generator, true), 0);
+    own.trace_low = own.trace_low / kRandomBits * kRandomBits + threshold + own.trace_low % (kRandomBits - threshold);
+    std::unique_ptr<Span> first = make(name, kind, baggage_.receive(own, baggage), 0, now);
+    first->link = cause;
     return first;
 }
 
@@ -83,6 +133,9 @@ void SpanRecorder::finish(std::unique_ptr<Span> span, Now now, Code code, std::s
         return;
     }
     span->end(now, code, message);
+    if (span->has_failed()) {
+        span->set("error.type", std::string(code_name(code)));
+    }
     Span *mine = span.release();
     mine->next = head_.load(std::memory_order_relaxed);
     while (!head_.compare_exchange_weak(mine->next, mine, std::memory_order_release, std::memory_order_relaxed)) {

@@ -33,7 +33,8 @@ class SpanRecorder {
 
     bool is_on() const { return on_; }
 
-    // Returns the context of a new trace. Called when the user starts a trace, never for a message without one.
+    // Returns the context of a new trace. If only a share of them is sampled, its tracestate says which, so that a
+    // collector can count those that it does not get.
     TraceContext root();
 
     // Returns the context of a span below parent. If nothing is recorded, returns parent itself, so that no trace
@@ -45,7 +46,11 @@ class SpanRecorder {
 
     // Starts the span of a handler. Beyond kMaxDepth, it starts a new trace, with a link to its cause, and its baggage.
     // REQUIRES: records(message).
-    std::unique_ptr<Span> start_handler(std::string_view name, const TraceContext &message, Now now);
+    std::unique_ptr<Span> start_handler(std::string_view name, SpanKind kind, const TraceContext &message, Now now);
+
+    // Starts a new trace for work that runs long after its cause, with a link to that. It is sampled as its cause was.
+    // REQUIRES: records(cause).
+    std::unique_ptr<Span> start_later(std::string_view name, SpanKind kind, const TraceContext &cause, Now now);
 
     // Ends a span and queues it, unless it is not recorded. If the queue is full, the span is counted and dropped.
     void finish(std::unique_ptr<Span> span, Now now, Code code = Code::OK, std::string_view message = {});
@@ -63,6 +68,7 @@ class SpanRecorder {
 
   private:
     Random random();
+    std::unique_ptr<Span> make(std::string_view name, SpanKind kind, const TraceContext &own, uint64_t parent, Now now);
 
     const bool on_;
     const uint64_t threshold_;  // for the 56 random bits of a trace id; a trace below it is not sampled

@@ -44,9 +44,13 @@ struct Span {
         message = sentence.substr(0, kMaxText);
     }
 
+    // A refusal is the answer of a service that works, so it must not count in its error rate.
+    bool has_failed() const { return code != Code::OK && code != Code::REFUSAL; }
+
     TraceContext context;
     uint64_t parent;    // 0 for the first span of a trace
-    TraceContext link;  // the cause of a first span, in another trace; mostly none
+    TraceContext link;  // a cause that is in another trace, or that has sent stored work; mostly none
+    std::string state;  // the value of the header tracestate
     SpanKind kind;
     std::string name;
     Now start;

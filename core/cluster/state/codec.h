@@ -68,7 +68,7 @@ struct Join {
 
 struct Refusal {
     static constexpr PacketKind kKind = PacketKind::refusal;
-    Code code = Code::REFUSED;
+    Code code = Code::PEER_REFUSED;
     std::string reason;
 };
 

@@ -7,6 +7,7 @@
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/deferral.h"
 
 namespace motet::durable {
 
@@ -19,13 +20,13 @@ static const store::Receipt &confirmation() {
 }
 
 // Clients can take only half of the room, so that they cannot lock out the members.
-Status AwaitedReplies::check_room(const store::Post &post) {
+Status AwaitedReplies::check_room(const store::Receipt &receipt) {
     constexpr size_t kMaxOfId = 256;  // add() looks at each of them
-    if (const int64_t limit = kMaxAwaitedOfNode / (post.client != 0 ? 2 : 1); queue_.add_awaited(0) >= limit) {
+    if (const int64_t limit = kMaxAwaitedOfNode / (receipt.client != 0 ? 2 : 1); queue_.add_awaited(0) >= limit) {
         return {Code::QUEUE_FULL,
                 std::to_string(limit) + " posts already wait for their replies on its node; repeat it later"};
     }
-    if (waiters_.count({post.message.actor.key, post.once}) >= kMaxOfId) {
+    if (waiters_.count({receipt.actor.key, receipt.once}) >= kMaxOfId) {
         return {Code::QUEUE_FULL,
                 std::to_string(kMaxOfId) + " calls already wait for the post with this id; repeat it later"};
     }
@@ -64,7 +65,7 @@ std::vector<AwaitedReplies::Waiter> AwaitedReplies::take(std::pair<Waiters::iter
 
 void AwaitedReplies::answer(const store::Receipt &receipt) {
     for (const Waiter &each : take(waiters_.equal_range({receipt.actor.key, receipt.once}))) {
-        if (receipt.frees_id) {
+        if (receipt.frees_id && !is_deferral(decode_failure(view_of(receipt.data)))) {
             failed_[0].insert(each.ask->incarnation());
         }
         answer(each.wants_reply || receipt.frees_id ? receipt : confirmation(), *each.ask, *each.receiver, each.trace);

@@ -14,8 +14,8 @@ class AwaitedReplies {
   public:
     explicit AwaitedReplies(WriterQueue &queue) : queue_(queue) {}
 
-    // Returns QUEUE_FULL if there is no room for a further ask that waits for this post.
-    Status check_room(const store::Post &post);
+    // Returns QUEUE_FULL if there is no room for a further ask that waits for the post with this receipt.
+    Status check_room(const store::Receipt &receipt);
 
     // Notes the sender of a post. wants_reply: otherwise it gets a Posted.
     void add(const store::Receipt &receipt, const Envelope &post, Cell &receiver, bool wants_reply);

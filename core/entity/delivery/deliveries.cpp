@@ -93,7 +93,8 @@ void Deliveries::opened(DurableActor &actor) {
 }
 
 void Deliveries::closed(const DurableActor &actor) {
-    if (const Busy *busy = find_busy(actor.id.key); !busy || busy->stage != Busy::Stage::offered) {
+    Busy *busy = find_busy(actor.id.key);
+    if (!busy || busy->stage != Busy::Stage::offered) {
         return;
     }
     if (const std::optional<store::Message> first = actor.first_stored()) {
@@ -101,6 +102,7 @@ void Deliveries::closed(const DurableActor &actor) {
         const bool has_worked = actor.taken() > 0 || find_actor(actor.id.key)->open_step().last_step() > kOfHooks;
         give_back(*first, has_worked ? 0 : kFailedStartPause);
     } else {
+        busy->unstored.clear();  // a close has cut off their steps, which can still be stored
         release(actor.id.key);
     }
 }
@@ -111,6 +113,7 @@ void Deliveries::dropped(const std::string &key, const Step *failed, Nanos now) 
         return;
     }
     busy->needs_read = true;
+    busy->takes_unstored = false;
     if (!failed || !failed->error) {
         expected_[key] = {now + kPatience};
         set_expected(key, true);
@@ -124,8 +127,7 @@ void Deliveries::dropped(const std::string &key, const Step *failed, Nanos now) 
 }
 
 // The sender of an erased post is told by the operator, so it must not also learn that the post was parked.
-void Deliveries::edited(const std::string &key, Nanos now) {
-    std::erase_if(given_up_, [&](const store::Message &each) { return each.actor.key == key && !is_unstored(each); });
+void Deliveries::edited(const std::string &key, bool is_erased, Nanos now) {
     std::erase_if(attempts_, [&](const store::Attempt &each) {
         return each.then == store::Attempt::Then::parks && each.message.backlog == store::backlog_of(key);
     });
@@ -136,10 +138,13 @@ void Deliveries::edited(const std::string &key, Nanos now) {
         }
         release(key);
     }
+    std::erase_if(given_up_, [&](const store::Message &each) {
+        return each.actor.key == key && (is_erased || !is_unstored(each));
+    });
     expected_[key] = {now + kPatience};
     set_expected(key, true);
     has_unread_posts_ = true;
-    read_at(0);
+    set_backlog(key, 0);  // its messages may have waited for a state that this release can read
 }
 
 void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now) {
@@ -154,14 +159,20 @@ void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now)
     if (!busy) {
         return;
     }
-    if (step.error && busy->unstored) {  // its batch has stored it
-        busy->needs_read = true;
-        return release(actor.id.key);
+    if (step.handled && is_unstored(*step.handled) && !busy->unstored.empty()) {
+        MOTET_ASSERT(busy->unstored.front().message.origin == step.handled->origin);
+        busy->unstored.pop_front();
+        if (step.error) {  // its batch has stored it
+            busy->needs_read = true;
+            return release(actor.id.key);
+        }
     }
-    if (step.error && !step.parks) {  // its batch has set the time of the backlog
+    if (step.error && !step.parks && !step.awaits_release) {
         if (const Nanos pause = pause_after(step.handled->attempts); pause < kSoon * kMillisecond) {
             read_at(coarse(now.mono + pause));
         }
+    }
+    if (step.holds_up_key()) {  // its batch has set the time of the backlog
         return forget(actor.id.key);
     }
     if (step.handled) {
@@ -186,7 +197,8 @@ void Deliveries::add_load(PathLoad &load) const {
     load.bytes += bytes_ + kBytesOfBusyKey * (std::ssize(recent_) + std::ssize(held_));
     for (const auto &[key, busy] : recent_) {
         // Posts that are not stored yet do not count, or they could starve the stored ones.
-        const Wait wait = busy.unstored ? Wait::commit : wait_of(find_actor(key), busy.stage == Busy::Stage::offered);
+        const Wait wait =
+            !busy.unstored.empty() ? Wait::commit : wait_of(find_actor(key), busy.stage == Busy::Stage::offered);
         load.queued += wait == Wait::start ? kStartWeight : wait == Wait::turn ? 1 : 0;
     }
 }
@@ -226,6 +238,7 @@ store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const P
     read.most = last_.quota + 1;
     for (auto &[key, busy] : recent_) {
         busy.needs_read = true;
+        busy.takes_unstored = false;
         read.busy.push_back(key);
         last_.rows_in_memory += busy.rows;
     }
@@ -331,6 +344,7 @@ void Deliveries::begin(const std::string &key, Busy &busy) {
         busy.rows = std::min(busy.rows, 1);
     }
     const store::Message &first = busy.waiting.front();
+    busy.takes_unstored = busy.has_expected && !may_have_begun(first);  // or a caller's post could be blamed for it
     if (first.is_alone) {
         blame(first);
     } else if (first.starts > 0) {
@@ -451,8 +465,6 @@ void Deliveries::set_backlog(const std::string &key, Nanos pause) {
 void Deliveries::give_back(const store::Message &first, Nanos pause) {
     const std::string key = first.actor.key;
     if (is_unstored(first)) {
-        given_up_.push_back(first);
-        find_busy(key)->needs_read = true;
         return release(key);
     }
     attempts_.push_back({store::row_of(first), store::Attempt::Then::waits, first.attempts, first.error, first.starts});
@@ -476,6 +488,10 @@ void Deliveries::forget(const std::string &key) {
         busy = held_.extract(key);
     }
     MOTET_ASSERT(!busy.empty() && !find_busy(busy.key()));  // it was in exactly one of the two
+    for (Unstored &each : busy.mapped().unstored) {
+        given_up_.push_back(std::move(each.message));
+        busy.mapped().needs_read = true;
+    }
     bytes_ -= busy.mapped().bytes;
     MOTET_ASSERT(recent_.empty() && held_.empty() ? bytes_ == 0 : bytes_ >= 0);
     if (busy.mapped().needs_read) {
@@ -524,26 +540,49 @@ void Deliveries::end_waits(bool hides_posts, Nanos now) {
     }
 }
 
-bool Deliveries::is_idle(const std::string &key) const {
-    return !has_unread_posts_ && !has_changes() && !recent_.contains(key) && !held_.contains(key) &&
-           !system_.guardians().closing();
-}
-
-void Deliveries::deliver_unstored(store::Message message, store::Receipt receipt, Nanos now) {
-    MOTET_ASSERT(!find_busy(message.actor.key));  // no second delivery to a busy key
-    auto &[key, busy] = *recent_.try_emplace(message.actor.key).first;
-    busy.since = now;
-    busy.bytes = store::row_size(message);
-    bytes_ += busy.bytes;
-    busy.needs_read = false;
-    busy.unstored = std::make_unique<store::Receipt>(std::move(receipt));
-    busy.waiting.push_back(std::move(message));
-    offer(key, busy);
-}
-
-const store::Receipt *Deliveries::find_unstored(const std::string &key) {
+bool Deliveries::takes_unstored(const std::string &key) {
     const Busy *busy = find_busy(key);
-    return busy ? busy->unstored.get() : nullptr;
+    const bool has_room = !busy || (busy->takes_unstored && !busy->is_held && busy->bytes < kMaxAheadOfKey &&
+                                    bytes_ < kMaxLargeOfPath / partition_.layout->count);
+    return has_room && !has_unread_posts_ && !has_changes() && !system_.guardians().closing();
+}
+
+bool Deliveries::deliver_unstored(const store::Message &message, const store::Receipt &receipt, Nanos now) {
+    const std::string &key = message.actor.key;
+    Busy *busy = find_busy(key);
+    const bool is_first = !busy;
+    if (!given_up_.empty() || (busy && !busy->takes_unstored)) {
+        return false;
+    }
+    if (busy && busy->stage == Busy::Stage::offered && !find_actor(key)->offer_more(message)) {
+        busy->takes_unstored = false;
+        return false;
+    }
+    if (is_first) {
+        busy = &recent_[key];
+        busy->needs_read = false;
+        busy->takes_unstored = true;
+    }
+    busy->since = busy->stage == Busy::Stage::offered || is_first ? now : busy->since;
+    busy->bytes += store::row_size(message);
+    bytes_ += store::row_size(message);
+    busy->unstored.push_back({message, receipt});
+    if (busy->stage != Busy::Stage::offered) {
+        busy->waiting.push_back(message);
+    }
+    if (is_first) {
+        offer(key, *busy);
+    }
+    return true;
+}
+
+const store::Receipt *Deliveries::find_unstored(const std::string &key, const std::string &once) {
+    if (const Busy *busy = find_busy(key)) {
+        const auto found = std::ranges::find(
+            busy->unstored, once, [](auto &each) -> auto & { return each.receipt.once; });
+        return found == busy->unstored.end() ? nullptr : &found->receipt;
+    }
+    return nullptr;
 }
 
 // ---- Changes of rows

@@ -1,8 +1,11 @@
 // Deliveries brings the stored messages of one partition to its actors. docs/internals/store.md has the design.
 //
-// A key is busy from the read of its messages until the steps for these are stored, or one has failed. No further
-// message is delivered to a busy key, so none is handled twice or out of order. A key that stays busy for long is held:
-// its rows move into a backlog, so that reads no longer pass over them, and the key costs nothing until it is free.
+// A key is busy from the read of its messages until the steps for these are stored, or one has failed. No further row
+// is delivered to a busy key, so none is handled twice or out of order. A key that stays busy for long is held: its
+// rows move into a backlog, so that reads no longer pass over them, and the key costs nothing until it is free.
+//
+// A post whose caller waits for the reply needs no row while the key has none that is unread. It queues in memory, and
+// gets a row only if its actor drops it.
 //
 // Knows: when to read and what, and which changes of rows the next commit must make. Must never know: the store.
 #pragma once
@@ -39,7 +42,7 @@ class Deliveries {
     void dropped(const std::string &key, const Step *failed, Nanos now);
 
     // Forgets what it has read for a key, because an operator may have deleted that. No batch is open.
-    void edited(const std::string &key, Nanos now);
+    void edited(const std::string &key, bool is_erased, Nanos now);
 
     // Notes a step that is stored.
     void confirmed(const DurableActor &actor, const Step &step, Now now);
@@ -65,14 +68,15 @@ class Deliveries {
     // until the post has been read, so that the next ask of that caller cannot overtake it.
     void expect(const std::string &key, Nanos now);
 
-    // Returns whether the store is known to have no earlier post from outside for this key.
-    bool is_idle(const std::string &key) const;
+    // Returns whether the actor has got all posts from outside that the store has for this key, and has room for more.
+    bool takes_unstored(const std::string &key);
 
-    // Gives a post to its actor without storing it; see is_unstored(). REQUIRES: no read since is_idle().
-    void deliver_unstored(store::Message message, store::Receipt receipt, Nanos now);
+    // Gives a post to its actor without storing it; see is_unstored(). Returns false if it must wait for another turn,
+    // because the actor has dropped earlier ones since. REQUIRES: no read or new row since takes_unstored().
+    bool deliver_unstored(const store::Message &message, const store::Receipt &receipt, Nanos now);
 
-    // Returns the receipt that such a post of this key will get; nullptr if there is none.
-    const store::Receipt *find_unstored(const std::string &key);
+    // Returns the receipt that such a post will get; nullptr if there is none with this id.
+    const store::Receipt *find_unstored(const std::string &key, const std::string &once);
 
     // ---- Changes of rows
 
@@ -94,6 +98,10 @@ class Deliveries {
     void note_company(Trial &trial);
 
   private:
+    struct Unstored {
+        store::Message message;
+        store::Receipt receipt;
+    };
     struct Busy {
         enum class Stage : uint8_t {
             too_large,  // waits without its messages, until its path has room in memory
@@ -110,9 +118,10 @@ class Deliveries {
         int32_t rows = 0;                            // those among its messages that were read from no backlog
         int64_t skipped = 0;                         // the size of its further posts that reads have met
         std::unique_ptr<store::Attempt> unrecorded;  // its message as it was read, if its start has been recorded
-        std::unique_ptr<store::Receipt> unstored;    // of its only message, if that has no row
-        bool has_expected = false;                   // the read has found all posts of the key
-        bool needs_read = true;                      // when it is free, because the store can have more for it
+        std::list<Unstored> unstored;  // its last messages, which have no rows, until their steps are stored
+        bool takes_unstored = false;   // a later read ends that, so that the rows which it meets get a turn
+        bool has_expected = false;     // the read has found all posts of the key
+        bool needs_read = true;        // when it is free, because the store can have more for it
     };
     using BusyKeys = std::map<std::string, Busy>;
 

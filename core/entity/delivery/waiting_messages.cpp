@@ -4,6 +4,7 @@
 
 #include "core/base/text.h"
 #include "core/entity/report/actor_names.h"
+#include "core/local/actor/ask/deferral.h"
 
 namespace motet::durable {
 
@@ -12,6 +13,32 @@ std::string describe_waiting(int64_t count, const ActorId &oldest, Nanos age, co
            printable(oldest.group) + about_path + "; the oldest" +
            (oldest.key.empty() ? "" : ", for " + oldest.path + ",") + " has waited for " +
            std::to_string(age / kSecond) + " s";
+}
+
+constexpr Nanos kOldMessage = 10 * kSecond;
+constexpr size_t kMaxWaitingProblems = 10;
+
+static std::string describe_error(const std::string &error) {
+    return error.empty()                      ? ""
+           : error.starts_with(kNeedsRelease) ? ", because " + error +
+                                                    ". Deploy such a release on all hosts; to give that work up, "
+                                                    "retire what is missing, or use `motet state discard`"
+                                              : ", and has failed: " + error;
+}
+
+void DeferredMessages::add_problems(std::span<const store::Deferred> found, Nanos now, std::vector<Problem> &problems) {
+    std::map<std::string, Nanos> earlier = std::exchange(since_, {});
+    for (const auto &[actor, error, count] : found.first(std::min(found.size(), kMaxWaitingProblems))) {
+        const Nanos since = since_[actor.path] = earlier.try_emplace(actor.path, now).first->second;
+        if (const ActorId one = id_in_console(actor); now - since >= kOldMessage) {
+            problems.push_back(
+                {ProblemKind::post,
+                 std::to_string(count) +
+                     (count == 1 ? " reminder or outcome waits for " : " reminders or outcomes wait for ") +
+                     printable(one.group) + "; one for " + one.path + " cannot run" + describe_error(printable(error)),
+                 one, now - since});
+        }
+    }
 }
 
 void WaitingMessages::add(const Layout &layout, const store::Waiting &partition, store::Millis now) {
@@ -30,8 +57,6 @@ void WaitingMessages::add(const Layout &layout, const store::Waiting &partition,
 }
 
 void WaitingMessages::write_to(StoreReport &report) const {
-    constexpr Nanos kOld = 10 * kSecond;
-    constexpr size_t kMaxProblems = 10;
     report.waiting = {};
     for (const auto &[name, path] : paths_) {
         const ActorId oldest = id_in_console({name, path.key});
@@ -41,16 +66,15 @@ void WaitingMessages::write_to(StoreReport &report) const {
             report.waiting.age = path.age;
             report.waiting.oldest = {name, name, printable(path.key)};
         }
-        if (path.age >= kOld) {
-            std::string text = describe_waiting(path.count, oldest, path.age) +
-                               (path.error.empty() ? "" : ", and has failed: " + path.error);
+        if (path.age >= kOldMessage) {
+            std::string text = describe_waiting(path.count, oldest, path.age) + describe_error(path.error);
             report.waiting.problems.push_back(
                 {path.error.empty() ? ProblemKind::backlog : ProblemKind::post, std::move(text), oldest, path.age});
         }
     }
     std::vector<Problem> &problems = report.waiting.problems;
     std::ranges::stable_sort(problems, std::greater(), &Problem::age);
-    problems.resize(std::min(problems.size(), kMaxProblems));
+    problems.resize(std::min(problems.size(), kMaxWaitingProblems));
 }
 
 }  // namespace motet::durable

@@ -63,13 +63,20 @@ Ptr<EntityRoute> EntityDirectory::route_of(std::string_view name) {
     return route;
 }
 
+void EntityDirectory::join_by_store() {
+    PartitionHost *const host = shared_.system->extensions().find<PartitionHost>();
+    if (const Ptr<Cluster> cluster = host ? host->cluster() : nullptr) {
+        cluster->join_by_store(false);
+    }
+}
+
 // The route opens at once unless it has already been in use, so that the first messages need not wait for the actor.
 Result<Ptr<Cell>> EntityDirectory::host(const PartitionSettings &settings, Cell &user, const Props &props,
                                         const std::string &name) {
     PartitionHost &host = *shared_.system->extensions().find<PartitionHost>();
     const Ptr<EntityRoute> route = route_of(name);
-    if (const Ptr<Cluster> cluster = durable::find_durability(props) ? host.cluster() : nullptr) {
-        cluster->join_by_store(false);  // first, so that no partition claims its keys for a cluster of this node alone
+    if (durable::find_durability(props)) {
+        join_by_store();  // first, so that no partition claims its keys for a cluster of this node alone
     }
     Result<Ptr<Cell>> router = host.spawn(settings, user, props, ActorName::of(name), route);
     if (!router.ok()) {

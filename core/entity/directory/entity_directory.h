@@ -43,6 +43,7 @@ class EntityDirectory final : public EntityProvider {
     bool is_open_to_clients(std::string_view name, std::string_view type) const override;
     bool lacks_store(const std::string &name) const override;
     bool shares_entities(const Address &node) const override { return nodes_->has_peer(node); }
+    void join_by_store() override;
 
     // Extension
     Status start(System &system) override;

@@ -9,6 +9,7 @@
 #include "core/entity/durable/onlooker.h"
 #include "core/entity/step/stored_message.h"
 #include "core/entity/task/task_runner.h"
+#include "core/entity/writer/index_upkeep.h"
 #include "core/entity/writer/writer.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
@@ -82,8 +83,10 @@ Status Durables::start(System &system) {
                                    system.driver() ? &system.timers() : nullptr);
     const bool is_in_memory = system.driver() || store_->name() == "memory";
     onlooker_ = std::make_unique<Onlooker>(system, queue_, is_in_memory ? nullptr : pool_.get());
+    indexes_ = std::make_unique<IndexUpkeep>(system, queue_, [this] { notify(); });
     system.monitor().add_source([this](std::vector<Problem> &problems) {
         onlooker_->tick(report(), problems);
+        indexes_->add_problems(problems);
         queue_.faults().add_problems(system_->clock().mono(), problems);
     });
     return {};
@@ -132,9 +135,16 @@ decltype(Props::make_gates) Durables::gates_of(std::shared_ptr<ClaimGroup> parti
     };
 }
 
-void Durables::on_open(std::function<void(const std::string &)> call) {
+void Durables::add_layout(const std::shared_ptr<const Layout> &layout) {
+    queue_.add_layout(layout);
+    indexes_->add(*layout);
+}
+
+std::string Durables::awaited_tables(std::string_view path) const { return indexes_->hold(path).text; }
+
+void Durables::on_open(std::string path, std::function<void(const std::string &)> call) {
     if (const std::lock_guard lock(mutex_); state_ != State::closed) {
-        on_open_.push_back(std::move(call));
+        on_open_.emplace_back(std::move(path), std::move(call));
     }
     notify();
 }
@@ -151,17 +161,22 @@ Status Durables::post(Job job) {
 }
 
 Status Durables::wait_for_tables(Nanos timeout) {
+    using Stage = IndexUpkeep::Hold::Stage;
     std::unique_lock lock(mutex_);
-    system_->await(lock, has_run_, timeout,
-                   [this]() MOTET_REQUIRES(mutex_) { return state_ == State::closed || !queue_.first_unprepared(); });
+    system_->await(lock, has_run_, timeout, [this]() MOTET_REQUIRES(mutex_) {
+        const Stage stage = indexes_->hold().stage;
+        return state_ == State::closed ||
+               (!queue_.first_unprepared() && (stage == Stage::none || stage == Stage::failed));
+    });
     if (state_ == State::closed) {
         return {Code::CLOSED, "the system is closed"};
     }
     const std::shared_ptr<const Layout> layout = queue_.first_unprepared();
     lock.unlock();
     if (!layout) {
-        const auto refusals = queue_.refusals();
-        return refusals.empty() ? Status() : Status(Code::INVALID_STATE, refusals.begin()->second);
+        const auto [stage, text] = indexes_->hold();
+        return stage == Stage::none ? Status()
+                                    : Status(stage == Stage::failed ? Code::INVALID_STATE : Code::TIMEOUT, text);
     }
     const std::string trouble = hindrance();
     return {Code::TIMEOUT,
@@ -178,17 +193,35 @@ Result<Ptr<Cell>> Durables::serve_tasks(Cell &parent, const Props &props, ActorN
     if (!server.ok()) {
         return std::move(server.status());
     }
+    if (EntityProvider *entities = system_->extensions().entities()) {
+        entities->join_by_store();
+    }
     serves_tasks_ = true;
     task_inbox_->post([this, own = server.value()] { tasks_->serve(own); });
     return server.value()->actor();
+}
+
+void Durables::await_tasks(std::function<void()> if_running, std::function<void()> done) {
+    if (!serves_tasks_) {
+        return done();
+    }
+    task_inbox_->post([this, if_running, done] {
+        if (tasks_->drain(done)) {
+            if_running();
+        }
+    });
+}
+
+void Durables::release_tasks() {
+    if (serves_tasks_) {
+        task_inbox_->post([this] { tasks_->release(); });
+    }
 }
 
 // The last call follows the stop of the actors. A store that is in trouble is not worth waiting for.
 void Durables::drain(std::shared_ptr<void> hold) {
     if (serves_tasks_ && system_->guardians().closing()) {
         task_inbox_->post([this, hold = hindrance().empty() ? hold : nullptr] { tasks_->leave(hold); });
-    } else if (serves_tasks_) {
-        task_inbox_->post([this] { tasks_->drain(); });
     }
 }
 
@@ -261,28 +294,41 @@ void Durables::simulate() {
 Nanos Durables::run() {
     const Nanos of_writer = writer_->run();
     const Nanos next = std::min(of_writer, run_tasks());
+    if (writer_->is_open() && indexes_->is_due()) {
+        indexes_->advance(jobs_);
+        writer_->run_jobs();
+    }
     jobs_.add_posted();
-    decltype(on_open_) on_open;
-    {
-        const std::lock_guard lock(mutex_);
-        has_run_.notify_all();
-        if (!writer_->report().id.empty()) {
-            on_open.swap(on_open_);
-        } else if (!writer_->report().error.empty()) {
-            on_open = on_open_;
-        }
-    }
-    for (const auto &call : on_open) {
-        call(writer_->report().id);
-    }
+    announce_store();
     send_wakes(writer_->take_posted());
     writer_->run_jobs();
     ask_witnesses();
     return next;
 }
 
+void Durables::announce_store() {
+    using Stage = IndexUpkeep::Hold::Stage;
+    const StoreReport &store = writer_->report();
+    std::vector<std::function<void()>> calls;
+    {
+        const std::lock_guard lock(mutex_);
+        has_run_.notify_all();
+        std::erase_if(on_open_, [&](const auto &each) {
+            const Stage stage = indexes_->hold(each.first).stage;
+            const bool is_usable = !store.id.empty() && stage == Stage::none;
+            if (is_usable || !store.error.empty() || stage > Stage::unchecked) {
+                calls.emplace_back(std::bind_front(each.second, is_usable ? store.id : ""));
+            }
+            return is_usable;
+        });
+    }
+    for (const auto &call : calls) {
+        call();
+    }
+}
+
 Nanos Durables::run_tasks() {
-    tasks_->advance(writer_->report().task_changes);
+    tasks_->advance(writer_->report());
     if (tasks_->is_due() && writer_->is_open()) {
         jobs_.add(tasks_->exchange());
         writer_->run_jobs();

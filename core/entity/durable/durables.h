@@ -14,6 +14,7 @@
 
 namespace motet::durable {
 
+class IndexUpkeep;
 class Onlooker;
 class TaskRunner;
 class Writer;
@@ -34,23 +35,34 @@ class Durables final : public Extension {
     WriterQueue &queue() { return queue_; }
     StoreReport report() const { return queue_.report(); }
 
+    void add_layout(const std::shared_ptr<const Layout> &layout);
+
+    // Returns a sentence if the class with this path, or without a path any class, waits for a table or a unique
+    // index.
+    std::string awaited_tables(std::string_view path = {}) const;
+
     // Returns the value of Props::make_gates for the actors of a partition.
     decltype(Props::make_gates) gates_of(std::shared_ptr<ClaimGroup> partition);
 
     // Calls a function once with the id of the store, between two requests of the writer. Until then, it
-    // calls it with an empty id after each failure.
-    void on_open(std::function<void(const std::string &id)> call);
+    // calls it with an empty id after each failure. For a path with a refused table or without a unique index, the
+    // store counts as failed, so that other hosts keep or take its keys.
+    void on_open(std::string path, std::function<void(const std::string &id)> call);
 
     // Runs a job after the present round of the writer; see Writer::run_jobs(). A close drops it. Errors: INVALID_STATE
     // (this node uses no store), QUEUE_FULL, CLOSED.
     Status post(Job job);
 
-    // Waits until the tables of all that this node hosts exist. Negative: no limit. Errors: TIMEOUT, CLOSED,
-    // INVALID_STATE if one is refused.
+    // Waits until the tables of all that this node hosts exist, with their unique indexes. Negative: no limit.
+    // Errors: TIMEOUT, CLOSED, INVALID_STATE if a table is refused or such an index cannot be built.
     Status wait_for_tables(Nanos timeout);
 
     // Creates an actor that serves tasks. Errors: those of open(), and of TaskServer::spawn().
     Result<Ptr<Cell>> serve_tasks(Cell &parent, const Props &props, ActorName name, const TaskSettings &settings);
+
+    // The node closes; see TaskRunner::drain() and release(). if_running is called first if it must wait for some.
+    void await_tasks(std::function<void()> if_running, std::function<void()> done);
+    void release_tasks();
 
     // See Witnesses::compare(). `then` is called between two requests of the writer.
     StoreMatch compare_store(const UniqueAddress &member, const std::string &caller, std::function<void()> then);
@@ -73,6 +85,7 @@ class Durables final : public Extension {
     void set_timer(Nanos time) MOTET_REQUIRES(mutex_);
     Nanos run();
     Nanos run_tasks();
+    void announce_store();
     Status spawn_endpoint();
     void send_wakes(const std::set<PartitionId> &posted);
     void send(const std::string &node, TypeId type, Bytes payload);
@@ -85,9 +98,10 @@ class Durables final : public Extension {
     Jobs jobs_;
     Witnesses witnesses_;
     std::unique_ptr<store::Store> store_;
-    std::shared_ptr<Pool> pool_;          // from start()
-    std::unique_ptr<Onlooker> onlooker_;  // the same
-    std::unique_ptr<Writer> writer_;      // from open() until close()
+    std::shared_ptr<Pool> pool_;            // from start()
+    std::unique_ptr<Onlooker> onlooker_;    // the same
+    std::unique_ptr<IndexUpkeep> indexes_;  // the same
+    std::unique_ptr<Writer> writer_;        // from open() until close()
     const std::shared_ptr<TaskInbox> task_inbox_;
     std::unique_ptr<TaskRunner> tasks_;  // the same
     std::atomic<bool> serves_tasks_{false};
@@ -102,7 +116,7 @@ class Durables final : public Extension {
     std::thread thread_ MOTET_GUARDED_BY(mutex_);
     Timer timer_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cell> endpoint_ MOTET_GUARDED_BY(mutex_);
-    std::vector<std::function<void(const std::string &)>> on_open_ MOTET_GUARDED_BY(mutex_);
+    std::vector<std::pair<std::string, std::function<void(const std::string &)>>> on_open_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet::durable

@@ -5,11 +5,20 @@
 #include "core/base/config/cluster_use.h"
 #include "core/base/machine.h"
 #include "core/entity/durable/durables.h"
+#include "core/entity/step/indexes.h"
+#include "core/features/contract/contracts.h"
 #include "core/store/memory/memory_store.h"
 
 namespace motet::durable {
 
 namespace {
+
+// An error leaves the options of an earlier spawn in force, or means that the class could not be declared either.
+void declare_options(System &system, const std::string &of_class, const Durability &settings, bool replaces) {
+    const contract::Hosting options{settings.is_on || settings.tasks.limit > 0, settings.version,
+                                    settings.retired_fields, settings.row_lists, settings.row_maps};
+    (void)Contracts::of(system).declare(options.schema(of_class, replaces));
+}
 
 class DurableStrategy final : public SpawnStrategy {
   public:
@@ -19,7 +28,8 @@ class DurableStrategy final : public SpawnStrategy {
         if (settings.tasks.limit > 0) {
             return serve(parent, props, std::move(name));
         }
-        if (Status prepared = prepare_spawn(parent, props, name, true); !prepared.ok()) {
+        declare_host(parent.system(), props, false);
+        if (Status prepared = prepare_spawn(parent, props, name, true, false); !prepared.ok()) {
             return prepared;
         }
         System &system = parent.system();
@@ -28,7 +38,7 @@ class DurableStrategy final : public SpawnStrategy {
         Result<Ptr<Cell>> made = system.spawner().create(
             parent, props_for(system, props, std::make_shared<ClaimGroup>(layout, 0)), std::move(name));
         if (made.ok()) {
-            Durables::of(system).queue().add_layout(layout);
+            Durables::of(system).add_layout(layout);
         }
         return made;
     }
@@ -42,7 +52,14 @@ class DurableStrategy final : public SpawnStrategy {
                                                (settings.is_on ? "is not durable; leave out one of durable and tasks"
                                                                : "needs a name, which is their kind"));
         }
-        return Durables::of(parent.system()).serve_tasks(parent, props, std::move(name), settings.tasks);
+        TaskSettings tasks = settings.tasks;
+        // A class in C declares its former names with its state.
+        if (const contract::Schema *state = Contracts::of(parent.system()).reader_of(name.text());
+            state && state->name == name.text() && tasks.former_kinds.empty()) {
+            tasks.former_kinds = state->was;
+        }
+        declare_options(parent.system(), name.text(), settings, true);  // also for a class in worker processes
+        return Durables::of(parent.system()).serve_tasks(parent, props, std::move(name), tasks);
     }
 };
 
@@ -52,7 +69,6 @@ TaskSettings &task_settings_of(Props &props) { return durability_of(props).tasks
 
 constexpr Property kDurableProperties[] = {
 #include "core/entity/durable/properties.def"
-#include "core/entity/step/step_rows.h"
 };
 
 // The path names the state, so it must be the same after each restart and on each node.
@@ -109,14 +125,25 @@ bool serves_tasks(const Props &props) {
     return strategy && strategy->settings.tasks.limit > 0;
 }
 
-Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run) {
+void declare_host(System &system, const Props &props, bool replaces) {
+    if (props.class_type != 0) {
+        const Durability *settings = find_durability(props);
+        declare_options(system, system.types().name(props.class_type), settings ? *settings : Durability(), replaces);
+    }
+}
+
+Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run, bool has_entities) {
     System &system = parent.system();
     const std::string actor = "actor \"" + name.text() + "\": ";
     if (const char *conflict = find_conflict(parent, props, name)) {
         return {Code::BAD_VALUE, actor + conflict};
     }
     const Durability &settings = *find_durability(props);
-    if (const auto tables = tables_of(parent.tree().local_path() + "/" + name.text(), settings); !tables.ok()) {
+    if (!settings.indexes.empty() && !has_entities) {
+        return {Code::BAD_VALUE, actor + "only entities can declare indexes; host its class, or create them with SQL"};
+    }
+    if (const auto tables = indexed_tables_of(system, parent.tree().local_path() + "/" + name.text(), settings);
+        !tables.ok()) {
         return {Code::BAD_VALUE, actor + tables.status().message()};
     }
     return can_run ? Durables::of(system).open() : Status();

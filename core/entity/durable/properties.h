@@ -14,9 +14,12 @@ const Durability *find_durability(const Props &props);
 
 bool serves_tasks(const Props &props);
 
+// Declares that this node runs the class of these props, if they have one; see contract::Hosting.
+void declare_host(System &system, const Props &props, bool replaces);
+
 // Checks durable props and their place, and opens the store if this node can run the actors. Errors: BAD_VALUE,
 // BAD_NAME, and those of Durables::open().
-Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run);
+Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run, bool has_entities);
 
 // Returns the props for the actors of a partition that starts on this node.
 Ptr<Props> props_for(System &system, const Props &props, const std::shared_ptr<ClaimGroup> &partition);

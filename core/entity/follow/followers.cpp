@@ -3,7 +3,9 @@
 #include <msgpack.hpp>
 
 #include "core/base/assertion.h"
+#include "core/entity/follow/page_check.h"
 #include "core/entity/step/stored_message.h"
+#include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/message/body.h"
@@ -25,9 +27,20 @@ void pack_items(BodyPacker &packer, const std::vector<std::string> &items) {
     }
 }
 
-ByteVector encode_page(const News &news) {
+ByteVector encode_page(const News &news, const Contracts &contracts) {
+    std::vector<std::string> retired, state;
+    if (const contract::Schema *schema =
+            news.items.empty() ? nullptr : contracts.reader_of(schema_name_of(news.type))) {
+        retired = contracts.retired_in(schema->class_name());
+        std::ranges::move(contracts.releases().retired_in(schema->class_name()), std::back_inserter(retired));
+        std::ranges::sort(retired);
+        retired.erase(std::unique(retired.begin(), retired.end()), retired.end());
+        for (const contract::Field &field : schema->fields_of_state()) {
+            state.push_back(field.key);
+        }
+    }
     return encode_body<FollowPage>(
-        news.type, [&](BodyPacker &packer) { pack_items(packer, news.items); }, news.after, news.mark);
+        news.type, [&](BodyPacker &packer) { pack_items(packer, news.items); }, news.after, news.mark, retired, state);
 }
 
 bool is_awaited(const Question &question) { return is_open_ask(*question.message) && !is_ended_ask(*question.message); }
@@ -68,6 +81,16 @@ void Followers::count(const Name &name, Entry &entry, int64_t followers) {
     }
 }
 
+int64_t Followers::Entry::waiting_followers() const {
+    int64_t sum = 0;
+    for (const auto &[question, cursor, until] : waiters) {
+        if (!question->read && is_awaited(*question)) {
+            sum += std::clamp<int64_t>(cursor.followers, 1, FollowFields::kMaxFollowers);
+        }
+    }
+    return sum;
+}
+
 // REQUIRES: it can be followed.
 Followers::Entry &Followers::entry_of(const Name &name, Nanos now) {
     auto found = entries_.find(name);
@@ -92,9 +115,7 @@ Followers::Entry &Followers::entry_of(const Name &name, Nanos now) {
 
 void Followers::add_waiter(const Name &name, Waiter waiter, Nanos now) {
     Entry &entry = entry_of(name, now);
-    if (!entry.waiters.emplace_back(std::move(waiter)).question->read) {
-        entry.most_waiters = std::max(entry.most_waiters, std::ssize(entry.waiters));
-    }
+    entry.waiters.push_back(std::move(waiter));
     ++load_.waiters;
 }
 
@@ -213,7 +234,7 @@ bool Followers::tick(Nanos now) {
         load_.waiters -= static_cast<int64_t>(
             entry.waiters.remove_if([](const Waiter &waiter) { return !is_awaited(*waiter.question); }));
         MOTET_ASSERT(load_.waiters >= std::ssize(entry.waiters) && load_.feeds >= std::ssize(entries_));
-        count(each->first, entry, std::exchange(entry.most_waiters, std::ssize(entry.waiters)));
+        count(each->first, entry, std::exchange(entry.most_waiters, entry.waiting_followers()));
         if (entry.waiters.empty() && !has_task && now - entry.used_at >= kIdle) {
             account(entry, 0);
             count(each->first, entry, 0);
@@ -234,6 +255,7 @@ std::vector<Followers::Need> Followers::serve(Nanos now) {
     std::vector<Need> needs;
     for (const Name &name : std::exchange(changed_, {})) {
         Entry &entry = entries_.at(name);
+        entry.most_waiters = std::max(entry.most_waiters, entry.waiting_followers());
         serve(name, entry, now, needs);
         const int64_t most = load_.cached < kMaxCachedOfNode ? kMaxPageBytes : 0;
         account(entry, std::visit([most](auto &feed) { return feed.shrink(most); }, entry.feed));
@@ -265,7 +287,7 @@ void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Nee
             news = list       ? list->news(cursor)
                    : progress ? progress->news(cursor, now >= complete_at_)
                               : std::get<StateFeed>(entry.feed).news(cursor);
-            page = encode_page(news);
+            page = encode_page(news, load_.contracts);
         }
         if (news.kind == News::Kind::needs_store && entry.need.expired()) {  // that of the oldest waiter
             needs.push_back(
@@ -312,7 +334,7 @@ void Followers::take_rows(const Need &need, const store::FoundRows &found) {
     Entry &entry = *needy;
     ListFeed &list = std::get<ListFeed>(entry.feed);
     const News news = found.error.empty() ? list.take(*need.range, found) : News();
-    const ByteVector page = encode_page(news);
+    const ByteVector page = encode_page(news, load_.contracts);
     load_.waiters -= static_cast<int64_t>(entry.waiters.remove_if([&](const Waiter &waiter) {
         if (!found.error.empty()) {
             refuse(*waiter.question, Code::FAILED, found.error);

@@ -9,11 +9,16 @@
 #include "core/entity/follow/feed.h"
 #include "core/entity/step/writer_queue.h"
 
+namespace motet {
+class Contracts;
+}
+
 namespace motet::durable {
 
 // Of all partitions of a node.
 struct FollowLoad {
     FollowerCounts &counts;
+    const Contracts &contracts;
     int64_t feeds = 0;
     int64_t waiters = 0;
     int64_t cached = 0;    // bytes that the store has too
@@ -76,6 +81,8 @@ class Followers {
         int64_t most_waiters = 0;       // since the last tick
         int64_t followers = 0;          // as FollowerCounts has them
         std::weak_ptr<void> need = {};  // its ticket, unless a step has made the answer useless
+
+        int64_t waiting_followers() const;
     };
 
     Entry &entry_of(const Name &name, Nanos now);

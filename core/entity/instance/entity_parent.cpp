@@ -28,13 +28,6 @@ namespace motet {
 
 namespace {
 
-Envelope *traced(const Context &context, Envelope *copy) {
-    if (copy) {
-        copy->set_trace(context.trace());
-    }
-    return copy;
-}
-
 class EntityParent final : public Behavior {
   public:
     EntityParent(PartitionSettings settings, std::string name, Ptr<LocalPartition> local, Ptr<const Props> entity,
@@ -110,6 +103,7 @@ class EntityParent final : public Behavior {
     std::optional<LocalPartition::Names> offered_;         // see release_others()
     std::optional<Nanos> ends_since_;                      // when the last of them began to end
     Stragglers stragglers_;
+    Nanos held_up_since_ = 0;
     Nanos sweep_at_ = 0;
     Nanos paused_until_ = 0;
 };
@@ -278,7 +272,7 @@ void EntityParent::route_by_key(Context &context, const Envelope &envelope, cons
         }
         found = entities_.add(name, Entity{std::move(made)});
     }
-    forward(context, traced(context, envelope.copy()), found->second);
+    forward(context, envelope.copy(), found->second);
 }
 
 // Only the first message of an entity, and one that must wait, need the handler.
@@ -353,7 +347,7 @@ void EntityParent::broadcast(Context &context, const Envelope &wrapper) {
             hops.first[0] = name_ + '/' + name;
             content->clear_hops();
             content->set_hops(hops);
-            forward(context, traced(context, content->copy()), entity);
+            forward(context, content->copy(), entity);
         }
     }
 }
@@ -393,7 +387,7 @@ Ptr<Cell> EntityParent::make(Context &context, const std::string &name) {
 // While the node has too many entities, checks come far more often than the sweeps, and only look for surplus ones.
 // They can pile up behind a long one, so each is followed by a pause.
 void EntityParent::sweep(Context &context) {
-    const Nanos now = context.system().clock().mono();
+    const Nanos now = waiting_clock(context.system());
     const bool is_due = now >= sweep_at_;
     if (settings_.passivate_after == 0 || (!is_due && now < paused_until_)) {
         return;
@@ -421,7 +415,7 @@ void EntityParent::sweep(Context &context) {
             end(entity, StopAfter::messages);
         }
     }
-    paused_until_ = now + 10 * (context.system().clock().mono() - now);
+    paused_until_ = now + 10 * (waiting_clock(context.system()) - now);
 }
 
 void EntityParent::end(Entity &entity, StopAfter what) {
@@ -461,6 +455,9 @@ void EntityParent::follow_stragglers(Context &context) {
     if (const bool is_held_up = stragglers_.are_working(now);
         partition_->is_held_up.exchange(is_held_up) != is_held_up) {
         context.self().parent()->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
+        held_up_since_ = now;
+    } else if (is_held_up && ends_since_ && now - held_up_since_ >= kTogether && partition_->has_successor.load()) {
+        stragglers_.hurry();
     }
     if (are_late && stragglers_.size() <= kMaxLeft && !stragglers_.need_claim(now)) {
         release_others(context);

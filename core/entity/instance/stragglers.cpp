@@ -41,6 +41,14 @@ void Stragglers::advance(Nanos now) {
     }
 }
 
+void Stragglers::hurry() const {
+    for (const auto &[name, straggler] : all_) {
+        if (durable::DurableActor *stored = durable::DurableActor::of(straggler.actor.get())) {
+            stored->stalls_partition.store(true);
+        }
+    }
+}
+
 // A thread that is blocked does not notice its interruption, and must not keep the partition for ever.
 bool Stragglers::is_working(const Straggler &straggler, Nanos now) const {
     durable::DurableActor *stored = durable::DurableActor::of(straggler.actor.get());

@@ -35,6 +35,10 @@ class Stragglers {
     // Interrupts those whose time is over, and names slow ones in the log. Call it often.
     void advance(Nanos now);
 
+    // Follows a moment in which the partition could have lingered, and has not. The other keys now wait, so the steps
+    // that a table holds up are given back.
+    void hurry() const;
+
     // Returns whether a durable one can still commit a step. If it is working, or waits for a locked table, that may
     // take long. Otherwise it only makes its last step, or waits for the store.
     bool need_claim(Nanos now) const;

@@ -131,7 +131,9 @@ Status Jobs::take_answers(bool is_between_batches) {
     Status last;
     for (; !answers.empty(); answers.pop_front()) {
         auto &[job, fate] = answers.front();
-        if (fate == Sent::Fate::has_no_connection && job.lane != Lane::watch) {
+        if (fate == Sent::Fate::has_no_connection && job.lane == Lane::builds) {  // commits must not wait for it
+            (void)job.take({Code::IO, "no further connection to the store can be opened"});
+        } else if (fate == Sent::Fate::has_no_connection && job.lane != Lane::watch) {
             job.lane = Lane::in_turn;
             add(std::move(job));
         } else if (fate != Sent::Fate::is_unwanted) {

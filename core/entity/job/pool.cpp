@@ -9,9 +9,9 @@ namespace motet::durable {
 
 namespace {
 
-constexpr size_t kMostOfLane[] = {Pool::kOfCallers, 2, 2, 2, 1, 1};
+constexpr size_t kMostOfLane[] = {Pool::kOfCallers, 2, 2, 2, 1, 1, 1};
 constexpr size_t kMostShared = 7;  // by the lanes before Lane::routine, so the callers always get one
-constexpr size_t kMostThreads = kMostShared + 2;
+constexpr size_t kMostThreads = kMostShared + 3;
 constexpr Nanos kWaitBeforeOpening = 10 * kMillisecond;
 constexpr Nanos kIdleTime = 60 * kSecond;
 constexpr Nanos kPauseAfterError = 200 * kMillisecond;
@@ -202,7 +202,9 @@ bool Pool::run(const Work &work, Connections::iterator connection) {
         work.run(nullptr);
         return true;
     }
-    return connection->is_open = work.run(&store);
+    const bool has_passed = work.run(&store);
+    connection->is_open = has_passed && work.lane != Lane::builds;
+    return has_passed;
 }
 
 // What has broken one connection has often broken the idle ones too, and each would take its time to show that.

@@ -30,6 +30,7 @@ enum class Lane : uint8_t {
     operators,   // counts, listings and commands
     routine,     // tasks, heartbeats and the poll, which wait for no other lane
     watch,       // neither does this look at a store in trouble. It gets a connection of its own, which is not open yet
+    builds,      // nor does the build of an index, which can take hours. Its connection ends with it
     in_turn,     // it runs on the connection of the commits, and never in the pool
 };
 

@@ -80,7 +80,7 @@ Result<Ptr<Cell>> PartitionHost::spawn(const PartitionSettings &layout, Cell &pa
     const std::shared_ptr<const Starter> starter =
         make_starter(system, layout, one, cluster, allocator, std::move(route));
     if (starter->layout && !parent.children().find(name.text())) {  // first, because an entity can post at once
-        durable::Durables::of(system).queue().add_layout(starter->layout);
+        durable::Durables::of(system).add_layout(starter->layout);
     }
     Result<Ptr<Cell>> made =
         layout.count > 0

@@ -6,7 +6,7 @@
 #include "core/entity/durable/durables.h"
 #include "core/entity/durable/properties.h"
 #include "core/entity/instance/entity_parent.h"
-#include "core/entity/step/step_rows.h"
+#include "core/entity/step/indexes.h"
 
 namespace motet {
 
@@ -44,7 +44,10 @@ std::shared_ptr<const Starter> make_starter(System &system, const PartitionSetti
         layout = std::make_shared<durable::Layout>(durable::Layout{allocator->path(), *durability,
                                                                    std::max(settings.count, 1), settings.entities,
                                                                    settings.can_run, settings.passivate_after > 0});
-        layout->tables = durable::tables_of(layout->path, *durability).value();  // prepare_spawn() has checked them
+        // prepare_spawn() has checked them.
+        layout->tables = durable::indexed_tables_of(system, layout->path, *durability).value();
+        layout->settings.publishes_state =
+            !layout->tables.empty() && layout->tables.back()->kind == store::Table::Kind::state;
         layout->owner_of = [allocator](int32_t number) {
             const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
             return now.owner && now.reachable ? std::optional(now.owner->address) : std::nullopt;

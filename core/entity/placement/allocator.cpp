@@ -81,7 +81,7 @@ Status Allocator::publish() {
 }
 
 void Allocator::begin(Logger &log) {
-    const std::string store = durables_ ? durables_->report().id : "";
+    const std::string store = durables_ && durables_->awaited_tables(path_).empty() ? durables_->report().id : "";
     {
         const std::lock_guard lock(mutex_);
         if (!store.empty()) {
@@ -95,7 +95,7 @@ void Allocator::begin(Logger &log) {
         log.error("this node takes no part in " + path_ + ": " + status.message());
     }
     if (durables_ && store.empty()) {
-        durables_->on_open([self = Ptr<Allocator>(this)](const std::string &id) { self->on_store(id); });
+        durables_->on_open(path_, [self = Ptr<Allocator>(this)](const std::string &id) { self->on_store(id); });
     }
 }
 
@@ -305,10 +305,13 @@ std::string Allocator::describe_missing_store() {
     if (std::string own = durables_ ? durables_->hindrance() : ""; !own.empty()) {
         return own;
     }
+    if (std::string tables = durables_ ? durables_->awaited_tables(path_) : ""; !tables.empty()) {
+        return tables;
+    }
     const std::string node = chosen->node.address.text();
     return chosen->record.stage == StoreRecord::Stage::opening ? node + " still opens its store"
            : chosen->record.is_pending()
-               ? node + " cannot open its store; its log has the reason"
+               ? node + " cannot open its store, or waits for a table or a unique index; its log has the reason"
                : "no member that is up can run " + path_ + " from the store that has its states";
 }
 

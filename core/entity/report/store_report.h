@@ -88,6 +88,9 @@ struct StoreReport {
     struct Tasks {  // in the whole store, at the last survey
         int64_t waiting = 0;
         int64_t running = 0;
+        std::vector<store::TasksOfKind> kinds = {};
+        store::Millis counted_at = 0;
+        uint64_t surveys = 0;
     } tasks;
 
     // Since the start of the node.

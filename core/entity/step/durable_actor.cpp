@@ -4,11 +4,12 @@
 #include "core/base/text.h"
 #include "core/entity/schedule/schedule.h"
 #include "core/entity/step/origin.h"
-#include "core/entity/step/step_tasks.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/lifecycle/failure_log.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
 
@@ -20,7 +21,9 @@ namespace {
 // time, or a crash in between would end the series. This change comes first, so that the handler can still cancel or
 // replace the reminder.
 Status repeat_reminder(Step &step, store::Millis now) {
-    Result<store::Millis> due = next_time(step.handled->schedule, step.handled->due, now);
+    const store::Millis first = Origin::of(*step.handled).expires, own = step.handled->due;
+    Result<store::Millis> due =
+        next_time(step.handled->schedule, first != 0 ? first : own, first != 0 ? std::max(own, now) : now);
     if (due.ok()) {
         store::Message next = *step.handled;
         next.due = due.value();
@@ -38,6 +41,9 @@ Status repeat_reminder(Step &step, store::Millis now) {
 //
 // A constraint refuses after the handler has ended. If no sender learns of that either, as with the outcome of a task,
 // the message is parked for an operator. That happens at once, so that it holds up no later one.
+//
+// A message that this release does not understand has had no attempt. Neither has one that meets stored data which do
+// not fit, since some other release has written those.
 void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, store::Millis now) {
     constexpr size_t kMaxError = 1000;
     Step &step = *held.step;
@@ -50,16 +56,31 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
     if ((code == Code::REFUSAL && !is_unnoticed) || step.frees_id) {
         const bool keeps_code = is_declined(code) || (step.is_rejection && code == Code::NOT_STORED);
         const Code told = keeps_code ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
-        step.reply = std::make_unique<store::Message>(make_failure(told, failure.message()));
+        const bool is_deferred = held.wait != CallCheck::Wait::no;
+        step.reply = std::make_unique<store::Message>(
+            make_failure(told, is_deferred ? deferral_text(failure.message()) : std::string(failure.message())));
     } else if (!step.ignores_reply) {
-        step.error = printable(std::string_view(failure.message()).substr(0, kMaxError));
+        step.awaits_release = held.wait == CallCheck::Wait::for_host || held.has_unfit_state;
+        step.is_excused =
+            step.is_excused || step.awaits_release || (held.wait == CallCheck::Wait::briefly && message.attempts == 0);
+        step.error = std::string(step.awaits_release ? kNeedsRelease : "") +
+                     printable(std::string_view(failure.message()).substr(0, kMaxError));
         step.parks = is_unnoticed || (!step.is_excused && message.attempts + 1 >= layout.settings.attempts);
         step.bytes += message.data.size();  // its batch can have a copy
     }
-    if ((step.parks || !step.error) && !message.schedule.empty()) {  // only this time is given up
+    if ((step.parks || !step.error) && !message.schedule.empty()) {  // only this time is parked
         (void)repeat_reminder(step, now);
     }
-    end_late_task(step);
+}
+
+// The only line about a failure whose message comes again; see OutputGate::repeats_failure().
+void log_attempt(Cell &actor, const Step &step) {
+    log_failure(actor.system(), LogLevel::warning, *step.error, [&] {
+        const OwnedEnvelope message(make_envelope(*step.handled));
+        const char *type = actor.system().types().name(message->type());
+        return printable(type ? type : step.handled->type) + " of " + name_in_text(step.handled->actor) +
+               " has failed in attempt " + std::to_string(step.handled->attempts + 1) + ", and will run again";
+    });
 }
 
 void abandon(Cell &actor, HeldSteps open) {
@@ -139,8 +160,8 @@ class AskTarget final : public ActorRef {
 }  // namespace
 
 DurableActor::DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<ClaimGroup> of, std::string key)
-    : partition(std::move(of)), id{partition->id.first, std::move(key)}, cell_(cell),
-      outer_gate_(cell.props().input_gate), queue_(queue), tag_(RecentCalls::tag_of(id.path, id.key)),
+    : partition(std::move(of)), id{partition->id.first, std::move(key)}, load_time_{cell.system().clock().mono()},
+      cell_(cell), outer_gate_(cell.props().input_gate), queue_(queue), tag_(RecentCalls::tag_of(id.path, id.key)),
       posts_(cell, queue), open_(cell, queue, id) {}
 
 DurableActor::~DurableActor() {
@@ -222,21 +243,38 @@ Inbox::Popped DurableActor::take_own(bool yields) {
         is_reminder = first.due != store::kPost;
         is_outcome = Origin::kind_of(first) == Origin::Kind::outcome;
         message = make_envelope(first, &Contracts::of(cell_.system()));
+        message->set_trace(cause_of(cell_.system(), first));
         next_ = std::make_unique<store::Message>(std::move(first));
         stored_.pop_front();
     }
     taken_.fetch_add(1, std::memory_order_relaxed);
     const MethodRules *rules = method_rules_of(cell_);
-    const Status refusal = message->type() == 0 ? Status(Code::FAILED, "this process cannot use the name of its type")
-                           : rules              ? rules->check(cell_.props().class_type, *message, is_outcome)
-                                                : Status();
-    if (refusal.ok()) {
+    const CallCheck checked = message->type() == 0
+                                  ? CallCheck{{Code::FAILED, "this process cannot use the name of its type"}}
+                              : rules ? rules->check(cell_.props().class_type, *message, is_outcome)
+                                      : CallCheck();
+    if (checked.refusal.ok()) {
         return {.envelope = message, .is_reminder = is_reminder, .is_admitted = true};
     }
-    cell_.system().monitor().note_error(cell_, *message, refusal.code(), refusal.message());
-    begin(OwnedEnvelope(message).get());
-    end(refusal.code(), refusal.message());
+    refuse_own(OwnedEnvelope(message), checked);
     return {.again = true};
+}
+
+// A reminder of a retired method does not repeat.
+void DurableActor::refuse_own(OwnedEnvelope message, const CallCheck &checked) {
+    const auto &[refusal, wait] = checked;
+    if (wait == CallCheck::Wait::no) {
+        cell_.system().monitor().note_error(cell_, *message, refusal.code(), refusal.message());
+    }
+    if (const std::lock_guard lock(open_.mutex); refusal.code() == Code::REFUSAL) {
+        next_->schedule.clear();
+    }
+    begin(message.get());
+    {
+        const std::lock_guard lock(open_.mutex);
+        open_.note_wait(checked.wait);
+    }
+    end(refusal.code(), refusal.message());
 }
 
 Inbox::Popped DurableActor::take(Cell &) {
@@ -294,6 +332,9 @@ bool DurableActor::begin_end_hook(TypeId signal) {
 // after the handler has returned.
 void DurableActor::begin(const Envelope *message) {
     const TypeId type = message ? message->type() : 0;
+    if (type == types::pre_restart) {
+        load_time_.from = cell_.system().clock().mono();
+    }
     if (type == types::pre_start || type == types::post_restart ||
         (is_lifecycle_signal(type) && !begin_end_hook(type))) {
         return;
@@ -303,10 +344,14 @@ void DurableActor::begin(const Envelope *message) {
     HeldStep &held = open.front();
     held.step = std::allocate_shared<Step>(PoolAllocator<Step>());
     held.bytes = sizeof(HeldStep) + sizeof(Step) + (message ? message->payload().size() : 0);
-    const TraceContext trace = message ? message->trace() : TraceContext();
-    held.tag = tag_;
-    held.call = {cell_.system().clock().mono(), -1, trace.trace_high, trace.trace_low, type};
+    held.trace = message ? message->trace() : cell_.state().cause();
     const std::lock_guard lock(open_.mutex);
+    if (cell_.system().recorder().records(held.trace) && message && !is_lifecycle_signal(type)) [[unlikely]] {
+        held.spans = std::make_unique<StepSpans>(cell_.system());
+        held.trace = held.spans->begin(cell_, *message, next_.get(), load_time_);
+    }
+    held.tag = tag_;
+    held.call = {cell_.system().clock().mono(), -1, held.trace.trace_high, held.trace.trace_low, type};
     if (message && !next_ && !is_signal(message->type())) {
         held.cause.reset(message->certain_copy());
     }
@@ -314,12 +359,12 @@ void DurableActor::begin(const Envelope *message) {
     step.is_last = type == types::post_stop;
     step.handled = step.is_last ? nullptr : std::move(next_);
     step.starts_instance = !message;
+    will_repeat_ = false;
     held.call.kind = kind_of_call(message, step.handled.get());
     Status failure;
     if (step.handled && !step.handled->schedule.empty()) {
         failure = repeat_reminder(step, wall_time(cell_.system()));
     }
-    end_late_task(step);
     open_.begin(open, std::move(failure));
 }
 
@@ -336,7 +381,8 @@ void DurableActor::conclude(HeldStep &held, const Status &failure) {
             fail_stored(held, failure, *partition->layout, wall_time(cell_.system()));
         }
         if (step.error) {
-            posts_.set_paused(!step.parks);
+            posts_.set_paused(step.holds_up_key());
+            takes_more_ = false;
             stored_.clear();  // they must not overtake it, so the writer reads them again after a pause
         } else if (step.handled && step.starts_instance) {
             stored_.pop_front();
@@ -360,6 +406,7 @@ void DurableActor::end(Code code, std::string_view text) {
     HeldSteps lost;
     std::shared_ptr<const Step> step;
     Status unreported;
+    bool is_repeated = false;
     const int64_t mail = count_mail(cell_);
     const Nanos now = cell_.system().clock().mono();
     {
@@ -369,17 +416,26 @@ void DurableActor::end(Code code, std::string_view text) {
             return;
         }
         held->call.duration = now - held->call.begun_at;
+        if (held->step->starts_instance) {
+            load_time_.until = now;
+        } else if (held->spans && held->spans->run) {
+            held->spans->run->note_return(now);
+        }
         if (is_void(held->step->load)) {
             lost = open_.drop();
         } else {
             OpenStep::Conclusion conclusion = open_.conclude();
             conclude(*held, conclusion.failure);
             // A declined message restarts nothing, so no other line of the log would show that it is stuck.
-            const bool is_stuck = held->step && held->step->error && is_declined(conclusion.failure.code());
+            const bool waits = held->wait != CallCheck::Wait::no;
+            const bool is_stuck =
+                held->step && is_declined(conclusion.failure.code()) &&
+                (waits ? held->step->error && held->wait != CallCheck::Wait::briefly : held->step->parks);
             if (conclusion.is_unreported || is_stuck) {
                 unreported = std::move(conclusion.failure);
             }
             step = held->step;
+            is_repeated = will_repeat_ = step && step->error && !step->parks && !step->starts_instance && !waits;
             is_mailbox_next_ =
                 step && step->handled && mail_turn_.is_due(posts_, mail, !stored_.empty(), cell_.system().clock());
             if (partition->layout->passivates && !is_stopping.load(std::memory_order_relaxed)) {
@@ -390,6 +446,9 @@ void DurableActor::end(Code code, std::string_view text) {
     }
     if (!unreported.ok()) {
         warn_of_dropped_step(cell_, unreported.message());
+    }
+    if (is_repeated) {
+        log_attempt(cell_, *step);
     }
     if (!lost.empty()) {
         const std::string why = cell_.public_path() + " lost its claim while the handler ran";
@@ -418,7 +477,29 @@ bool DurableActor::owns_message() const {
     return open_.step() && open_.step()->handled;
 }
 
-void DurableActor::withdraw() { (void)drop_open_step(); }
+// See fail_stored(). An attempt that is excused is repeated too, but that is not known before it has ended.
+bool DurableActor::repeats_failure() const {
+    const std::lock_guard lock(open_.mutex);
+    const Step *step = open_.step();
+    if (!step) {
+        return will_repeat_;
+    }
+    return step->handled && !Origin::of(*step->handled).is_awaited() &&
+           step->handled->attempts + 1 < partition->layout->settings.attempts;
+}
+
+TraceContext DurableActor::trace() const {
+    const std::lock_guard lock(open_.mutex);
+    return open_.trace();
+}
+
+void DurableActor::withdraw() {
+    for (HeldStep &held : drop_open_step()) {
+        if (held.spans && held.spans->run) {
+            held.spans->run->discard();
+        }
+    }
+}
 
 // The handler may still be running on another thread, and knows changes that will perhaps never be stored. So the
 // instance becomes stale, and nothing that it sends afterwards leaves.
@@ -440,6 +521,7 @@ void DurableActor::close() {
     {
         const std::lock_guard lock(open_.mutex);
         queue_.residents().remove(residence);
+        takes_more_ = false;
         lost = open_.drop_unconfirmed();
         if (!lost.empty()) {  // the first of these may not be the first in the store
             stored_.clear();
@@ -572,10 +654,31 @@ void DurableActor::offer(std::list<store::Message> messages) {
             apply_reminders(*step, messages);
         }
         stored_.swap(messages);
+        takes_more_ = true;
         mail_turn_.on_offer(posts_);
         posts_.set_paused(false);
     }
     cell_.wake();
+}
+
+bool DurableActor::offer_more(const store::Message &message) {
+    {
+        const std::lock_guard lock(open_.mutex);
+        if (!takes_more_) {
+            return false;
+        }
+        stored_.push_back(message);
+        if (is_unstored(stored_.front())) {  // so it has taken all rows
+            mail_turn_.on_offer(posts_);
+        }
+    }
+    cell_.wake();
+    return true;
+}
+
+bool DurableActor::is_loading() const {
+    const std::lock_guard lock(open_.mutex);
+    return open_.phase() == Phase::loading;
 }
 
 bool DurableActor::has_stored() const {

@@ -27,8 +27,9 @@ class DurableActor final : public InputGate, public OutputGate {
 
     const std::shared_ptr<ClaimGroup> partition;
     const store::ActorId id;
-    Residents::Mark residence;             // changed under the lock
-    std::atomic<bool> is_stopping{false};  // it has handled its last message
+    Residents::Mark residence;                  // changed under the lock
+    std::atomic<bool> is_stopping{false};       // it has handled its last message
+    std::atomic<bool> stalls_partition{false};  // the other keys wait for its end, so no step may wait for a table
 
     // InputGate
     bool allows_handlers() const override { return !outer_gate_ || outer_gate_->allows_handlers(); }
@@ -47,6 +48,8 @@ class DurableActor final : public InputGate, public OutputGate {
     void close() override;
     void abort(Code code, std::string_view text) override;
     bool owns_message() const override;
+    bool repeats_failure() const override;
+    TraceContext trace() const override;
     Code send(const ActorRef *target, Envelope *message) MOTET_OUTWARD override {
         return open_.send(kCurrentStep, target, message);
     }
@@ -61,6 +64,7 @@ class DurableActor final : public InputGate, public OutputGate {
 
     // counters: of its lists, if it has any.
     void loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters) MOTET_OUTWARD;
+    bool is_loading() const;
     Output &output() { return open_.output; }
     IncomingPosts &posts() { return posts_; }
 
@@ -72,6 +76,9 @@ class DurableActor final : public InputGate, public OutputGate {
 
     // Takes stored messages, as the store has them after all confirmed steps. REQUIRES: !has_stored().
     void offer(std::list<store::Message> messages) MOTET_OUTWARD;
+
+    // Adds one behind those. Returns false if a step has failed since, because it must not overtake that message.
+    bool offer_more(const store::Message &message) MOTET_OUTWARD;
 
     // Returns whether the store still has a message that was offered and not given up.
     bool has_stored() const;
@@ -88,6 +95,7 @@ class DurableActor final : public InputGate, public OutputGate {
 
     bool is_ready();
     Inbox::Popped take_own(bool yields);
+    void refuse_own(OwnedEnvelope message, const CallCheck &checked);
     bool admits(const Envelope &message, bool has_turn);
     bool may_end();
     bool begin_end_hook(TypeId signal);
@@ -101,6 +109,7 @@ class DurableActor final : public InputGate, public OutputGate {
     bool has_cleared_ = false;      // no step may follow before the rows are gone
     bool has_failed_ = false;       // its last handler has, or was cut short, so its fields may hold a dropped change
 
+    LoadTime load_time_;
     MailTurn mail_turn_;
     Cell &cell_;
     const std::shared_ptr<InputGate> outer_gate_;  // of its props, such as the quorum lease; optional
@@ -111,7 +120,9 @@ class DurableActor final : public InputGate, public OutputGate {
 
     OpenStep open_;
     std::list<store::Message> stored_ MOTET_GUARDED_BY(open_.mutex);
+    bool takes_more_ MOTET_GUARDED_BY(open_.mutex) = false;               // it has dropped none since the last offer()
     std::unique_ptr<store::Message> next_ MOTET_GUARDED_BY(open_.mutex);  // from take() until begin()
+    bool will_repeat_ MOTET_GUARDED_BY(open_.mutex) = false;              // the message of the last step comes again
     EnvelopeList ticks_ MOTET_GUARDED_BY(open_.mutex);
 };
 

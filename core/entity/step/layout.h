@@ -19,7 +19,10 @@ namespace motet::durable {
 // See properties.def.
 struct TaskSettings {
     int32_t limit = 0;
-    Nanos attempt_timeout = 3600 * kSecond;
+    Nanos attempt_timeout = 0;  // 0: the default
+    int32_t cluster_limit = 0;  // this and the next: 0 for none
+    double rate = 0;
+    std::vector<std::string> former_kinds = {};
 };
 
 // See properties.def.
@@ -33,6 +36,7 @@ struct Durability {
     std::vector<std::string> row_lists;
     std::vector<std::string> row_maps;
     bool publishes_state = false;
+    std::string indexes;
     std::vector<std::string> followed;
     TaskSettings tasks;
 };
@@ -62,6 +66,8 @@ struct Layout {
     bool has_entities() const { return is_keyed; }
     bool is_plain() const { return !may_claim; }
     bool has_collections() const { return !settings.row_lists.empty() || !settings.row_maps.empty(); }
+    // Entities without tables need it too, because another release can have given them some.
+    bool needs_check_of_tables() const { return is_keyed || !tables.empty(); }
     bool can_be_followed(std::string_view what) const;
 };
 

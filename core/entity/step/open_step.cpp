@@ -2,6 +2,7 @@
 
 #include "core/base/assertion.h"
 #include "core/entity/step/stored_message.h"
+#include "core/entity/step/unknown_fields.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/dead_letters.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
@@ -114,6 +115,10 @@ OpenStep::Conclusion OpenStep::conclude() {
     Step &step = *held.step;
     MOTET_ASSERT(phase_ == Phase::started && step.load == load());  // invariant 2 of DurableActor
     Conclusion result{std::exchange(failure_, {})};
+    if (std::string error = step.unknown_in_rows ? step.unknown_in_rows->unreadable() : ""; !error.empty()) {
+        drop_reason_ = {Code::FAILED, std::move(error)};
+        held.has_unfit_state = true;
+    }
     // A failure of the handler would say more. But a refusal can be the mere consequence of such an error.
     if ((result.failure.ok() || result.failure.code() == Code::REFUSAL) && !drop_reason_.ok()) {
         result = {std::move(drop_reason_), !held.is_reported()};
@@ -244,6 +249,22 @@ Result<Step *> OpenStep::Access::writable(size_t more) const {
     return held.step.get();
 }
 
+std::string OpenStep::Access::trace_of_handler() const { return stored_trace(open_.cell.system(), open_.trace()); }
+
+std::string OpenStep::Access::trace_of_send(const TraceContext &given, std::string_view type,
+                                            const store::ActorId *receiver) const {
+    System &system = open_.cell.system();
+    HeldStep &held = open_.held_.front();
+    const TraceContext &trace = given.none() ? held.trace : given;
+    if (!system.recorder().records(trace)) {
+        return stored_trace(system, trace);
+    }
+    if (!held.spans) {
+        held.spans = std::make_unique<StepSpans>(system);
+    }
+    return stored_trace(system, held.spans->add_send(type, receiver ? name_in_text(*receiver) : "", trace));
+}
+
 store::Counter OpenStep::Access::counter(size_t table) const {
     if (const Step *open = step(); open && open->rows && open->rows->counters.contains(table)) {
         return open->rows->counters.at(table);
@@ -257,13 +278,22 @@ void OpenStep::Access::note_reply(TypeId type, Bytes payload) const {
     }
 }
 
-void OpenStep::Access::drop(Status reason, bool has_unfit_state) const {
+void OpenStep::Access::drop(Status reason) const {
     if (is_running() && open_.drop_reason_.ok()) {
         open_.drop_reason_ = std::move(reason);
-        if (!open_.held_.empty()) {
-            open_.held_.front().has_unfit_state = has_unfit_state;
-        }
     }
+}
+
+Status OpenStep::Access::drop_if_unfit(Status status, bool can_wait) const {
+    if (status.code() != Code::TYPE_MISMATCH) {
+        return status;
+    }
+    drop({Code::FAILED, status.message()});
+    if (step()) {
+        open_.held_.front().has_unfit_state = true;
+        open_.held_.front().wait = can_wait ? CallCheck::Wait::for_host : CallCheck::Wait::no;
+    }
+    return status;
 }
 
 }  // namespace motet::durable

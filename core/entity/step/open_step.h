@@ -65,6 +65,8 @@ class OpenStep {
     size_t state_size() const MOTET_REQUIRES(mutex) { return state_.value ? state_.value->data.size() : 0; }
     const Step *step() const MOTET_REQUIRES(mutex) { return held_.empty() ? nullptr : held_.front().step.get(); }
 
+    TraceContext trace() const MOTET_REQUIRES(mutex) { return held_.empty() ? TraceContext() : held_.front().trace; }
+
     // Returns whether the instance knows steps that are lost.
     bool is_stale() const MOTET_REQUIRES(mutex) { return is_cut_off_ || (phase_ != Phase::started && load() > 0); }
 
@@ -82,6 +84,9 @@ class OpenStep {
 
     // Numbers a hook that gets no step, and so can only read.
     void begin_without_step() MOTET_REQUIRES(mutex) { history_.begin(); }
+
+    // Notes that the open step has a message that this release does not understand.
+    void note_wait(CallCheck::Wait wait) MOTET_REQUIRES(mutex) { held_.front().wait = wait; }
 
     // is_excused: see Step.
     void fail(Status failure, bool is_excused) MOTET_REQUIRES(mutex);
@@ -132,6 +137,12 @@ class MOTET_SCOPED_LOCK OpenStep::Access {
     // Returns the step, and adds to its size. Errors: INVALID_STATE, TOO_LARGE.
     Result<Step *> writable(size_t more) const MOTET_UNANALYZED;
 
+    // Return a trace to store: that of the handler, or that of a post or task, which gets a span of its own. given: if
+    // it is empty, that of the handler applies. receiver: none for a task. REQUIRES: step().
+    std::string trace_of_handler() const MOTET_UNANALYZED;
+    std::string trace_of_send(const TraceContext &given, std::string_view type,
+                              const store::ActorId *receiver) const MOTET_UNANALYZED;
+
     // The state without the changes of this step. No handler can read it before the first instance starts.
     KnownState &state() const MOTET_UNANALYZED { return open_.state_; }
     bool has_loaded() const MOTET_UNANALYZED { return open_.phase_ == Phase::started || open_.load() > 0; }
@@ -143,7 +154,11 @@ class MOTET_SCOPED_LOCK OpenStep::Access {
     void note_reply(TypeId type, Bytes payload) const MOTET_UNANALYZED;
 
     // See StepRef::drop().
-    void drop(Status reason, bool has_unfit_state) const MOTET_UNANALYZED;
+    void drop(Status reason) const MOTET_UNANALYZED;
+
+    // Drops the step if the status says that stored data do not fit the program, and returns that status.
+    // can_wait: the handler has not begun, and a host of another release may understand them.
+    Status drop_if_unfit(Status status, bool can_wait = false) const MOTET_UNANALYZED;
 
     // Calls a slow function without the lock. The step can end meanwhile, and the state can be replaced.
     template <typename Work> auto unlocked(Work work) MOTET_UNANALYZED {

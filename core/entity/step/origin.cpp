@@ -98,18 +98,27 @@ std::string Origin::encode() const {
     ByteSink sink;
     sink.bytes.reserve(64 + id.size());
     BodyPacker packer(sink);
-    packer.pack_array(has_calls ? 10 : 8).pack(static_cast<int>(kind)).pack(id).pack(count).pack(is_for_entity);
+    packer.pack_array(!has_calls      ? 8
+                      : trace.empty() ? 10
+                                      : 11)
+        .pack(static_cast<int>(kind))
+        .pack(id)
+        .pack(count)
+        .pack(is_for_entity);
     packer.pack(expires).pack(digest).pack(client).pack(seed);
     if (has_calls) {
         packer.pack_array(2).pack(done.type).pack(done.data);
         packer.pack_array(2).pack(failed.type).pack(failed.data);
+        if (!trace.empty()) {
+            packer.pack(trace);
+        }
     }
     return string_of(sink.bytes);
 }
 
-int64_t digest_of(const store::Message &message, const contract::Schema *reader) {
-    const auto half = [&message](const contract::Schema *schema) {
-        const auto of_content = [schema](Bytes data) { return contract::hash_of_content(schema, data); };
+int64_t digest_of(const store::Message &message, const contract::Schema *reader, const contract::Schema *writer) {
+    const auto half = [&message, writer](const contract::Schema *schema) {
+        const auto of_content = [=](Bytes data) { return contract::hash_of_content(schema, data, writer); };
         const size_t entities = schema && schema->is_method ? message.type.rfind('.') + 1 : 0;  // their name can change
         return hash_with_type(message, of_content, entities) >> 32;
     };
@@ -147,7 +156,7 @@ store::Post post_of(store::Message message) {
 
 // A sender takes a failure to mean that its post has had no effect, so a reply that cannot be stored fails the step.
 // The step stands only if its caller has just been told that the post is stored, and may never want the reply.
-Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes payload, const TraceContext &trace) {
+Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes payload) {
     const Origin::Kind kind = Origin::kind_of(post);
     if (type == types::failure) {
         const Status failure = decode_failure(payload);
@@ -162,9 +171,7 @@ Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes
         kind == Origin::Kind::caller && payload.size() > kMaxRememberedReply
             ? Status(Code::TOO_LARGE, "it has " + std::to_string(payload.size()) + " bytes, and at most 1 MiB is kept")
             : make_row(type, payload);
-    if (row.ok()) {
-        row.value().trace = stored_trace(trace);
-    } else if (kind == Origin::Kind::caller && !Origin::of(post).is_awaited()) {
+    if (!row.ok() && kind == Origin::Kind::caller && !Origin::of(post).is_awaited()) {
         return make_failure(row.status().code(),
                             "the post has taken effect, but its reply cannot be stored: " + row.status().message());
     }

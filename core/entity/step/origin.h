@@ -27,7 +27,8 @@ struct Origin {
     int32_t count = 0;           // of its partitions
     bool is_for_entity = false;  // the receiver has a key
 
-    // Of a caller; see store::Receipt.
+    // Of a caller; see store::Receipt. A reminder with an interval has its first time in `expires`, because a repeated
+    // attempt changes the time of its row.
     store::Millis expires = 0;
     int64_t digest = 0;
     int64_t client = 0;
@@ -43,8 +44,12 @@ struct Origin {
     Callback done = {};
     Callback failed = {};
 
+    std::string trace = {};  // of the attempt that has ended a task, if it has a span; see stored_trace()
+
     static constexpr size_t kRequired = 8;
-    auto fields(auto use) { return use(kind, id, count, is_for_entity, expires, digest, client, seed, done, failed); }
+    auto fields(auto use) {
+        return use(kind, id, count, is_for_entity, expires, digest, client, seed, done, failed, trace);
+    }
 
     // Returns whether the post has come with a wish for its reply, so that no caller has been told that it is stored.
     bool is_awaited() const { return seed != 0; }
@@ -63,7 +68,8 @@ inline bool is_unstored(const store::Message &message) { return message.id == 0;
 inline bool is_same_digest(int64_t first, int64_t second) {
     return first >> 32 == second >> 32 || static_cast<uint32_t>(first) == static_cast<uint32_t>(second);
 }
-int64_t digest_of(const store::Message &message, const contract::Schema *reader);
+int64_t digest_of(const store::Message &message, const contract::Schema *reader,
+                  const contract::Schema *writer = nullptr);
 
 // Returns a cryptographic hash of the input, as 32 hexadecimal digits.
 std::string derived_id(const std::string &input);
@@ -75,7 +81,7 @@ std::string message_id_of(const store::Message &message);
 store::Post post_of(store::Message message);
 
 // Returns what a step keeps of the reply to a post; no type if it is not worth keeping. Errors: those of make_row().
-Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes payload, const TraceContext &trace);
+Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes payload);
 
 store::Message make_failure(Code code, std::string_view text);
 

@@ -4,6 +4,7 @@
 
 #include "core/base/assertion.h"
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
@@ -26,6 +27,9 @@ void HeldStep::add(const ActorRef *target, OwnedEnvelope message) {
 void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
     const Code told = code == Code::FAILED && has_unfit_state ? Code::TYPE_MISMATCH : code;
     call.code = told;
+    if (spans) {
+        spans->fail(told, text);
+    }
     error = text.substr(0, RecentCalls::kLongestError);
     const ActorRef *asker = cause ? cause->sender() : nullptr;
     decltype(sends) failures;
@@ -37,7 +41,12 @@ void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
             failures.push_back({hold(ask), std::move(failure)});
         }
     };
-    if (asker && (!is_declined(code) || code == Code::REFUSAL)) {
+    if (asker && asker->is_ask() && wait != CallCheck::Wait::no && told == Code::TYPE_MISMATCH && !is_declined(code)) {
+        const ByteVector deferral = encode_deferral(*cause, {told, std::string(text)}, actor);
+        failures.push_back(
+            {hold(asker), OwnedEnvelope(Envelope::certain(types::failure, deferral, &actor, cause->trace()))});
+        asker->add_holder();  // the ask stays open, and must not end when this actor stops
+    } else if (asker && (!is_declined(code) || code == Code::REFUSAL)) {
         notify(asker, *cause);
     }
     for (const Send &send : sends) {
@@ -80,6 +89,7 @@ void HeldStep::release(System &system) {
     if (tag != 0 && (!is_hook || call.code != Code::OK)) {
         system.monitor().calls().add(tag, call, error);
     }
+    spans = nullptr;
     for (Send &send : std::exchange(sends, {})) {
         const Envelope &message = *send.message;
         if (send.target) {

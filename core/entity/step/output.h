@@ -6,7 +6,9 @@
 #include <list>
 
 #include "core/base/pool_allocator.h"
+#include "core/entity/step/step_spans.h"
 #include "core/entity/step/writer_queue.h"
+#include "core/local/actor/method_rules.h"
 #include "core/local/actor/monitor/recent_calls.h"
 
 namespace motet::durable {
@@ -22,12 +24,17 @@ struct HeldStep {
     OwnedEnvelope cause;         // its message, unless that is a stored one or a signal
     std::vector<Send, PoolAllocator<Send>> sends;
     size_t bytes = 0;              // of all these
-    bool has_unfit_state = false;  // the program cannot read the stored state, or would erase a field of it
+    bool has_unfit_state = false;  // the program cannot read the stored state or a row, or would erase a field of one
+    CallCheck::Wait wait =
+        CallCheck::Wait::no;  // unless no, its method has not begun, and its caller can send it again
 
     // For the console. It is recorded at the release, because the step can be lost until then.
     uint64_t tag = 0;  // of its actor; 0: it has no handler
     CallRecord call;
     std::string error;
+
+    TraceContext trace;                // of its handler
+    std::unique_ptr<StepSpans> spans;  // nullptr unless a trace is recorded
 
     void add(const ActorRef *target, OwnedEnvelope message);
 

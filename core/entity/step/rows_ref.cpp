@@ -137,8 +137,9 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
         const std::string loss = unknown->describe_erased(table(), place.value(), schema, row->data,
                                                           actor_.partition->layout->settings.retired_fields);
         if (!loss.empty()) {
-            return {Code::TYPE_MISMATCH, "the row " + excerpt(*id) + " in the " + table().collection + " of " +
-                                             name_in_text(actor_.id) + " stays as it is: " + loss};
+            return open.drop_if_unfit({Code::TYPE_MISMATCH, "the row " + excerpt(*id) + " in the " +
+                                                                table().collection + " of " + name_in_text(actor_.id) +
+                                                                " stays as it is: " + loss});
         }
     }
     rows.value()->changes[{index_, std::move(place.value())}] = std::move(row);
@@ -211,6 +212,7 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
     store::RowRange &range = read.range;
     range.table = actor_.partition->layout->tables[index_];
     range.key = actor_.id.key;
+    read.layout = actor_.partition->layout;
     range.most_bytes = Step::kMaxBytes;
 
     const OpenStep::Access open(actor_.open_step(), step_.number());

@@ -49,6 +49,8 @@ void BatchBuilder::add_handled(const store::ActorId &actor, int32_t partition, c
     using Then = store::Attempt::Then;
     const store::Message &message = *step.handled;
     const int32_t attempts = message.attempts + (step.is_excused ? 0 : 1);
+    const store::Millis again =
+        step.awaits_release ? store::kAtClaim : batch_.now + pause_after(message.attempts) / kMillisecond;
     if (!step.error) {
         if (!is_unstored(message)) {
             batch_.handled.push_back(store::row_of(message));
@@ -61,9 +63,19 @@ void BatchBuilder::add_handled(const store::ActorId &actor, int32_t partition, c
     } else if (step.parks) {
         batch_.attempts.push_back(parking_of(message, attempts, *step.error));
         add_parking(batch_, message, *step.error);
-    } else {
+        if (!step.reminders.empty()) {  // the next time of a repeating reminder replaces that row
+            store::Message &missed = batch_.posts.emplace_back(post_of(message)).message;
+            missed.name = missed.schedule = missed.origin = "";
+            missed.due = store::kParked;
+            missed.attempts = attempts;
+            missed.error = *step.error;
+        }
+    } else if (step.holds_up_key()) {
         batch_.attempts.push_back({store::row_of(message), Then::waits, attempts, *step.error});
-        batch_.backlogs.push_back({actor, partition, batch_.now + pause_after(message.attempts) / kMillisecond});
+        batch_.backlogs.push_back({actor, partition, again});
+    } else {
+        batch_.attempts.push_back({store::row_of(message), Then::yields, attempts, *step.error});
+        batch_.attempts.back().due = again;
     }
 }
 

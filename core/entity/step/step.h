@@ -27,24 +27,35 @@ struct Step {
     std::unique_ptr<StepRows> rows;                     // nullptr: it changes none
     std::shared_ptr<UnknownRowFields> unknown_in_rows;  // nullptr: it has read none
     std::vector<store::Reminder> reminders;             // in their order
-    std::vector<store::TaskChange> tasks;        // in their order; each comes with a reminder or a handled message
-    std::map<std::string, int32_t> task_starts;  // by name; only counted if it has a handled message
-    std::forward_list<std::string> task_ids;     // for which its handler has asked
-    std::unique_ptr<store::Message> handled;     // the stored message that caused it
-    std::unique_ptr<store::Message> reply;       // to that message; see make_reply()
-    std::optional<std::string> error;            // with which that message has failed
-    std::string message_id;                      // of that message, once its handler has asked for it
-    bool is_excused = false;                     // the failure does not count as an attempt
-    bool frees_id = false;                       // its reply is a failure, which the id of its message does not keep
+    std::vector<store::TaskChange> tasks;               // in their order; each comes with a change of a reminder
+    std::map<std::string, int32_t> task_starts;         // by name; only counted if it has a handled message
+    std::forward_list<std::string> task_ids;            // for which its handler has asked
+    std::unique_ptr<store::Message> handled;            // the stored message that caused it
+    std::unique_ptr<store::Message> reply;              // to that message; see make_reply()
+    std::optional<std::string> error;                   // with which that message has failed
+    std::string message_id;                             // of that message, once its handler has asked for it
+    bool is_excused = false;                            // the failure does not count as an attempt
+    bool frees_id = false;  // its reply is a failure, which the id of its message does not keep
     bool parks = false;
-    bool ignores_reply = false;  // its message is the reply to a post, and the actor does not handle that
+    bool awaits_release = false;  // its message comes again after the next claim, with which a key can get other code
+    bool concerns_key = false;    // no other message of the key could run either
+    bool ignores_reply = false;   // its message is the reply to a post, and the actor does not handle that
     bool starts_instance = false;
     bool is_rejection = false;  // it stands for a step that the store has rejected; see DurableActor::lose()
     bool is_last = false;       // it is that of PostStop
     size_t bytes = 0;
+    store::Millis now = 0;  // 0 until its handler needs the time; see StepRef::now()
 
     StepRows &changed_rows() { return *(rows ? rows : rows = std::make_unique<StepRows>()); }
     bool has_deleted() const { return std::ranges::any_of(reminders, &store::Reminder::cancels_all); }
+
+    // Returns whether later messages must wait for the one that has failed. Only posts have an order to keep, so
+    // a reminder or the outcome of a task is repeated alone.
+    bool holds_up_key() const {
+        const bool is_alone = error && !handled->name.empty();
+        return error && !parks && (!is_alone || starts_instance || concerns_key);
+    }
+
     bool changes_store() const { return save || handled || rows || !posts.empty() || !reminders.empty(); }
 };
 

@@ -83,10 +83,20 @@ bool StepRef::must_save() const {
            std::ranges::any_of(step->rows->changes, [](const auto &change) { return change.second != nullptr; });
 }
 
+// A class reads its state before each method, so the call has not run, and can wait if there is anything to wait for.
+Status StepRef::drop_unread(const OpenStep::Access &open, Status error) const {
+    const TypeId of_class = actor_.open_step().cell.props().class_type;
+    const char *name = of_class != 0 && error.code() == Code::TYPE_MISMATCH ? system().types().name(of_class) : nullptr;
+    if (name && open.step()) {
+        open.step()->concerns_key = true;
+    }
+    return open.drop_if_unfit(std::move(error), name && Contracts::of(system()).has_other_host(name));
+}
+
 Result<std::shared_ptr<const store::State>> StepRef::state() const {
     OpenStep::Access open(actor_.open_step(), number_);
     if (Status readable = survey_fields(open); !readable.ok()) {
-        return readable;
+        return drop_unread(open, std::move(readable));
     }
     open.state().was_read = true;
     const Step *step = open.step();
@@ -101,7 +111,7 @@ Status StepRef::reject_state(std::string_view reason) const {
     }
     const OpenStep::Access open(actor_.open_step(), number_);
     const Status &rejection = open.state().rejection = unfit(*present.value(), unreadable(reason));
-    return {rejection.code(), rejection.message()};
+    return drop_unread(open, {rejection.code(), rejection.message()});
 }
 
 // A program must not overwrite a state that it cannot understand, such as one that a newer version has written. A
@@ -118,9 +128,10 @@ Status StepRef::check_replacement(const store::State &loaded, bool was_read, con
             return unfit(loaded, unreadable(fits.message()));
         }
     }
-    const std::string loss = next ? describe_erased_fields(contracts.reader_of(loaded.type), loaded, *next,
-                                                           actor_.partition->layout->settings.retired_fields)
-                                  : "";
+    const std::string loss =
+        next ? describe_erased_fields(contracts.reader_of(loaded.type), loaded, *next,
+                                      actor_.partition->layout->settings.retired_fields, contracts.releases())
+             : "";
     return loss.empty() ? Status() : unfit(loaded, "stays as it is: " + loss);
 }
 
@@ -154,21 +165,22 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
                                                                std::move(row.value().data)});
     }
     const Layout &layout = *actor_.partition->layout;
-    const auto published = next && layout.settings.publishes_state ? published_row(system(), *next) : nullptr;
+    auto published = next && layout.settings.publishes_state ? published_row(system(), *next) : nullptr;
     OpenStep::Access open(actor_.open_step(), number_);
     if (Status readable = next ? survey_fields(open) : check_readable(open); !readable.ok()) {
-        return readable;
+        return open.drop_if_unfit(std::move(readable));
     }
     const KnownState &known = open.state();
     if (next && known.kept && !(open.step() && open.step()->has_deleted())) {
         known.kept->add_to(*next);
+        published = published ? published_row(system(), *next) : nullptr;
     }
     if (known.value && !known.is_checked && !(open.step() && open.step()->save)) {
         Status replaces = open.unlocked([&, loaded = known.value, was_read = known.was_read] {
             return check_replacement(*loaded, was_read, next.get());
         });
         if (!replaces.ok()) {
-            return replaces;
+            return open.drop_if_unfit(std::move(replaces));
         }
         if (Status readable = check_readable(open); !readable.ok()) {  // another thread can have rejected it meanwhile
             return readable;
@@ -217,10 +229,9 @@ Status StepRef::set_callback(Origin::Callback &stored, const Callback &given) {
 Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace,
                      const std::optional<Callbacks> &callbacks) const {
     const Cell *cell = Cell::from(&target);
-    const DurableActor *receiver = DurableActor::of(cell);
     std::shared_ptr<const Layout> layout;
     std::optional<std::string> key;
-    if (receiver) {
+    if (const DurableActor *receiver = DurableActor::of(cell)) {
         layout = receiver->partition->layout;
         key = receiver->id.key;
     } else if (const EntityRef *entity = EntityRef::from(&target)) {
@@ -251,7 +262,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     if (Status reaches = layout->check_post ? layout->check_post() : Status(); !reaches.ok()) {
         return reaches;
     }
-    Result<store::Message> row = make_post(*layout, std::move(key), type, payload, trace);
+    Result<store::Message> row = make_post(*layout, std::move(key), type, payload);
     if (!row.ok()) {
         return std::move(row.status());
     }
@@ -267,7 +278,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     }
     const contract::Methods &methods = Contracts::of(system()).methods();
     if (Status fits = methods.check_call(row.value().type, false, origin.done.type, origin.failed.type); !fits.ok()) {
-        drop(fits.message());  // as a bug, because TYPE_MISMATCH would tell the caller that the state does not fit
+        drop(fits.message());
         return fits;
     }
     row.value().origin = origin.encode();
@@ -275,6 +286,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     const OpenStep::Access open(actor_.open_step(), number_);
     Result<Step *> step = open.writable(size_of(row.value()));
     if (step.ok()) {
+        row.value().trace = open.trace_of_send(trace, row.value().type, &row.value().actor);
         step.value()->posts.push_back({std::move(row.value()), "", 0});
     }
     return std::move(step.status());
@@ -291,6 +303,7 @@ Status StepRef::change_reminder(std::string_view name, store::Reminder change) c
     const OpenStep::Access open(actor_.open_step(), number_);
     Result<Step *> step = open.writable(size_of(change.message));
     if (step.ok()) {
+        change.message.trace = open.trace_of_handler();
         step.value()->reminders.push_back(std::move(change));
     }
     return std::move(step.status());
@@ -298,7 +311,7 @@ Status StepRef::change_reminder(std::string_view name, store::Reminder change) c
 
 Status StepRef::remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload) const {
     using Change = store::Reminder::Change;
-    Result<FirstTime> first = first_time(schedule, wall_time(system()));
+    Result<FirstTime> first = first_time(schedule, now());
     Result<store::Message> row = first.ok() ? make_row(type, payload) : std::move(first.status());
     if (!row.ok()) {
         return std::move(row.status());
@@ -308,11 +321,26 @@ Status StepRef::remind(std::string_view name, std::string_view schedule, TypeId 
     }
     row.value().due = first.value().due;
     row.value().schedule = first.value().repeats ? schedule : "";
+    if (schedule.starts_with("every")) {
+        row.value().origin = Origin{.expires = first.value().due}.encode();
+    }
     return change_reminder(name, {first.value().repeats ? Change::renew : Change::replace, std::move(row.value())});
 }
 
 Status StepRef::cancel_reminder(std::string_view name) const {
     return change_reminder(name, {store::Reminder::Change::cancel, {}});
+}
+
+// The clock is read at the first use, so other steps pay nothing. It can have been set back since a reminder was found
+// due, but a handler that compares the time with its deadline must find that it has come.
+store::Millis StepRef::now() const {
+    const OpenStep::Access open(actor_.open_step(), number_);
+    Step *step = open.step();
+    if (step && step->now == 0) {
+        const bool was_due = step->handled && step->handled->due < store::kAtClaim;
+        step->now = std::max(wall_time(system()), was_due ? step->handled->due : 0);
+    }
+    return step ? step->now : wall_time(system());
 }
 
 int32_t StepRef::attempt() const {
@@ -354,18 +382,19 @@ std::optional<Status> StepRef::store_reply(TypeId type, Bytes payload, const Tra
         return std::nullopt;
     }
     open.note_reply(type, payload);
-    Result<store::Message> row = step->reply ? store::Message() : make_reply(*step->handled, type, payload, trace);
+    Result<store::Message> row = step->reply ? store::Message() : make_reply(*step->handled, type, payload);
     if (row.ok() && !row.value().type.empty()) {
+        row.value().trace = trace.none() ? open.trace_of_handler() : stored_trace(system(), trace);
         step->bytes += size_of(row.value());
         step->reply = std::make_unique<store::Message>(std::move(row.value()));
     }
     return std::move(row.status());
 }
 
-void StepRef::drop(std::string_view reason, bool has_unfit_state) const {
+void StepRef::drop(std::string_view reason) const {
     Status dropped(Code::FAILED, std::string(reason.empty() ? code_text(Code::FAILED) : reason));
     const OpenStep::Access open(actor_.open_step(), number_);
-    open.drop(std::move(dropped), has_unfit_state);
+    open.drop(std::move(dropped));
 }
 
 }  // namespace motet::durable

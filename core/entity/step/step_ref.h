@@ -54,12 +54,14 @@ class StepRef {
         int32_t attempts = 0;
         store::Millis delay = 0;
         store::Millis timeout = 0;
+        std::string_view group = {};  // empty: that of its actor
     };
     Status start_task(const TaskStart &start, TypeId type, Bytes payload, const Callbacks &callbacks,
                       const TraceContext &trace) const;
     Status cancel_task(std::string_view name) const;
     const char *task_id(std::string_view name) const;  // valid until the handler ends
 
+    store::Millis now() const;
     int32_t attempt() const;         // of its stored message; 0: it handles none
     const char *message_id() const;  // valid until the handler ends
 
@@ -71,11 +73,11 @@ class StepRef {
     Code reply(const ActorRef *asker, TypeId type, Bytes payload, const TraceContext &trace) const MOTET_OUTWARD;
 
     // Makes the step fail at its end, without a failure of the actor. Has no effect after that end.
-    // has_unfit_state: its ask fails with TYPE_MISMATCH, and not with FAILED.
-    void drop(std::string_view reason, bool has_unfit_state = false) const;
+    void drop(std::string_view reason) const;
 
   private:
     Status unfit(const store::State &state, const std::string &how) const;
+    Status drop_unread(const OpenStep::Access &open, Status error) const;
     void delete_rows(const OpenStep::Access &open) const;
     Status check_readable(const OpenStep::Access &open) const;
     Status survey_fields(OpenStep::Access &open) const;

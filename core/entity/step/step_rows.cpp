@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
@@ -55,6 +56,30 @@ std::vector<std::pair<std::string, store::RowId>> spared_by(const StepRows &rows
     return spared;
 }
 
+// A save keeps the fields that only another release knows. The table needs them too, because that release may have a
+// unique index on one.
+void add_unknown_fields(std::string &json, const contract::Record &known, Bytes state) {
+    size_t place = 0;
+    for (const MapEntry &entry : entries_of_map(state).value_or(std::vector<MapEntry>())) {
+        if (const size_t at = place++; at < known.fields.size() && known.fields[at].name == entry.name) {
+            continue;
+        }
+        const std::string key = folded(entry.name);
+        const auto reads_it = [&](const contract::Field &field) {
+            return field.key == key || std::ranges::binary_search(field.was, key);
+        };
+        if (key.empty() || key == "$type" || printable(key) != key || std::ranges::any_of(known.fields, reads_it)) {
+            continue;
+        }
+        if (const Result<std::string> value = contract::sql_json(nullptr, state, entry.name); value.ok()) {
+            json.pop_back();
+            json += json.size() > 1 ? "," : "";
+            put_json_text(json, contract::snake_case(entry.name));
+            json += ':' + value.value() + '}';
+        }
+    }
+}
+
 }  // namespace
 
 Result<std::vector<store::TableRef>> tables_of(const std::string &path, const Durability &settings) {
@@ -85,6 +110,9 @@ std::string published_json(const contract::Schema *schema, const store::State &s
     const Result<std::string> packed = codec == "json" ? json_to_msgpack(state.data) : std::string();
     const Bytes value = codec == "msgpack" ? view_of(state.data) : packed.ok() ? view_of(packed.value()) : Bytes();
     Result<std::string> json = contract::sql_json(schema, value);
+    if (json.ok() && schema && schema->type.kind == contract::Kind::record) {
+        add_unknown_fields(json.value(), schema->records[schema->type.record], value);
+    }
     return json.ok() ? std::move(json.value()) : "null";
 }
 

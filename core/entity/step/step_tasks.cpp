@@ -17,6 +17,7 @@ namespace motet::durable {
 namespace {
 
 constexpr int64_t kLongestTaskWait = kMaxDelay / kMillisecond;
+constexpr int32_t kDefaultTaskAttempts = 50;  // whose pauses add up to about 21 hours
 
 Status check_task_text(const char *what, std::string_view text) {
     if (text.empty() || text.size() > kMaxStoredNameSize || printable(text) != text) {
@@ -30,6 +31,7 @@ Status check_task_text(const char *what, std::string_view text) {
 Status check_task(const StepRef::TaskStart &start, const store::Message &call) {
     for (const auto &[what, text] : {std::pair("name", start.name),
                                      {"kind", start.kind},
+                                     {"group", start.group.empty() ? start.name : start.group},
                                      {"id", start.retry_of.empty() ? start.name : start.retry_of}}) {
         if (Status valid = check_task_text(what, text); !valid.ok()) {
             return valid;
@@ -48,15 +50,11 @@ Status check_task(const StepRef::TaskStart &start, const store::Message &call) {
     return {};
 }
 
-// Without a kind, it cancels. timeout: a message without a type if there is none.
-void change_task(Step &step, store::Task task, store::Message timeout = {}) {
-    using Change = store::Reminder::Change;
-    timeout.actor = {task.path, task.key};
-    timeout.count = task.count;
-    timeout.name = task.name;
-    timeout.is_of_task = true;
-    const Change change = timeout.type.empty() ? Change::cancel : Change::replace;
-    step.reminders.push_back({change, std::move(timeout)});
+// Without a kind, it cancels.
+void change_task(Step &step, store::Task task) {
+    step.reminders.push_back(
+        {store::Reminder::Change::cancel,
+         {.actor = {task.path, task.key}, .count = task.count, .name = task.name, .is_of_task = true}});
     step.tasks.push_back(std::make_shared<const store::Task>(std::move(task)));
 }
 
@@ -83,9 +81,8 @@ TaskTerms TaskTerms::of(const store::Task &task) {
 
 std::string TaskTerms::encode() const {
     const ByteVector bytes = encode_value([&](BodyPacker &packer) {
-        packer.pack_array(7).pack(id).pack(is_stream).pack(is_of_entity).pack(attempts).pack(deadline);
+        packer.pack_array(6).pack(id).pack(is_stream).pack(is_of_entity).pack(attempts).pack(timeout);
         packer.pack_array(2).pack(done.type).pack(done.data);
-        packer.pack_array(2).pack(failed.type).pack(failed.data);
     });
     return {bytes.begin(), bytes.end()};
 }
@@ -94,21 +91,9 @@ std::string TaskTerms::origin_of(const Origin::Callback &call) const {
     return Origin{.kind = Origin::Kind::outcome, .id = id, .done = call}.encode();
 }
 
-Status task_timeout(const store::Task &task, store::Millis deadline) {
+Status task_timeout(const store::Task &task, const TaskTerms &terms) {
     return {Code::TIMEOUT, "the task " + excerpt(task.name) + " of the kind " + task.kind + " has not ended within " +
-                               std::to_string(deadline - task.started) + " ms"};
-}
-
-// A parked timeout must stay in the store. If an outcome has replaced it meanwhile, the actor gets that instead.
-void end_late_task(Step &step) {
-    const store::Message *message = step.handled.get();
-    if (!message || message->due == store::kPost || !message->is_of_task || (step.error && !step.parks)) {
-        return;
-    }
-    change_task(step, {message->actor.path, message->actor.key, message->count, message->name});
-    if (step.parks) {
-        step.reminders.pop_back();
-    }
+                               std::to_string(terms.timeout) + " ms"};
 }
 
 void cancel_all_tasks(Step &step, const store::ActorId &actor) {
@@ -122,11 +107,11 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
         return valid;
     }
     const Layout &layout = *actor_.partition->layout;
-    const store::Millis now = wall_time(system());
+    const store::Millis now = this->now();
     const auto half_of_id = [&] { return store::store_id_of(system().secret_number()); };
     TaskTerms terms{std::string(start.retry_of), start.is_stream, layout.has_entities(),
-                    start.attempts > 0 ? start.attempts : layout.settings.attempts,
-                    start.timeout > 0 ? now + std::min(start.timeout, kLongestTaskWait) : 0};
+                    start.attempts > 0 ? start.attempts : kDefaultTaskAttempts,
+                    std::min(start.timeout, kLongestTaskWait)};
     store::Task task = task_named(actor_, start.name);
     if (terms.id.empty()) {
         const OpenStep::Access open(actor_.open_step(), number_);
@@ -136,13 +121,14 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
         terms.id = half_of_id();
         terms.id += half_of_id();
     }
-    for (const auto &[given, stored] : {std::pair(callbacks.done, &terms.done), {callbacks.failed, &terms.failed}}) {
+    Origin::Callback failed;
+    for (const auto &[given, stored] : {std::pair(callbacks.done, &terms.done), {callbacks.failed, &failed}}) {
         if (Status fits = set_callback(*stored, given); !fits.ok()) {
             return fits;
         }
     }
     if (Status fits = Contracts::of(system()).methods().check_call(call.value().type, start.is_stream, terms.done.type,
-                                                                   terms.failed.type);
+                                                                   failed.type);
         !fits.ok()) {
         drop(fits.message());  // see post()
         return fits;
@@ -153,19 +139,19 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
     task.due = now + std::min(start.delay, kLongestTaskWait);
     task.type = std::move(call.value().type);
     task.data = std::move(call.value().data);
-    task.trace = stored_trace(trace);
     task.terms = terms.encode();
-    store::Message timeout;
-    if (terms.deadline != 0 && !terms.failed.type.empty()) {
-        timeout = make_failure(Code::TIMEOUT, task_timeout(task, terms.deadline).message());
-        timeout.due = terms.deadline;
-        timeout.trace = task.trace;
-        timeout.origin = terms.origin_of(terms.failed);
+    task.group = start.group;
+    task.deadline = terms.timeout > 0 ? now + terms.timeout : 0;
+    if (!failed.type.empty()) {
+        task.on_failure = terms.origin_of(failed);
+        task.late = terms.timeout > 0 ? make_failure(Code::TIMEOUT, task_timeout(task, terms).message()).data : "";
     }
     const OpenStep::Access open(actor_.open_step(), number_);
-    Result<Step *> step = open.writable(sizeof task + task.data.size() + task.terms.size() + size_of(timeout));
+    Result<Step *> step = open.writable(sizeof task + task.data.size() + task.terms.size() + task.on_failure.size() +
+                                        task.late.size() + sizeof(store::Message));
     if (step.ok()) {
-        change_task(*step.value(), std::move(task), std::move(timeout));
+        task.trace = open.trace_of_send(trace, task.type, nullptr);
+        change_task(*step.value(), std::move(task));
     }
     return std::move(step.status());
 }

@@ -5,8 +5,10 @@
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/step.h"
+#include "core/entity/step/step_spans.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/fields.h"
 #include "core/local/message/post.h"
@@ -28,15 +30,16 @@ Status refusal_in(TypeId reply, Bytes payload) {
     return failure.code() == Code::REFUSAL ? std::move(failure) : Status();
 }
 
-std::string stored_trace(const TraceContext &trace) {
-    std::string bytes(trace.none() ? 0 : TraceContext::kSize, '\0');
-    if (!trace.none()) {
-        trace.to_bytes(reinterpret_cast<uint8_t *>(bytes.data()));
-    }
-    return bytes;
-}
-
 namespace {
+
+// The sender of a message that returns to the node of an ask which has ended is no longer a call.
+bool has_lost_caller(const Envelope &post, bool is_repeated) {
+    if (const Call *call = Call::of(post.sender())) {
+        return is_repeated && call->status() != Code::OK;
+    }
+    const Result<ActorPath> sender = ActorPath::parse(post.sender() ? post.sender()->path() : "");
+    return is_repeated || (sender.ok() && !sender.value().elements.empty() && sender.value().elements[0] == "temp");
+}
 
 // Replaces a wrapper by the message inside. Returns false if it has none.
 bool open_wrapper(TypeId &type, Bytes &payload) {
@@ -47,6 +50,23 @@ bool open_wrapper(TypeId &type, Bytes &payload) {
     type = learn_type(inner->type);
     payload = inner->payload;
     return true;
+}
+
+// A post that only another release understands is stored, and waits there. Its digest needs the defaults of that
+// release, so `reader` then becomes its schema.
+Status check_posted(const Contracts &contracts, const contract::Schema *&reader, const store::Message &post,
+                    const ActorRef *sender) {
+    const Bytes payload = view_of(post.data);
+    if (!reader || !reader->is_method || contract::has_declared_form(*reader, payload)) {
+        return contracts.check(post.type, payload);
+    }
+    auto [refusal, wait] = contracts.methods().check_arguments(*reader, payload, sender);
+    if (const contract::Schema *other = contracts.releases().find_host(reader->name, payload)) {
+        reader = other;
+    }
+    return wait == CallCheck::Wait::for_host ? Status()
+           : wait == CallCheck::Wait::no     ? std::move(refusal)
+                                             : Status(refusal.code(), deferral_text(refusal.message()));
 }
 
 }  // namespace
@@ -71,8 +91,7 @@ Result<store::Message> make_row(TypeId type, Bytes payload) {
     return row;
 }
 
-Result<store::Message> make_post(const Layout &layout, std::optional<std::string> key, TypeId type, Bytes payload,
-                                 const TraceContext &trace) {
+Result<store::Message> make_post(const Layout &layout, std::optional<std::string> key, TypeId type, Bytes payload) {
     if (!key && layout.has_entities()) {
         return Status(Code::INVALID, "a post to " + layout.path + " needs a key: post to the reference of one entity");
     }
@@ -83,7 +102,6 @@ Result<store::Message> make_post(const Layout &layout, std::optional<std::string
     if (row.ok()) {
         row.value().actor = {layout.path, std::move(key).value_or("")};
         row.value().count = layout.count;
-        row.value().trace = stored_trace(trace);
     }
     return row;
 }
@@ -101,14 +119,21 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
         return Status(Code::INVALID, call->is_stream() ? "a post has one reply, and not a stream of them"
                                                        : "a post that wants a reply needs an id that is not empty");
     }
-    Result<store::Message> row = make_post(layout, key, learn_type(fields->type), fields->payload, post.trace());
-    Status fits =
-        row.ok() ? Contracts::of(system).check(row.value().type, view_of(row.value().data)) : std::move(row.status());
+    Result<store::Message> row = make_post(layout, key, learn_type(fields->type), fields->payload);
+    const Contracts &contracts = Contracts::of(system);
+    const contract::Schema *reader = row.ok() ? contracts.reader_of(row.value().type) : nullptr;
+    Status fits = row.ok() ? contracts.methods().check_call(row.value().type) : std::move(row.status());
     if (fits.ok()) {
-        fits = Contracts::of(system).methods().check_call(row.value().type);
+        fits = check_posted(contracts, reader, row.value(), post.sender());
     }
     if (!fits.ok()) {
         return fits;
+    }
+    row.value().trace = stored_trace(system, post.trace(), call != nullptr);
+    // A call may run without a row, and its span must still show how long it has waited.
+    if (call && post.trace().sampled()) {
+        const Now now = system.clock().now();
+        row.value().stored = (now.wall - (now.mono - call->start())) / kMillisecond;
     }
     if (fields->id.empty()) {
         return OpenedPost{{std::move(row.value()), "", 0}};
@@ -121,21 +146,38 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     Origin origin{.kind = Origin::Kind::caller,
                   .id = std::string(fields->id),
                   .expires = wall_time(system) + lasts / kMillisecond,
-                  .digest = digest_of(row.value(), Contracts::of(system).reader_of(row.value().type)),
+                  .digest = digest_of(row.value(), reader),
                   .client = static_cast<int64_t>(fields->client),
                   .seed = call ? seed | 1 : 0};
     row.value().origin = origin.encode();
     return OpenedPost{{std::move(row.value()), std::move(origin.id), origin.expires, origin.digest, origin.client,
                        origin.is_awaited()},
                       call != nullptr,
-                      fields->is_repeated};
+                      fields->is_repeated,
+                      fields->wants_reply && has_lost_caller(post, fields->is_repeated)};
+}
+
+bool has_digest_in_other_release(const Contracts &contracts, const Envelope &post, int64_t digest) {
+    const PostFields fields = decode<PostFields>(post.payload()).value();
+    const Result<store::Message> row = make_row(learn_type(fields.type), fields.payload);
+    const contract::Schema *own = row.ok() ? contracts.reader_of(row.value().type) : nullptr;
+    if (!own) {
+        return false;
+    }
+    const contract::Schema *writer = contract::has_declared_form(*own, fields.payload)
+                                         ? own
+                                         : contracts.releases().find_host(own->name, fields.payload);
+    return writer &&
+           std::ranges::any_of(contracts.releases().named(own->name), [&](const contract::ClassSchema &release) {
+               return release.is_hosted && is_same_digest(digest_of(row.value(), release.schema.get(), writer), digest);
+           });
 }
 
 Envelope *make_envelope(const store::Message &message, const Contracts *contracts) {
     const auto make = [contracts, trace = view_of(message.trace)](const std::string &name, const std::string &data) {
         const TypeId type = learn_type(contracts ? contracts->present_name(name) : name);
         return Envelope::certain(is_engines(name) && type != types::post_failed ? 0 : type, view_of(data), nullptr,
-                                 TraceContext::from_bytes(trace.data(), trace.size()));
+                                 TraceContext::from_bytes(trace.data(), std::min(trace.size(), TraceContext::kSize)));
     };
     if (Origin::kind_of(message) == Origin::Kind::outcome) {
         const Origin origin = Origin::of(message);

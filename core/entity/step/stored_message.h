@@ -30,8 +30,7 @@ Result<store::Message> make_row(TypeId type, Bytes payload);
 
 // Returns the row of a post. key: of its receiver; none: the actors have no keys. Errors: INVALID,
 // TOO_LARGE.
-Result<store::Message> make_post(const Layout &layout, std::optional<std::string> key, TypeId type, Bytes payload,
-                                 const TraceContext &trace);
+Result<store::Message> make_post(const Layout &layout, std::optional<std::string> key, TypeId type, Bytes payload);
 
 // Returns what a motet.Post stores for its receiver. seed: see Origin. Errors: those of make_post(), MALFORMED,
 // TYPE_MISMATCH.
@@ -39,15 +38,18 @@ struct OpenedPost {
     store::Post stored;
     bool wants_reply = false;
     bool is_repeated = false;
+    bool is_outdated = false;  // its caller has had an answer to another copy, which may say that it has had no effect
 };
 Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,
                              uint64_t seed);
 
+// Returns whether a post has this digest for a host of another release, which may name its parameters differently.
+// REQUIRES: open_post() has accepted it.
+bool has_digest_in_other_release(const Contracts &contracts, const Envelope &post, int64_t digest);
+
 // Returns the refusal if a reply is one, and otherwise no error. A caller takes a refusal to mean that nothing has
 // happened, so it must undo its step also if the handler has sent it as a reply.
 Status refusal_in(TypeId reply, Bytes payload);
-
-std::string stored_trace(const TraceContext &trace);
 
 // Returns the number of a type; 0 if this process can learn no further names.
 TypeId learn_type(std::string_view name);

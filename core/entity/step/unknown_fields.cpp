@@ -25,10 +25,24 @@ static Bytes packed_data(const store::State &state, std::string &buffer) {
     return codec == "msgpack" ? view_of(state.data) : Bytes();
 }
 
-static contract::SkippedFields skipped_in_state(const contract::Schema *reader, const store::State &state,
-                                                bool with_nil) {
+// releases: unless nullptr, the fields that have their defaults are left out.
+static SkippedFields skipped_in(const contract::Schema *reader, Bytes payload, const contract::Releases *releases) {
+    SkippedFields found;
+    contract::visit_skipped(reader, payload, [&](const contract::Skipped &field) {
+        std::string key = folded(field.place);
+        if (!found.contains(key) &&
+            !(releases && (reader ? releases->is_default(reader->name, field) : field.is_nil()))) {
+            found.emplace(std::move(key), field.place);
+        }
+    });
+    return found;
+}
+
+static SkippedFields skipped_in_state(const contract::Schema *reader, const store::State &state,
+                                      const contract::Releases *releases) {
     std::string buffer;
-    return contract::skipped_fields(reader, packed_data(state, buffer), with_nil);
+    const Bytes data = packed_data(state, buffer);
+    return reader && contract::has_declared_form(*reader, data) ? SkippedFields() : skipped_in(reader, data, releases);
 }
 
 void KeptFields::add_to(store::State &next) const {
@@ -61,47 +75,30 @@ void KeptFields::add_to(store::State &next) const {
 Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schema *reader, const store::State &stored,
                                                            const std::vector<std::string> &retired) {
     std::string buffer;
-    const bool is_record = reader && reader->type.kind == contract::Kind::record;
-    const std::optional<std::vector<MapEntry>> entries =
-        is_record ? entries_of_map(packed_data(stored, buffer)) : std::nullopt;
-    if (!entries) {
+    const Bytes data = packed_data(stored, buffer);
+    if (!reader || contract::has_declared_form(*reader, data)) {
         return std::shared_ptr<const KeptFields>();
     }
-    const std::vector<contract::Field> &fields = reader->records[reader->type.record].fields;
-    std::vector<bool> is_present(fields.size());
+    if (std::string renaming = contract::describe_renaming(*reader, data, retired); !renaming.empty()) {
+        return Status(Code::TYPE_MISMATCH, std::move(renaming));
+    }
+    const auto entries = reader->type.kind == contract::Kind::record ? entries_of_map(data) : std::nullopt;
     KeptFields kept{reader->name, {}};
-    std::vector<std::string> unknown, missing;
-    for (const MapEntry &entry : *entries) {
+    for (const MapEntry &entry : entries.value_or(std::vector<MapEntry>())) {
         const auto is_same = [&entry](const std::string &name) { return equal_folded(name, entry.name); };
-        const auto field = std::ranges::find_if(fields, [&](const contract::Field &each) {
-            return is_same(each.key) || std::ranges::any_of(each.was, is_same);
-        });
-        if (field != fields.end()) {
-            is_present[static_cast<size_t>(field - fields.begin())] = true;
-        } else if (entry.name != "$type" && std::ranges::none_of(retired, is_same)) {
+        const auto reads_it = [&is_same](const contract::Field &field) {
+            return is_same(field.key) || std::ranges::any_of(field.was, is_same);
+        };
+        if (entry.name != "$type" && std::ranges::none_of(reader->records[reader->type.record].fields, reads_it) &&
+            std::ranges::none_of(retired, is_same)) {
             kept.entries.emplace_back(entry.name, std::string(entry.whole.begin(), entry.whole.end()));
-            if (!entry.is_nil) {
-                unknown.push_back(excerpt(entry.name));
-            }
         }
-    }
-    for (size_t i = 0; i < fields.size() && !unknown.empty(); ++i) {
-        if (!is_present[i]) {
-            missing.push_back(excerpt(fields[i].name));
-        }
-    }
-    if (!missing.empty()) {
-        return Status(Code::TYPE_MISMATCH,
-                      "it has " + contract::listed(unknown) + ", which this program does not know, and lacks " +
-                          contract::listed(missing) +
-                          ". That looks like a rename. Give a renamed field its former name; if its old values may "
-                          "be erased, list their field in durable.retired-fields");
     }
     return kept.entries.empty() ? nullptr : std::make_shared<const KeptFields>(std::move(kept));
 }
 
 // passed: the unknown fields that the new value has too. act: what would erase the others.
-static std::string describe_loss(contract::SkippedFields erased, const contract::SkippedFields &passed,
+static std::string describe_loss(SkippedFields erased, const SkippedFields &passed,
                                  const std::vector<std::string> &retired, std::string_view act, bool has_schema) {
     for (const std::string &name : retired) {
         erased.erase(folded(name));
@@ -125,22 +122,22 @@ static std::string describe_loss(contract::SkippedFields erased, const contract:
 // writer can leave out a field that is empty. The next state matters only if it has fields that the schema lacks: the
 // program then passes unknown fields through, or has no schema.
 std::string describe_erased_fields(const contract::Schema *reader, const store::State &stored, const store::State &next,
-                                   const std::vector<std::string> &retired) {
+                                   const std::vector<std::string> &retired, const contract::Releases &releases) {
     const bool is_same_type = next.type == (reader ? reader->name : stored.type);
     if (!reader && !is_same_type) {
         return {};
     }
-    contract::SkippedFields erased = skipped_in_state(reader, stored, false);
-    const contract::SkippedFields passed =
-        !erased.empty() && is_same_type ? skipped_in_state(reader, next, true) : contract::SkippedFields();
+    SkippedFields erased = skipped_in_state(reader, stored, &releases);
+    const SkippedFields passed =
+        !erased.empty() && is_same_type ? skipped_in_state(reader, next, nullptr) : SkippedFields();
     return describe_loss(std::move(erased), passed, retired, "save", reader != nullptr);
 }
 
 // The payload of a row is {"value": X}. A user knows X by the name of its collection.
-static contract::SkippedFields skipped_in_row(const store::Table &table, const contract::Schema *reader,
-                                              std::string_view row, bool with_nil) {
-    contract::SkippedFields named;
-    for (const auto &[key, name] : contract::skipped_fields(reader, view_of(row), with_nil)) {
+static SkippedFields skipped_in_row(const store::Table &table, const contract::Schema *reader, std::string_view row,
+                                    const contract::Releases *releases) {
+    SkippedFields named;
+    for (const auto &[key, name] : skipped_in(reader, view_of(row), releases)) {
         if (const size_t dot = name.find('.'); dot != std::string::npos) {
             const std::string whole = table.collection + name.substr(dot);
             named.emplace(folded(whole), whole);
@@ -150,8 +147,8 @@ static contract::SkippedFields skipped_in_row(const store::Table &table, const c
 }
 
 void UnknownRowFields::note(const store::Table &table, const store::RowId &id, const contract::Schema &reader,
-                            std::string_view row) {
-    contract::SkippedFields fields = skipped_in_row(table, &reader, row, false);
+                            std::string_view row, const contract::Releases &releases) {
+    SkippedFields fields = skipped_in_row(table, &reader, row, &releases);
     if (fields.empty()) {
         return;
     }
@@ -165,6 +162,16 @@ void UnknownRowFields::note(const store::Table &table, const store::RowId &id, c
     }
 }
 
+void UnknownRowFields::note_unreadable(std::string error) {
+    const std::lock_guard lock(mutex_);
+    unreadable_ = std::move(error);
+}
+
+std::string UnknownRowFields::unreadable() const {
+    const std::lock_guard lock(mutex_);
+    return unreadable_;
+}
+
 std::string UnknownRowFields::describe_erased(const store::Table &table, const store::RowId &id,
                                               const contract::Schema *reader, std::string_view next,
                                               const std::vector<std::string> &retired) const {
@@ -173,7 +180,7 @@ std::string UnknownRowFields::describe_erased(const store::Table &table, const s
     if (noted == collections_.end() || (noted->second.ids.size() < kMaxNoted && !noted->second.ids.contains(id))) {
         return {};
     }
-    return describe_loss(noted->second.fields, skipped_in_row(table, reader, next, true), retired, "put", true);
+    return describe_loss(noted->second.fields, skipped_in_row(table, reader, next, nullptr), retired, "put", true);
 }
 
 }  // namespace motet::durable

@@ -1,6 +1,6 @@
 // A stored state can have fields that the program does not know: an older release meets the state of a newer one, or a
-// field was renamed or removed. A save keeps those at the top of the state, and must not erase any others. A row counts
-// as a nested record.
+// field was renamed or removed. A save keeps those at the top of the state, and must not erase any others, unless they
+// have their defaults. A row counts as a nested record.
 #pragma once
 
 #include <map>
@@ -11,10 +11,13 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
-#include "core/features/contract/payload_check.h"
+#include "core/features/contract/releases.h"
 #include "core/store/store.h"
 
 namespace motet::durable {
+
+// The names of unknown fields, by their folded forms.
+using SkippedFields = std::map<std::string, std::string>;
 
 struct KeptFields {
     std::string type;                                          // of the saves that get them
@@ -25,21 +28,25 @@ struct KeptFields {
 };
 
 // Returns the unknown fields at the top of a state that are not retired; nullptr if there are none. reader: as below.
-// Errors: TYPE_MISMATCH if the state also lacks a declared field. That looks like a rename, and the program would read
-// a default in place of the stored value.
+// Errors: TYPE_MISMATCH if a record in it looks renamed; see contract::describe_renaming().
 Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schema *reader, const store::State &stored,
                                                            const std::vector<std::string> &retired);
 
 // Returns the fields that a save would erase, and the ways to keep or retire them, for an error; an empty text if there
 // are none. reader: the schema with which this program reads the stored state; nullptr if it has declared none.
 std::string describe_erased_fields(const contract::Schema *reader, const store::State &stored, const store::State &next,
-                                   const std::vector<std::string> &retired);
+                                   const std::vector<std::string> &retired, const contract::Releases &releases);
 
 // The rows with unknown fields that one step has read. A put of such a row would erase them. A put without a read is
 // meant to replace the whole row, and so needs no check. The writer's thread adds rows, and the handler's checks them.
 class UnknownRowFields {
   public:
-    void note(const store::Table &table, const store::RowId &id, const contract::Schema &reader, std::string_view row);
+    void note(const store::Table &table, const store::RowId &id, const contract::Schema &reader, std::string_view row,
+              const contract::Releases &releases);
+
+    // A row that cannot be read at all fails the step, even if its handler catches the error.
+    void note_unreadable(std::string error);
+    std::string unreadable() const;  // empty: there was none
 
     // Returns a text as describe_erased_fields() does. A field is retired under the name of its collection, as in
     // lines.note.
@@ -51,11 +58,12 @@ class UnknownRowFields {
 
     struct OfCollection {
         std::set<store::RowId> ids;
-        contract::SkippedFields fields;  // of all of these rows
+        SkippedFields fields;  // of all of these rows
     };
 
     mutable std::mutex mutex_;
     std::map<std::string, OfCollection> collections_ MOTET_GUARDED_BY(mutex_);
+    std::string unreadable_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet::durable

@@ -46,7 +46,7 @@ void WriterQueue::close() {
 }
 
 void WriterQueue::add_layout(std::shared_ptr<const Layout> layout) {
-    const bool needs_tables = layout->can_run && !layout->tables.empty();
+    const bool needs_tables = layout->can_run && layout->needs_check_of_tables();
     if (const std::lock_guard lock(mutex_); !is_closed_) {
         if (needs_tables) {
             unprepared_.push_back(layout);
@@ -62,6 +62,11 @@ void WriterQueue::add_layout(std::shared_ptr<const Layout> layout) {
 std::shared_ptr<const Layout> WriterQueue::first_unprepared() const {
     const std::lock_guard lock(mutex_);
     return unprepared_.empty() ? nullptr : unprepared_.front();
+}
+
+bool WriterQueue::is_unprepared(std::string_view path) const {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::any_of(unprepared_, [path](const auto &layout) { return layout->path == path; });
 }
 
 void WriterQueue::note_prepared(const std::shared_ptr<const Layout> &layout) {

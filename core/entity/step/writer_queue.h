@@ -28,6 +28,7 @@ struct RowRead {
     uint32_t load = 0;                                                   // of its step
     std::string task = {};
     std::shared_ptr<UnknownRowFields> unknown = nullptr;  // of its step
+    std::shared_ptr<const Layout> layout = nullptr;       // of its actor
 };
 
 // An ask that the writer answers: a read of an actor, or a message for the Followers of a partition.
@@ -82,8 +83,10 @@ class WriterQueue {
     std::shared_ptr<const Layout> find_layout(std::string_view path) const;  // nullptr: there is none
     std::vector<std::shared_ptr<const Layout>> layouts() const;
 
-    // A layout that can run here is unprepared until the writer has created its tables. nullptr: there is none.
+    // A layout that can run here is unprepared until the writer has checked and created its tables. nullptr: there is
+    // none.
     std::shared_ptr<const Layout> first_unprepared() const;
+    bool is_unprepared(std::string_view path) const;
     void note_prepared(const std::shared_ptr<const Layout> &layout);
 
     // By path: a sentence that says why the last check has refused one of its tables. An empty text removes it.

@@ -6,8 +6,11 @@
 #include "core/base/assertion.h"
 #include "core/base/text.h"
 #include "core/entity/step/output.h"
+#include "core/entity/step/step_spans.h"
 #include "core/entity/step/stored_message.h"
 #include "core/entity/task/task_payloads.h"
+#include "core/features/contract/contracts.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -27,47 +30,76 @@ Result<store::Message> result_of_task(const Envelope *reply) {
     return nothing;
 }
 
-store::TaskEnd end_with(TaskThen then, const TaskTerms &terms, store::Message outcome) {
-    const Origin::Callback &call = then == TaskThen::succeeds ? terms.done : terms.failed;
-    store::TaskEnd end{then};
-    if (!call.type.empty()) {
-        end.type = std::move(outcome.type);
-        end.data = std::move(outcome.data);
-        end.origin = terms.origin_of(call);
+PartitionId partition_of_task(const store::Task &task) {
+    return {task.path, store::partition_of_key(task.key, task.count)};
+}
+
+Nanos attempt_timeout_of(const TaskSettings &settings) {
+    return settings.attempt_timeout > 0 ? std::min(settings.attempt_timeout, kMaxDelay) : 3600 * kSecond;
+}
+
+// Returns for how long an attempt may have neither a result nor an item. A task with a timeout cannot hang for ever.
+Nanos longest_silence(const TaskSettings &settings, const store::Task &task) {
+    return settings.attempt_timeout == 0 && task.deadline != 0 ? kMaxDelay : attempt_timeout_of(settings);
+}
+
+std::string name_of_task(const store::Task &task) {
+    return "the task " + excerpt(task.name) + " of " + name_in_text({task.path, task.key});
+}
+
+// The actor that runs an attempt means nothing to the reader of an error.
+Status with_kind_for_child(const Status &error, const Cell &child, const std::string &kind) {
+    const std::string path = child.public_path();
+    std::string text = error.message();
+    for (size_t at = 0; (at = text.find(path, at)) != std::string::npos; at += kind.size()) {
+        text.replace(at, path.size(), kind);
     }
-    return end;
+    return {error.code(), std::move(text)};
+}
+
+std::unique_ptr<RunSpan> start_task_span(System &system, const store::Task &task, const std::string &type,
+                                         const TraceContext &cause) {
+    const store::Millis now = wall_time(system);
+    const store::Millis waited =
+        std::clamp<store::Millis>(now - std::max(task.due, task.started), 0, kMaxDelay / kMillisecond);
+    auto run = std::make_unique<RunSpan>(system, Run{.kind = SpanKind::consumer,
+                                                     .type = type,
+                                                     .actor = name_in_text({task.path, task.key}),
+                                                     .cause = cause,
+                                                     .attempt = task.attempts + 1,
+                                                     .waited = waited * kMillisecond,
+                                                     .is_late = now - task.started > kLongestGapInTrace});
+    run->span().set("motet.task", task.name);
+    return run;
 }
 
 }  // namespace
 
 TaskAttempts::TaskAttempts(System &system, std::shared_ptr<TaskInbox> inbox, std::function<void()> on_news)
-    : system_(system), inbox_(std::move(inbox)), on_news_(std::move(on_news)), feeds_(system, inbox_, on_news_) {}
+    : system_(system), inbox_(std::move(inbox)), on_news_(std::move(on_news)), feeds_(system, inbox_, on_news_),
+      random_(system.secret_number()) {}
 
-void TaskAttempts::begin(store::Task task, int64_t run, const std::shared_ptr<TaskServer> &server, bool is_alone) {
-    constexpr Nanos kFirstPatience = 60 * kSecond;
+void TaskAttempts::begin(store::Task task, store::Millis asked_at, const std::shared_ptr<TaskServer> &server) {
     const auto [entry, is_new] = all_.try_emplace(task.serial);
     Attempt &attempt = entry->second;
-    attempt.run = run;
     if (!is_new) {  // this node was taken for lost, and has got its own task again
+        attempt.task.run = task.run;
         return;
     }
-    const Now now = system_.clock().now();
+    const Nanos now = system_.clock().mono();
     const std::string call = std::move(task.data);
     TaskTerms terms = TaskTerms::of(task);
-    attempt = {++last_number_, std::move(task), std::move(terms), run, server, is_alone};
-    if (attempt.task.is_suspect() && suspects_++ == 0) {
-        all_suspects_at_ =
-            now.mono + (kFirstPatience << 2 * std::min(attempt.task.crashes - store::kCrashesOfSuspect, 4));
+    attempt = {++last_number_, std::move(task), std::move(terms), server};
+    if (attempt.task.deadline != 0) {
+        const store::Millis left = attempt.task.deadline - asked_at;
+        attempt.deadline = now + std::clamp<store::Millis>(left, 0, kMaxDelay / kMillisecond) * kMillisecond;
     }
-    if (attempt.terms.deadline != 0) {
-        const store::Millis left = attempt.terms.deadline - now.wall / kMillisecond;
-        attempt.deadline = now.mono + std::clamp<store::Millis>(left, 0, kMaxDelay / kMillisecond) * kMillisecond;
-    }
-    if (attempt.deadline <= now.mono) {
-        give_up(attempt, task_timeout(attempt.task, attempt.terms.deadline));
-    } else if (attempt.task.attempts >= attempt.terms.attempts) {  // the last one has ended its node
-        give_up(attempt, {Code::FAILED, attempt.task.error});
-    } else if (const Status asked = ask(attempt, view_of(call), now.mono); !asked.ok()) {
+    if (attempt.deadline <= now) {
+        give_up(attempt, task_timeout(attempt.task, attempt.terms));
+    } else if (hanging_.contains(attempt.task.serial)) {
+        count_error(attempt, {Code::TIMEOUT, "an earlier attempt has exceeded tasks.attempt-timeout, and still runs"},
+                    1);
+    } else if (const Status asked = ask(attempt, view_of(call), now); !asked.ok()) {
         on_failure(attempt, asked);
     }
 }
@@ -84,7 +116,6 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
         return {Code::NOT_BEGUN, child.status().message()};
     }
     attempt.child = std::move(child.value());
-    attempt.mark = attempt.server->mark();
     const auto post = [this, inbox = inbox_, serial = task.serial, number = attempt.number](auto use) {
         inbox->post([this, serial, number, use = std::move(use)]() mutable {
             if (Attempt *running = find_running(serial, number)) {
@@ -92,10 +123,11 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
             }
         });
     };
+    const Nanos silence = longest_silence(attempt.server->settings, task);
     AskOptions options =
-        AskOptions(std::min({attempt.server->settings.attempt_timeout, attempt.deadline - now, kMaxDelay}))
-            .without_caller();
+        AskOptions(std::min(attempt.deadline - now, attempt.terms.is_stream ? kMaxDelay : silence)).without_caller();
     if (attempt.terms.is_stream) {
+        options.silence = silence;
         options.window = 1024;
         options.on_item = [this, post](Envelope *envelope) {
             const OwnedEnvelope own(envelope);
@@ -108,14 +140,28 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
     const auto done = [this, post, is_wanted = !attempt.terms.done.type.empty()](Status status, Envelope *envelope) {
         const OwnedEnvelope own(envelope);
         const auto reply = std::make_shared<Result<store::Message>>(result_of_task(is_wanted ? envelope : nullptr));
-        post([this, reply, code = status.code(), text = std::string(status.message())](Attempt &running) {
+        post([this, reply, code = status.code(), text = std::string(status.message()),
+              at = system_.clock().mono()](Attempt &running) {
+            if (running.span) {
+                running.span->note_return(at);
+            }
             code == Code::OK ? on_reply(running, std::move(*reply)) : on_failure(running, {code, text});
         });
     };
-    const Bytes trace = view_of(task.trace);
-    Result<Ptr<Ask>> sent = Ask::send(system_, *attempt.child, learn_type(task.type),
-                                      call_of_attempt(call, attempt.terms.id, task.attempts + 1), options,
-                                      TraceContext::from_bytes(trace.data(), trace.size()), done);
+    const std::string called = type_of_attempt(task.type, attempt.server->kind, attempt.server->settings.former_kinds);
+    TraceContext trace = restored_trace(system_, task.trace);
+    if (system_.recorder().records(trace)) {
+        attempt.span = start_task_span(system_, task, called, trace);
+        trace = attempt.span->span().context;
+        attempt.trace = stored_trace(system_, trace);
+    }
+    const std::string name = task.attempts + 1 >= attempt.terms.attempts ? name_of_task(task) : "";
+    options.last_attempt_of = name;
+    const std::string may_skip =
+        attempt.server->has_workers() ? Contracts::of(system_).methods().skippable_in(called, call) : "";
+    Result<Ptr<Ask>> sent =
+        Ask::send(system_, *attempt.child, learn_type(called),
+                  call_of_attempt(call, attempt.terms.id, task.attempts + 1, may_skip), options, trace, done);
     attempt.ask = sent.ok() ? std::move(sent.value()) : nullptr;
     return std::move(sent.status());
 }
@@ -125,7 +171,7 @@ void TaskAttempts::on_item(Attempt &attempt, std::string item) {
     if (added.ok()) {
         attempt.ask->read(1);
     } else if (added.code() == Code::TOO_LARGE) {
-        give_up(attempt, added);
+        count_error(attempt, added, attempt.terms.attempts);
     } else {
         on_failure(attempt, added);
     }
@@ -134,7 +180,7 @@ void TaskAttempts::on_item(Attempt &attempt, std::string item) {
 // A result that cannot be stored would be the same the next time, and its work has been done.
 void TaskAttempts::on_reply(Attempt &attempt, Result<store::Message> reply) {
     MOTET_ASSERT(attempt.ask && !attempt.held);  // one outcome for each task
-    attempt.server->note_outcome(true, system_.clock().mono());
+    attempt.server->note_success();
     if (attempt.terms.is_stream && !attempt.terms.done.type.empty()) {
         reply = make_row(learn_type(attempt.task.type + ".page"), page_of_items(feeds_.items(attempt.number)));
     }
@@ -142,65 +188,136 @@ void TaskAttempts::on_reply(Attempt &attempt, Result<store::Message> reply) {
         return give_up(attempt, {reply.status().code(), "its result cannot be stored: " + reply.status().message()});
     }
     feeds_.succeed(attempt.number);
-    end(attempt, end_with(TaskThen::succeeds, attempt.terms, std::move(reply.value())));
+    store::TaskEnd success{TaskThen::succeeds};
+    if (!attempt.terms.done.type.empty()) {
+        success.type = std::move(reply.value().type);
+        success.data = std::move(reply.value().data);
+        success.origin = attempt.terms.origin_of(attempt.terms.done);
+    }
+    end(attempt, std::move(success));
 }
 
-// A child that has stopped is like a process that has ended: another task can be to blame, or none.
-void TaskAttempts::on_failure(Attempt &attempt, const Status &failure) {
-    constexpr size_t kMaxError = 1000;
+void TaskAttempts::on_failure(Attempt &attempt, const Status &of_child) {
     MOTET_ASSERT(!attempt.held);
+    const Status failure = attempt.child ? with_kind_for_child(of_child, *attempt.child, attempt.task.kind)
+                                         : Status(of_child.code(), of_child.message());
+    if (attempt.span) {
+        attempt.span->note_outcome(failure.code(), failure.message());
+    }
     const Now now = system_.clock().now();
-    const Code code = failure.code();
+    const Code code = failure.code(), of_ask = attempt.ask ? attempt.ask->status() : Code::OK;
     TaskServer &server = *attempt.server;
+    if (const std::optional<Nanos> pause =
+            retry_after(failure)) {  // a task that polls for days must not collect crashes
+        return end_badly(attempt, {.due = (now.wall + *pause) / kMillisecond, .crashes = -attempt.task.crashes});
+    }
     if (code == Code::REFUSAL) {
-        server.note_outcome(true, now.mono);
+        server.note_success();
         return give_up(attempt, failure);
     }
     if (now.mono >= attempt.deadline) {
-        return give_up(attempt, task_timeout(attempt.task, attempt.terms.deadline));
+        return give_up(attempt, task_timeout(attempt.task, attempt.terms));
     }
-    const bool is_cut_off = system_.guardians().closing() || code == Code::CLOSED ||
-                            (is_closing && attempt.ask && attempt.ask->status() == Code::CANCELED);
-    store::TaskEnd next;
-    if (code == Code::NOT_BEGUN || code == Code::MAILBOX_FULL) {
+    const bool is_cut_off =
+        server.is_stopping() ||
+        (is_closing && (system_.guardians().closing() || code == Code::CLOSED || of_ask == Code::CANCELED));
+    if (is_cut_off || code == Code::NOT_BEGUN || code == Code::MAILBOX_FULL) {
         server.rest(now.mono + pause_after(0));
-    } else if (!is_cut_off || !is_closing) {
-        const bool is_crash = server.is_crash(failure);
-        const bool was_alone =
-            (attempt.is_alone && suspects_ == 1) || (is_crash && server.is_alone_since(attempt.mark));
-        next.crashes = is_crash || code == Code::STOPPED ? 1 : 0;
-        // A node of an older release lacks the method. The task then waits for another, as if none served it.
-        const bool lacks_method = code == Code::UNHANDLED;
-        next.attempts = !lacks_method && (next.crashes == 0 || was_alone) ? 1 : 0;
-        next.error = printable(std::string_view(failure.message()).substr(0, kMaxError));
-        next.due =
-            (now.wall + pause_after(lacks_method ? attempt.task.runs - 1 : attempt.task.attempts)) / kMillisecond;
-        server.note_outcome(false, now.mono);
-        if (attempt.task.attempts + next.attempts >= attempt.terms.attempts) {
-            return give_up(attempt, {is_declined(code) || code == Code::TIMEOUT ? code : Code::FAILED, next.error});
-        }
-        log(LogLevel::warning, attempt, "has failed, and will run again: " + next.error);
+        return end_badly(attempt, {});
     }
-    feeds_.withdraw(attempt.number);
-    end(attempt, std::move(next));
+    if (is_deferral(failure)) {  // the server works, but the task needs one of another release
+        return count_error(attempt, failure, 0);
+    }
+    server.note_failure(now.mono);
+    if (attempt.task.attempts + 2 == attempt.terms.attempts) {  // the others may be full, so it waits only so long
+        server.spare(attempt.task.serial, now.mono + std::min(60 * kSecond, (attempt.deadline - now.mono) / 2));
+    }
+    if (server.is_crash(of_child)) {
+        end_ask(attempt);
+        attempt.crash = std::string(failure.message());
+        crashed_due_ = std::min(crashed_due_, now.mono + 50 * kMillisecond);
+    } else if (of_ask == Code::TIMEOUT) {
+        count_error(attempt, {code, "the attempt has exceeded tasks.attempt-timeout: " + failure.message()},
+                    server.has_only_waited(*attempt.ask) ? 0 : 1);
+    } else {
+        // A node of an older release lacks the method. The task then waits for another, as if none served it.
+        count_error(attempt, failure, code == Code::UNHANDLED ? 0 : 1);
+    }
 }
 
-// A handler that has not answered can still be running, and its child takes the next message only afterwards.
+// A worker is replaced much sooner than a node is known to be lost, so its tasks need less time to part.
+void TaskAttempts::end_crashed(Nanos now) {
+    if (now < crashed_due_) {
+        return;
+    }
+    crashed_due_ = INT64_MAX;
+    std::map<std::string, std::vector<Crash>> by_server;
+    for (auto &[serial, attempt] : all_) {
+        if (attempt.crash) {
+            by_server[attempt.server->kind].push_back({&attempt.task, *std::exchange(attempt.crash, std::nullopt)});
+        }
+    }
+    for (const auto &[kind, crashed] : by_server) {
+        std::vector<store::TaskEnd> ends = ends_after_crash(crashed, 500, wall_time(system_), random_);
+        for (size_t i = 0; i < ends.size(); ++i) {
+            end_badly(all_.at(crashed[i].task->serial), std::move(ends[i]));
+        }
+    }
+}
+
+void TaskAttempts::end_orphans(std::span<const store::Task> orphans) {
+    std::map<std::string, std::vector<Crash>> by_node;
+    for (const store::Task &task : orphans) {
+        by_node[task.node].push_back({&task, "its node was lost while the handler ran"});
+    }
+    for (const auto &[node, crashed] : by_node) {
+        std::vector<store::TaskEnd> ends = ends_after_crash(crashed, 5000, wall_time(system_), random_);
+        for (size_t i = 0; i < ends.size(); ++i) {
+            add_end(*crashed[i].task, std::move(ends[i]));
+        }
+    }
+}
+
+void TaskAttempts::note_late(const store::Task &task, std::set<PartitionId> &posted) {
+    if (task.on_failure.empty()) {
+        log(LogLevel::error, task, "has reached its timeout, and is parked");
+    } else {
+        posted.insert(partition_of_task(task));
+    }
+}
+
+// A handler that has not answered can still be running, and its child takes the next message only afterwards. One that
+// has exceeded tasks.attempt-timeout gets a second to obey the cancel, before it counts as hanging. Any other may be at
+// work, so it gets that whole time.
 void TaskAttempts::end_ask(Attempt &attempt) {
     const Ptr<Ask> ask = std::move(attempt.ask);
     const Ptr<Cell> child = std::move(attempt.child);
     if (ask) {
         ask->cancel();
     }
-    if (ask && is_given_up(ask->status())) {
-        const auto done = [this, inbox = inbox_, server = attempt.server, child](Status, Envelope *envelope) {
+    if (const std::unique_ptr<RunSpan> span = std::move(attempt.span)) {
+        ask ? span->note_outcome(ask->result(), {}) : span->discard();
+    }
+    if (ask && is_given_up(ask->status()) && !is_closing) {  // a close would wait for this ask too
+        const Nanos now = system_.clock().mono();
+        const bool is_silent =
+            ask->status() == Code::TIMEOUT && now < attempt.deadline && !attempt.server->has_only_waited(*ask);
+        const Nanos hangs_at = now + (is_silent ? kSecond : attempt_timeout_of(attempt.server->settings));
+        const auto done = [this, inbox = inbox_, server = attempt.server, child, serial = attempt.task.serial,
+                           hangs_at](Status, Envelope *envelope) {
             const OwnedEnvelope own(envelope);
-            inbox->post([this, server, child] {
+            inbox->post([this, server, child, serial, hangs_at] {
+                hanging_.erase(serial);
+                server->note_returned(hangs_at);
                 server->give_back(child);
                 on_news_();
             });
         };
         if (Ask::send(system_, *child, types::identify, {}, AskOptions(kMaxDelay).without_caller(), {}, done).ok()) {
+            attempt.server->note_given_up(hangs_at);
+            if (is_silent) {
+                hanging_.insert(attempt.task.serial);
+            }
             return;
         }
     }
@@ -209,13 +326,36 @@ void TaskAttempts::end_ask(Attempt &attempt) {
     }
 }
 
+void TaskAttempts::count_error(Attempt &attempt, const Status &error, int32_t cost) {
+    store::TaskEnd next = end_after_error(attempt.task, error, cost, wall_time(system_), random_);
+    if (next.then == TaskThen::fails) {
+        log(LogLevel::error, attempt.task,
+            "has failed in its last attempt: " + printable(error.message().substr(0, 1000)));
+    }
+    end_badly(attempt, std::move(next));
+}
+
+// For a failure that no further attempt could change. As with a post, only a refusal is an answer, which ends a task
+// even if no method waits for it.
 void TaskAttempts::give_up(Attempt &attempt, const Status &failure) {
+    if (attempt.task.on_failure.empty() && failure.code() != Code::REFUSAL) {
+        return end_badly(attempt, {.then = TaskThen::parks, .error = std::string(failure.message())});
+    }
+    if (attempt.task.on_failure.empty()) {
+        log(LogLevel::error, attempt.task, "has failed, and no method waits for that: " + printable(failure.message()));
+    }
+    end_badly(attempt, end_with_failure(attempt.task, failure));
+}
+
+// The method `failed` can read the progress, so a failure waits until the entity has that.
+void TaskAttempts::end_badly(Attempt &attempt, store::TaskEnd next) {
     MOTET_ASSERT(!attempt.held);  // one outcome for each task
-    if (attempt.terms.failed.type.empty()) {
-        log(LogLevel::error, attempt, "has failed, and no method waits for that: " + printable(failure.message()));
+    if (next.then != TaskThen::fails) {
+        feeds_.withdraw(attempt.number);
+        return end(attempt, std::move(next));
     }
     end_ask(attempt);
-    attempt.held = end_with(TaskThen::fails, attempt.terms, make_failure(failure.code(), failure.message()));
+    attempt.held = std::move(next);
     feeds_.fail(attempt.number, [this, serial = attempt.task.serial, number = attempt.number] {
         if (const auto found = all_.find(serial); found != all_.end() && found->second.number == number) {
             MOTET_ASSERT(found->second.held.has_value());
@@ -225,21 +365,32 @@ void TaskAttempts::give_up(Attempt &attempt, const Status &failure) {
 }
 
 void TaskAttempts::end(Attempt &attempt, store::TaskEnd end) {
-    const store::Task &task = attempt.task;
     MOTET_ASSERT(!attempt.held || end.then == TaskThen::fails);  // a failure that was decided stays the outcome
-    end.serial = task.serial;
-    end.run = attempt.run;
-    ends_.push_back({std::move(end), {task.path, store::partition_of_key(task.key, task.count)}});
+    if (!attempt.trace.empty() && !end.origin.empty()) {
+        Origin origin = Origin::of({.origin = std::move(end.origin)});
+        origin.trace = attempt.trace;
+        end.origin = origin.encode();
+    }
+    add_end(attempt.task, std::move(end));
     erase(attempt);
     MOTET_ASSERT(!has(ends_.back().end.serial));  // so it gets no second end
+}
+
+void TaskAttempts::add_end(const store::Task &task, store::TaskEnd end) {
+    if (end.then == TaskThen::parks) {
+        log(LogLevel::error, task, "has failed, and is parked: " + end.error);
+    } else if (!end.error.empty()) {
+        log(LogLevel::warning, task, "has failed, and will run again: " + end.error);
+    }
+    end.serial = task.serial;
+    end.run = task.run;
+    ends_.push_back({std::move(end), partition_of_task(task)});
     on_news_();
 }
 
 void TaskAttempts::erase(Attempt &attempt) {
     end_ask(attempt);
-    suspects_ -= attempt.task.is_suspect() ? 1 : 0;
     all_.erase(int64_t{attempt.task.serial});
-    MOTET_ASSERT(suspects_ >= 0 && suspects_ <= std::ssize(all_));
 }
 
 void TaskAttempts::cancel(int64_t serial) {
@@ -254,8 +405,7 @@ void TaskAttempts::release(const TaskServer *server) {
         if (Attempt &attempt = next++->second; attempt.held && !server) {
             end(attempt, std::move(*attempt.held));
         } else if (!attempt.held && (!server || attempt.server.get() == server)) {
-            feeds_.withdraw(attempt.number);
-            end(attempt, {});
+            end_badly(attempt, {});
         }
     }
 }
@@ -266,7 +416,7 @@ void TaskAttempts::reconcile(std::span<const store::ExchangedTasks::Own> stored)
     for (const auto &[serial, run] : stored) {
         serials.insert(serial);
         if (const auto found = all_.find(serial); found != all_.end()) {
-            found->second.run = run;
+            found->second.task.run = run;
         } else {
             ends_.push_back({{TaskThen::waits, serial, run}, {}});
         }
@@ -297,19 +447,10 @@ void TaskAttempts::confirm_ends(size_t count, std::set<PartitionId> &posted) {
     }
 }
 
-// A suspect that never ends must not keep the others waiting for ever.
-store::TaskExchange::Suspects TaskAttempts::wanted_suspects(Nanos now) const {
-    using Wanted = store::TaskExchange::Suspects;
-    return suspects_ == 0 ? Wanted::one : now < all_suspects_at_ ? Wanted::none : Wanted::all;
-}
-
-void TaskAttempts::log(LogLevel level, const Attempt &attempt, const std::string &what) {
-    const store::Task &task = attempt.task;
+void TaskAttempts::log(LogLevel level, const store::Task &task, const std::string &what) {
     const char *topic = level == LogLevel::error ? "failed tasks" : "attempts of tasks";
     if (const std::optional<std::string> more = system_.log().admit(topic, system_.clock().mono())) {
-        system_.log().write(level, [&] {
-            return "the task " + excerpt(task.name) + " of " + name_in_text({task.path, task.key}) + " " + what + *more;
-        });
+        system_.log().write(level, [&] { return name_of_task(task) + " " + what + *more; });
     }
 }
 

@@ -5,9 +5,12 @@
 
 #include <deque>
 
+#include "core/entity/step/stored_message.h"
 #include "core/entity/task/progress_feeds.h"
+#include "core/entity/task/task_policy.h"
 #include "core/entity/task/task_server.h"
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/run_span.h"
 
 namespace motet::durable {
 
@@ -16,8 +19,22 @@ class TaskAttempts {
     // on_news is called when an exchange is worth making.
     TaskAttempts(System &system, std::shared_ptr<TaskInbox> inbox, std::function<void()> on_news);
 
-    // run: the nonce of its exchange. is_alone: it is the only suspect of this node.
-    void begin(store::Task task, int64_t run, const std::shared_ptr<TaskServer> &server, bool is_alone);
+    // asked_at: the time of its exchange, from which its deadline counts.
+    void begin(store::Task task, store::Millis asked_at, const std::shared_ptr<TaskServer> &server);
+
+    // Puts a task back at the end of the queue, without an attempt.
+    void pass_on(const store::Task &task) { add_end(task, {.due = wall_time(system_)}); }
+
+    // Decides about the tasks of lost nodes.
+    void end_orphans(std::span<const store::Task> orphans);
+
+    // The store has ended this task at its deadline. Adds its partition if that has got an outcome.
+    void note_late(const store::Task &task, std::set<PartitionId> &posted);
+
+    // The asks to a worker process that has ended fail one by one, but their tasks must be compared. So they wait a
+    // moment for this call, which passes over all.
+    void end_crashed(Nanos now);
+    Nanos crashed_due() const { return crashed_due_; }
 
     // Forgets a task that this node no longer has, and tells its handler.
     void cancel(int64_t serial);
@@ -32,12 +49,11 @@ class TaskAttempts {
     // Adds the first ends to a request, and returns whether those were all.
     bool add_ends(store::TaskExchange &request) const;
     bool has(int64_t serial) const { return all_.contains(serial); }
+    bool is_idle() const { return all_.empty(); }
     bool has_ends() const { return !ends_.empty(); }
 
     // The store has that many of them. Adds the partitions that have got outcomes.
     void confirm_ends(size_t count, std::set<PartitionId> &posted);
-
-    store::TaskExchange::Suspects wanted_suspects(Nanos now) const;
 
     ProgressFeeds &feeds() { return feeds_; }
 
@@ -48,14 +64,14 @@ class TaskAttempts {
         ProgressFeeds::Number number = 0;
         store::Task task;  // without its data
         TaskTerms terms;
-        int64_t run = 0;
         std::shared_ptr<TaskServer> server;
-        bool is_alone = false;
-        uint64_t mark = 0;  // see TaskServer::mark()
         Nanos deadline = INT64_MAX;
         Ptr<Cell> child = nullptr;  // this and the next: until the ask has ended
         Ptr<Ask> ask = nullptr;
         std::optional<store::TaskEnd> held = {};  // a failure that waits for its progress
+        std::optional<std::string> crash = {};    // an error that waits for end_crashed()
+        std::unique_ptr<RunSpan> span = {};       // until the ask has ended
+        std::string trace = {};                   // of that span, for the outcome
     };
     struct End {
         store::TaskEnd end;
@@ -66,12 +82,15 @@ class TaskAttempts {
     Status ask(Attempt &attempt, Bytes call, Nanos now);
     void on_item(Attempt &attempt, std::string item);
     void on_reply(Attempt &attempt, Result<store::Message> reply);
-    void on_failure(Attempt &attempt, const Status &failure);
+    void on_failure(Attempt &attempt, const Status &of_child);
     void end_ask(Attempt &attempt);
+    void count_error(Attempt &attempt, const Status &error, int32_t cost);
     void give_up(Attempt &attempt, const Status &failure);
+    void end_badly(Attempt &attempt, store::TaskEnd next);
     void end(Attempt &attempt, store::TaskEnd end);
+    void add_end(const store::Task &task, store::TaskEnd end);
     void erase(Attempt &attempt);
-    void log(LogLevel level, const Attempt &attempt, const std::string &what);
+    void log(LogLevel level, const store::Task &task, const std::string &what);
 
     System &system_;
     const std::shared_ptr<TaskInbox> inbox_;
@@ -80,8 +99,9 @@ class TaskAttempts {
     std::map<int64_t, Attempt> all_;  // by serial
     std::deque<End> ends_;
     ProgressFeeds::Number last_number_ = 0;
-    int64_t suspects_ = 0;
-    Nanos all_suspects_at_ = 0;
+    std::set<int64_t> hanging_;  // the serials of those that have exceeded tasks.attempt-timeout, until they return
+    Nanos crashed_due_ = INT64_MAX;
+    Random random_;
 };
 
 }  // namespace motet::durable

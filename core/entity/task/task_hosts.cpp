@@ -33,11 +33,17 @@ void TaskHosts::note_listing(std::vector<store::TaskHost> hosts, Nanos now) {
     }
 }
 
-void TaskHosts::note_exchange(Nanos now) {
-    if (!works_since_ || now - worked_at_ > kLease / 3) {  // a shorter outage lets no lease expire
+bool TaskHosts::note_exchange(Nanos now) {
+    const bool was_away = works_since_ && now - worked_at_ > kLease / 3;  // a shorter outage lets no lease expire
+    if (!works_since_ || was_away) {
         works_since_ = now;
     }
     worked_at_ = now;
+    return was_away;
+}
+
+bool TaskHosts::has_other(const std::string &kind) const {
+    return std::ranges::any_of(others_, [&](const store::TaskHost &host) { return host.kind == kind && host.lasts; });
 }
 
 bool TaskHosts::has_sound(const std::string &kind) const {

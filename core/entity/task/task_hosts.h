@@ -16,15 +16,17 @@ class TaskHosts {
     void note_listing(std::vector<store::TaskHost> hosts, Nanos now);
     bool is_older(Nanos age, Nanos now) const { return !listed_at_ || now - *listed_at_ >= age; }
 
-    // Follows each exchange that has succeeded.
-    void note_exchange(Nanos now);
+    // Follows each exchange that has succeeded. Returns whether the last one was long ago.
+    bool note_exchange(Nanos now);
 
-    // Returns whether another node serves a kind, and is not failing.
+    // Return whether another node serves a kind, and whether one does that is not failing.
+    bool has_other(const std::string &kind) const;
     bool has_sound(const std::string &kind) const;
 
     // Returns the nodes whose tasks must run again, once. A member only counts as lost when it has been removed. And no
     // node could renew its lease while the store was away, so this one must have reached that for as long as a lease.
     std::vector<std::string> take_lost(Nanos now);
+    bool has_lost() const { return !lost_.empty(); }
 
     // The addresses of the reachable members among them.
     const std::vector<std::string> &addresses() const { return addresses_; }

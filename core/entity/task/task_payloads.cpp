@@ -2,6 +2,9 @@
 
 #include <msgpack.hpp>
 
+#include <algorithm>
+
+#include "core/base/config/value.h"
 #include "core/base/text.h"
 #include "core/entity/step/step_rows.h"
 #include "core/entity/step/stored_message.h"
@@ -10,15 +13,26 @@
 
 namespace motet::durable {
 
-ByteVector call_of_attempt(Bytes call, const std::string &id, int32_t attempt) {
+ByteVector call_of_attempt(Bytes call, const std::string &id, int32_t attempt, std::string_view may_skip) {
     const std::vector<MapEntry> entries = entries_of_map(call).value_or(std::vector<MapEntry>());
     ByteSink sink;
     BodyPacker packer(sink);
-    packer.pack_map(static_cast<uint32_t>(entries.size() + 2)).pack("$task").pack(id).pack("$attempt").pack(attempt);
+    packer.pack_map(static_cast<uint32_t>(entries.size() + (may_skip.empty() ? 2 : 3)));
+    packer.pack("$task").pack(id).pack("$attempt").pack(attempt);
+    if (!may_skip.empty()) {
+        packer.pack("$skip").pack(may_skip);
+    }
     for (const MapEntry &entry : entries) {
         sink.bytes.insert(sink.bytes.end(), entry.whole.begin(), entry.whole.end());
     }
     return std::move(sink.bytes);
+}
+
+std::string type_of_attempt(const std::string &type, const std::string &kind,
+                            std::span<const std::string> former_kinds) {
+    const size_t dot = type.rfind('.');
+    return dot != type.npos && std::ranges::count(former_kinds, type.substr(0, dot)) > 0 ? kind + type.substr(dot)
+                                                                                         : type;
 }
 
 std::string item_of_task(std::string_view type, Bytes payload) {
@@ -40,6 +54,18 @@ ByteVector page_of_items(std::span<const std::string> payloads) {
         items.push_back(make_item(std::ssize(items) + 1, payload));
     }
     return make_page(items);
+}
+
+// The time usually comes from a provider, so one that has passed or is absurd must not end the task.
+std::optional<Nanos> retry_after(const Status &failure) {
+    constexpr std::string_view kName = "RetryAfter: ", kUnit = "ms";
+    constexpr int64_t kYear = int64_t{365} * 86'400'000;
+    const std::string_view text = failure.message();
+    if (failure.code() != Code::REFUSAL || !text.starts_with(kName) || !text.ends_with(kUnit)) {
+        return std::nullopt;
+    }
+    const auto time = parse_integer(text.substr(kName.size(), text.size() - kName.size() - kUnit.size()));
+    return time ? std::optional(std::clamp<int64_t>(*time, 0, kYear) * kMillisecond) : std::nullopt;
 }
 
 }  // namespace motet::durable

@@ -13,7 +13,8 @@ TaskReport::Queue TaskReport::advance(Queue queue, const store::TasksOfKind &kin
         queue.counted_at = now;
         queue.count = kind.waiting;
     }
-    if (std::exchange(queue.first_due, kind.since) != kind.since || kind.running > 0 || !kind.has_host) {
+    if (std::exchange(queue.first_due, kind.since) != kind.since || kind.running > 0 || !kind.has_host ||
+        kind.is_paused) {
         queue.idle_since = now;
     }
     return queue;
@@ -32,6 +33,9 @@ std::optional<Problem> TaskReport::judge(const Queue &queue, const store::TasksO
         return Problem{as, have(kind.waiting) + "waited for up to " + std::to_string(age / 1000) + " s, " + why,
                        id_in_console({kind.oldest.path, kind.oldest.key}), age * kMillisecond};
     };
+    if (kind.is_paused && age >= kOld) {
+        return waiting(ProblemKind::backlog, "because it is paused; `motet tasks resume` ends that");
+    }
     if (!kind.has_host && age >= kOld) {
         return waiting(ProblemKind::unhosted, "and no node serves it");
     }
@@ -44,11 +48,12 @@ std::optional<Problem> TaskReport::judge(const Queue &queue, const store::TasksO
                        id_in_console(actor), failing * kMillisecond};
     }
     if (age >= kVeryOld && now - queue.idle_since >= kVeryOld) {
-        return waiting(ProblemKind::backlog, "and the nodes that serve it take none; see whether they are ready");
+        return waiting(ProblemKind::backlog,
+                       "and the nodes that serve it take none; see whether they are ready, and what their rate allows");
     }
     if (age >= kVeryOld && queue.rises >= kRises) {
         return waiting(ProblemKind::backlog, "and their number keeps growing, with " + std::to_string(kind.running) +
-                                                 " running; serve it with a higher limit, or on more nodes");
+                                                 " running; serve it with a higher limit or rate, or on more nodes");
     }
     return std::nullopt;
 }
@@ -56,9 +61,16 @@ std::optional<Problem> TaskReport::judge(const Queue &queue, const store::TasksO
 void TaskReport::add(std::span<const store::TasksOfKind> kinds, store::Millis now, StoreReport &report) {
     constexpr size_t kMaxProblems = 20;
     std::map<std::string, Queue> queues;
-    report.tasks = {};
+    report.tasks = {.kinds = {kinds.begin(), kinds.end()}, .counted_at = now, .surveys = report.tasks.surveys + 1};
     for (const store::TasksOfKind &kind : kinds) {
-        report.tasks = {report.tasks.waiting + kind.waiting, report.tasks.running + kind.running};
+        report.tasks.waiting += kind.waiting;
+        report.tasks.running += kind.running;
+        if (kind.parked > 0 && report.waiting.problems.size() < kMaxProblems) {
+            report.waiting.problems.push_back(
+                {ProblemKind::parked, "the kind " + printable(kind.kind) + " has " + std::to_string(kind.parked) +
+                                          (kind.parked == 1 ? " parked task" : " parked tasks") +
+                                          "; `motet tasks list --status parked` shows the errors"});
+        }
         const Queue &queue = queues[kind.kind] = advance(queues_[kind.kind], kind, now);
         if (auto problem = judge(queue, kind, now); problem && report.waiting.problems.size() < kMaxProblems) {
             report.waiting.problems.push_back(std::move(*problem));

@@ -11,7 +11,7 @@
 namespace motet::durable {
 
 // Tasks are there to wait for a free place, and can take long. So they are a problem only if no node takes them, if
-// they keep failing, or if their queue keeps growing.
+// they keep failing or are parked, or if their queue keeps growing.
 class TaskReport {
   public:
     // It adds to StoreReport::waiting, and so follows WaitingMessages::write_to().

@@ -1,6 +1,7 @@
 #include "core/entity/task/task_runner.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "core/base/assertion.h"
 #include "core/entity/step/stored_message.h"
@@ -20,31 +21,37 @@ void TaskRunner::serve(std::shared_ptr<TaskServer> server) {
     }
 }
 
+bool TaskRunner::drain(std::function<void()> done) {
+    attempts_.is_closing = true;
+    on_drained_ = std::move(done);
+    return !attempts_.is_idle();
+}
+
 // An actor stops only when its handler has returned, so the cancel cannot wait for leave().
-void TaskRunner::drain() {
-    if (std::exchange(attempts_.is_closing, true)) {
-        for (const std::shared_ptr<TaskServer> &server : servers_) {
-            attempts_.release(server.get());
-        }
+void TaskRunner::release() {
+    attempts_.is_closing = true;
+    for (const std::shared_ptr<TaskServer> &server : servers_) {
+        attempts_.release(server.get());
     }
 }
 
 void TaskRunner::leave(std::shared_ptr<void> hold) {
     attempts_.is_closing = true;
-    leave_ = {true, poll_at_ == INT64_MAX ? nullptr : std::move(hold)};
+    leave_ = {true, is_serving() ? std::move(hold) : nullptr};
     attempts_.release(nullptr);
     servers_.clear();
     link_.retry_at = 0;
     wake();
 }
 
-void TaskRunner::advance(uint64_t changes) {
+void TaskRunner::advance(const StoreReport &report) {
     if (exchanges_.any()) {
         return;
     }
     for (const TaskInbox::Work &work : inbox_->take()) {
         work();
     }
+    attempts_.end_crashed(system_.clock().mono());
     std::erase_if(servers_, [this](const std::shared_ptr<TaskServer> &server) {
         if (!server->is_stopped()) {
             return false;
@@ -54,19 +61,42 @@ void TaskRunner::advance(uint64_t changes) {
         wake();
         return true;
     });
-    if (std::exchange(wakes_.changes, changes) != changes) {
+    if (on_drained_ && attempts_.is_idle() && !attempts_.has_ends()) {
+        std::exchange(on_drained_, nullptr)();
+    }
+    const bool has_changes = std::exchange(wakes_.changes, report.task_changes) != report.task_changes;
+    if (has_changes) {
         has_news_ = wakes_.is_wanted = true;
+    }
+    const auto is_unserved = [](const store::TasksOfKind &kind) {
+        return !kind.has_host && kind.waiting + kind.delayed + kind.running > 0;
+    };
+    const bool has_survey = std::exchange(tending_.surveys, report.tasks.surveys) != report.tasks.surveys;
+    if (has_changes || (has_survey && std::ranges::any_of(report.tasks.kinds, is_unserved))) {
+        tending_.at = std::min(tending_.at, tending_.not_before);
+    }
+    if (const uint64_t troubles = report.errors + report.lost_claims;
+        std::exchange(listing_.troubles, troubles) != troubles) {
+        doubt_own_tasks();
     }
 }
 
-// A node that only starts tasks asks the store for nothing but the nodes that it must wake.
+// A listing passes over ended tasks, so it is rare unless there was trouble. It is repeated then, because a request
+// that had no answer can still take effect.
+void TaskRunner::doubt_own_tasks() {
+    listing_.at = 0;
+    listing_.pause = 5 * kSecond;
+}
+
+// A node that only starts tasks asks the store for the nodes that it must wake.
 Nanos TaskRunner::exchange_time() const {
     if (exchanges_.any()) {
         return INT64_MAX;
     }
     const bool lacks_hosts = wakes_.is_wanted && hosts_.is_older(kSecond, system_.clock().mono());
-    const bool has_work = poll_at_ != INT64_MAX && (has_news_ || attempts_.has_ends());
-    return std::max(lacks_hosts || has_work ? 0 : poll_at_, link_.retry_at);
+    const bool has_work = attempts_.has_ends() || (is_serving() && has_news_);
+    const Nanos planned = leave_.is_wanted ? poll_at_ : std::min(poll_at_, tending_.at);
+    return std::max(lacks_hosts || has_work ? 0 : planned, link_.retry_at);
 }
 
 // An exchange can be about to bring the nodes that must be woken.
@@ -76,7 +106,8 @@ bool TaskRunner::may_wake() const {
 
 Nanos TaskRunner::next_time() {
     const Nanos of_wakes = may_wake() ? std::max(wakes_.not_before, link_.retry_at) : INT64_MAX;
-    return std::min({attempts_.feeds().advance(system_.clock().mono()), exchange_time(), of_wakes});
+    const Nanos of_crashes = exchanges_.any() ? INT64_MAX : attempts_.crashed_due();
+    return std::min({attempts_.feeds().advance(system_.clock().mono()), exchange_time(), of_wakes, of_crashes});
 }
 
 std::vector<std::string> TaskRunner::take_wakes() {
@@ -85,37 +116,63 @@ std::vector<std::string> TaskRunner::take_wakes() {
         return {};
     }
     wakes_.is_wanted = false;
-    wakes_.not_before = hosts_.addresses().empty() ? 0 : now + 20 * kMillisecond;
+    // Each wake-up costs the store an exchange, so the pause grows with the number of servers.
+    wakes_.not_before = now + std::min<Nanos>(2 * std::ssize(hosts_.addresses()), 20) * kMillisecond;
     return hosts_.addresses();
+}
+
+// The tasks of a former name are the older ones, so they come first.
+const std::string &TaskRunner::kind_to_take(const TaskServer &server) const {
+    const std::vector<std::string> &former = server.settings.former_kinds;
+    const auto found = std::ranges::find_first_of(former, backlogged_);
+    return found == former.end() ? server.kind : *found;
+}
+
+// Several servers can have one kind, and one server several kinds. It has room for only one of them at a time.
+void TaskRunner::add_offers(store::TaskExchange &request, bool may_take, Nanos now) {
+    shares_.clear();
+    for (const std::shared_ptr<TaskServer> &server : servers_) {
+        const TaskSettings &settings = server->settings;
+        const bool is_failing = server->is_failing(now), is_braked = is_failing && hosts_.has_sound(server->kind);
+        const Share share{server, kind_to_take(*server),
+                          may_take ? std::min(server->room(now, is_braked), kMaxTaken) : 0, is_braked};
+        std::set<std::string> kinds(settings.former_kinds.begin(), settings.former_kinds.end());
+        kinds.insert(server->kind);
+        for (const std::string &kind : kinds) {
+            auto offer = std::ranges::find(request.offers, kind, &store::TaskExchange::Offer::kind);
+            if (offer == request.offers.end()) {
+                offer = request.offers.insert(offer, {.kind = kind, .is_failing = true});
+            }
+            offer->room += kind == share.kind ? share.room : 0;
+            offer->places += server->places(now);
+            if (settings.cluster_limit > 0 &&
+                (offer->cluster_limit == 0 || settings.cluster_limit < offer->cluster_limit)) {
+                offer->cluster_limit = settings.cluster_limit;
+            }
+            offer->spacing =
+                std::max<int64_t>(offer->spacing, settings.rate > 0 ? std::llround(1e6 / settings.rate) : 0);
+            offer->is_failing = offer->is_failing && is_failing;
+        }
+        request.lists_hosts = request.lists_hosts || is_failing;
+        shares_.push_back(share);
+    }
 }
 
 store::TaskExchange TaskRunner::make_request(Nanos now) {
     store::TaskExchange request{node_, wall_time(system_), static_cast<int64_t>(system_.secret_number() | 1),
                                 TaskHosts::kLease / kMillisecond};
     request.lists_hosts = hosts_.is_older(kSecond / 2, now);
-    if (poll_at_ == INT64_MAX) {
-        return request;
-    }
     const bool has_all_ends = attempts_.add_ends(request);
     const bool may_take = has_all_ends && !attempts_.is_closing && !system_.guardians().closing() &&
                           system_.extensions().hindrance().empty();
-    std::vector<std::string> failing;
-    for (const std::shared_ptr<TaskServer> &server : servers_) {
-        const bool is_failing = server->is_failing(now);
-        request.offers.push_back({server->kind, may_take ? std::min(server->room(now), kMaxTaken) : 0,
-                                  !is_failing || !hosts_.has_sound(server->kind), server->looks_failing(now)});
-        request.lists_hosts = request.lists_hosts || is_failing;
-        if (request.offers.back().is_failing) {
-            failing.push_back(server->kind);
-        }
-    }
-    request.leaves = leave_.is_wanted && has_all_ends;
+    add_offers(request, may_take, now);
+    request.leaves = is_serving() && servers_.empty() && has_all_ends && attempts_.is_idle();
     // Without its lease, no other node would find the tasks that this one still has.
-    request.renews = request.leaves || (!servers_.empty() && (now >= renew_at_ || failing != failing_));
-    failing_ = std::move(failing);
+    request.renews = request.leaves || (!servers_.empty() && now >= renew_at_);
     request.lost = may_take ? hosts_.take_lost(now) : std::vector<std::string>();
-    request.suspects = attempts_.wanted_suspects(now);
-    request.lists_own = has_all_ends && now >= list_at_;
+    request.tends = now >= tending_.at;
+    request.failure_type = TypeTable::of_process().name(types::failure);
+    request.lists_own = is_serving() && has_all_ends && now >= listing_.at;
     return request;
 }
 
@@ -145,7 +202,8 @@ Job TaskRunner::exchange() {
 void TaskRunner::note_error(const Status &error) {
     const Nanos now = system_.clock().mono();
     link_ = {std::min(link_.failures + 1, 7), now + (10 * kMillisecond << link_.failures)};
-    renew_at_ = list_at_ = 0;
+    renew_at_ = 0;
+    doubt_own_tasks();
     wakes_.is_wanted = wakes_.is_wanted && link_.failures < 3;
     leave_.hold = link_.failures < 3 ? leave_.hold : nullptr;
     if (const auto more =
@@ -155,15 +213,12 @@ void TaskRunner::note_error(const Status &error) {
 }
 
 void TaskRunner::take(const store::TaskExchange &request, store::ExchangedTasks result, Nanos now) {
-    constexpr Nanos kWithoutRoom = 100 * kMillisecond;
-    hosts_.note_exchange(system_.clock().mono());
+    if (hosts_.note_exchange(system_.clock().mono()) && !attempts_.is_idle()) {  // it may have been taken for lost
+        doubt_own_tasks();
+    }
     if (request.lists_hosts) {
         hosts_.note_listing(std::move(result.hosts), now);
     }
-    if (poll_at_ == INT64_MAX) {
-        return;
-    }
-    MOTET_ASSERT(request.offers.size() == servers_.size());
     attempts_.confirm_ends(request.ends.size(), posted_);
     for (const int64_t serial : result.canceled) {
         attempts_.cancel(serial);
@@ -172,34 +227,58 @@ void TaskRunner::take(const store::TaskExchange &request, store::ExchangedTasks 
         std::erase_if(result.own,
                       [&](const auto &own) { return own.run == request.nonce && !attempts_.has(own.serial); });
         attempts_.reconcile(result.own);
-        list_at_ = now + 10 * kSecond;
+        listing_.at = now + listing_.pause;
+        listing_.pause = std::min(2 * listing_.pause, kLongestListPause);
+    }
+    attempts_.end_orphans(result.orphans);
+    for (const store::Task &task : result.late) {
+        attempts_.note_late(task, posted_);
     }
     int64_t bytes = 0;
+    std::vector<Share> left = shares_;
     for (store::Task &task : result.taken) {
         bytes += std::ssize(task.data);
-        const auto server = std::ranges::max_element(servers_, {}, [&](const std::shared_ptr<TaskServer> &each) {
-            return each->kind == task.kind ? each->room(now) : INT32_MIN;
-        });
-        const bool is_alone = task.is_suspect() && request.suspects == store::TaskExchange::Suspects::one;
-        attempts_.begin(std::move(task), request.nonce, *server, is_alone);
-        has_news_ = has_news_ || is_alone;  // further suspects can have hidden other tasks
+        const auto share = std::ranges::max_element(
+            left, {}, [&](const Share &each) { return each.kind == task.kind ? each.room : 0; });
+        MOTET_ASSERT(share != left.end() && share->kind == task.kind && share->room > 0);
+        --share->room;
+        if (hosts_.has_other(share->server->kind) && !attempts_.has(task.serial) &&
+            share->server->stand_back(task.serial, now, share->is_probe)) {
+            attempts_.pass_on(task);
+            continue;
+        }
+        if (share->is_probe) {
+            share->server->note_probe(now);
+        }
+        attempts_.begin(std::move(task), request.now, share->server);
     }
+    backlogged_ = std::move(result.backlogged);
+    plan_next(request, result.next_due, bytes >= request.most_bytes || std::ssize(result.taken) >= kMaxTaken, now);
+    shares_.clear();
+}
+
+void TaskRunner::plan_next(const store::TaskExchange &request, store::Millis next_due, bool is_cut_short, Nanos now) {
+    constexpr Nanos kWithoutRoom = 100 * kMillisecond;
+    const Nanos due = next_due == 0 ? INT64_MAX : now + (next_due - request.now) * kMillisecond;
     renew_at_ = request.renews ? now + TaskHosts::kLease / 4 : renew_at_;
     // Others may be free for a task that has failed here, or that a lost or closing node has had.
-    wakes_.is_wanted =
-        wakes_.is_wanted || request.leaves || !request.lost.empty() ||
-        std::ranges::any_of(request.ends, [](auto &end) { return end.then == store::TaskEnd::Then::waits; });
-    const bool is_cut_short = bytes >= request.most_bytes || std::ssize(result.taken) >= kMaxTaken;
-    poll_at_ = now + kSecond;
-    if (result.next_due != 0) {
-        poll_at_ = now + std::min<store::Millis>(result.next_due - request.now, 1000) * kMillisecond;
+    wakes_.is_wanted = wakes_.is_wanted || request.leaves || std::ranges::any_of(request.ends, [](auto &end) {
+                           return end.then == store::TaskEnd::Then::waits;
+                       });
+    if (request.tends) {
+        tending_.not_before = now + kSecond;
+        tending_.at = hosts_.has_lost() ? std::min(due, tending_.not_before) : due;
     }
-    for (size_t i = 0; i < servers_.size() && !attempts_.is_closing; ++i) {
-        if (const TaskServer &server = *servers_[i]; server.has_free_place() && request.offers[i].room == 0) {
+    if (is_serving()) {
+        poll_at_ = std::min(due, now + kSecond);
+    }
+    for (const auto &[server, kind, room, is_probe] : shares_) {
+        if (attempts_.is_closing || is_probe || server->free_places(now) == 0) {
+            continue;
+        }
+        if (room == 0) {
             poll_at_ = std::min(poll_at_, now + kWithoutRoom);
-        } else if (request.offers[i].is_failing && !server.looks_failing(now)) {
-            poll_at_ = std::min(poll_at_, now + kWithoutRoom / 2);
-        } else if (server.room(now) > 0 && is_cut_short) {
+        } else if (is_cut_short || kind != kind_to_take(*server)) {
             wake();
         }
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/assertion.h"
+#include "core/features/worker/properties.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/system.h"
@@ -10,6 +11,8 @@
 namespace motet::durable {
 
 namespace {
+
+constexpr int32_t kFailuresOfBrokenServer = 5;
 
 // Requests of the engine go to a child, so that a pool can still be asked to replace its workers.
 class ServingActor final : public Behavior {
@@ -43,6 +46,21 @@ bool makes_more_than_a_cell(const Props &props, const System &system) {
     return std::ranges::any_of(kSpawnStages, [&](SpawnStage stage) { return props.strategies.applies(stage, system); });
 }
 
+bool has_changed_property(const Props &props, std::string_view key) {
+    return std::ranges::any_of(props.changed, [&](auto &each) { return each.property->setting.key == key; });
+}
+
+// All places share the workers, so the repetitions of a task that hangs would block one after the other. But unlike a
+// thread, a process can be replaced. Its handler first gets a moment to obey the cancel.
+void replace_hanging_workers(Props &props, Nanos attempt_timeout) {
+    if (attempt_timeout > 0 && has_changed_property(props, "process.command") &&
+        !has_changed_property(props, "process.handler-timeout")) {
+        const Module *const modules[] = {&kProcessModule};
+        (void)set_property(modules, props, "process.handler-timeout",
+                           std::to_string(attempt_timeout / kMillisecond + 1000) + "ms");
+    }
+}
+
 }  // namespace
 
 Result<std::shared_ptr<TaskServer>> TaskServer::spawn(Cell &parent, const Props &props, ActorName name,
@@ -57,6 +75,12 @@ Result<std::shared_ptr<TaskServer>> TaskServer::spawn(Cell &parent, const Props 
     parent.system().monitor().allow_slow_handlers(*actor.value());
     const Ptr<Props> of_children = props.for_made();
     of_children->strategies[SpawnStage::storage] = nullptr;
+    // A task may block, and must then hold up neither entities nor other tasks. Other languages have their own threads.
+    if (props.make_behavior && !props.run_elsewhere() &&
+        (props.dispatcher == "default" || props.dispatcher == "blocking")) {
+        of_children->dispatcher = "pinned";
+    }
+    replace_hanging_workers(*of_children, settings.attempt_timeout);
     auto server = std::make_shared<TaskServer>(actor.value(), of_children, settings);
     Result<Ptr<Cell>> first = server->take();
     if (!first.ok()) {
@@ -84,7 +108,6 @@ Result<Ptr<Cell>> TaskServer::take() {
         idle_.push_back(std::move(made.value()));
     }
     ++busy_;
-    ++taken_;
     Ptr<Cell> child = idle_.back();
     idle_.resize(idle_.size() - (shares_child_ ? 0 : 1));
     return child;
@@ -104,10 +127,57 @@ bool TaskServer::is_crash(const Status &failure) const {
            std::string_view(failure.message()).starts_with("ask to " + actor_->public_path() + "/");
 }
 
-void TaskServer::note_outcome(bool has_answered, Nanos now) {
-    taken_at_failure_ = taken_;
-    failures_ = has_answered ? 0 : std::min(failures_ + 1, 10);
-    failing_until_ = has_answered ? 0 : now + std::min(kSecond << failures_, 600 * kSecond);
+bool TaskServer::has_workers() const { return has_changed_property(*of_children_, "process.command"); }
+
+bool TaskServer::has_only_waited(const Ask &ask) const {
+    return has_workers() && ask.call()->place().seen().stage != CallPlace::Stage::sent;
+}
+
+int32_t TaskServer::hanging(Nanos now) const {
+    return static_cast<int32_t>(std::distance(hang_times_.begin(), hang_times_.upper_bound(now)));
+}
+
+int32_t TaskServer::free_places(Nanos now) const {
+    return std::max(settings.limit - busy_ + std::min(hanging(now), settings.limit), 0);
+}
+
+int32_t TaskServer::room(Nanos now, bool is_braked) const {
+    if (now < std::max(rests_until_, health_.stands_back_until) || (is_braked && now < health_.gap_ends)) {
+        return 0;
+    }
+    return std::min(free_places(now), is_braked ? 1 : INT32_MAX);
+}
+
+void TaskServer::note_failure(Nanos now) {
+    health_.failures = health_.has_good_probe(now) ? 1 : std::min(health_.failures + 1, kFailuresOfBrokenServer);
+    health_.is_probing = false;
+}
+
+void TaskServer::note_probe(Nanos now) {
+    health_.is_probing = true;
+    health_.gap = std::clamp(2 * health_.gap, kSecond, 60 * kSecond);
+    health_.gap_ends = now + health_.gap;
+}
+
+void TaskServer::spare(int64_t serial, Nanos until) {
+    constexpr size_t kMostSpared = 4096;
+    health_.spared[serial] = until;
+    if (health_.spared.size() > kMostSpared) {
+        health_.spared.erase(health_.spared.begin());
+    }
+}
+
+bool TaskServer::stand_back(int64_t serial, Nanos now, bool is_braked) {
+    const auto found = health_.spared.find(serial);
+    if (found == health_.spared.end() || now >= found->second + (is_braked ? 3600 * kSecond : 0)) {
+        return false;
+    }
+    health_.stands_back_until = now + kSecond;
+    return true;
+}
+
+bool TaskServer::is_failing(Nanos now) const {
+    return health_.failures == kFailuresOfBrokenServer && !health_.has_good_probe(now);
 }
 
 }  // namespace motet::durable

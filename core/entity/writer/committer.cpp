@@ -83,7 +83,7 @@ std::set<const PartitionWriter *> Committer::add_changes(store::Batch &batch, in
     }
     std::set<const PartitionWriter *> touched;
     for (PartitionWriter *hosted : changed) {
-        if (hosted->add_changes(system_, batch, bytes / std::ssize(changed) + 1, stable_hash(report_.id))) {
+        if (hosted->add_changes(batch, bytes / std::ssize(changed) + 1, stable_hash(report_.id))) {
             touched.insert(hosted);
         }
         awaited_steps_ += std::exchange(hosted->started, 0);

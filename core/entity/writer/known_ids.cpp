@@ -11,7 +11,7 @@ bool KnownIds::lacks_stored(const std::string &key) const {
     return found != keys_.end() && found->second.stage == OfKey::Stage::lacks_stored;
 }
 
-void KnownIds::add_stored(const std::string &key, const std::optional<std::vector<uint32_t>> &hashes) {
+void KnownIds::add_stored(const std::string &key, const store::ListedIds &hashes) {
     OfKey &ids = keys_.at(key);
     if (!hashes) {
         return give_up(ids);

@@ -3,11 +3,9 @@
 // only the owner of a partition adds its ids. Knows: hashes. Must never know: receipts, the store.
 #pragma once
 
-#include <cstdint>
-#include <optional>
-#include <string>
 #include <unordered_map>
-#include <vector>
+
+#include "core/store/store.h"
 
 namespace motet::durable {
 
@@ -18,12 +16,13 @@ class KnownIds {
     KnownIds(const KnownIds &) = delete;
     ~KnownIds() { clear(); }
 
-    // Begins to note the ids of a key, unless it does. It then lacks those in the store, until add_stored().
-    void follow(const std::string &key) { keys_.try_emplace(key); }
+    // Begins to note the ids of a key, unless it does, and returns whether it has begun. It then lacks those in the
+    // store, until add_stored().
+    bool follow(const std::string &key) { return keys_.try_emplace(key).second; }
     bool lacks_stored(const std::string &key) const;
 
-    // hashes: none if the store has too many, so that each post of the key needs a question.
-    void add_stored(const std::string &key, const std::optional<std::vector<uint32_t>> &hashes);
+    // If the store has too many, each post of the key needs a question.
+    void add_stored(const std::string &key, const store::ListedIds &hashes);
 
     // Notes an id. Returns true if the key has certainly not had it before.
     bool add(const std::string &key, const std::string &once);

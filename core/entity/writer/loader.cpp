@@ -13,37 +13,39 @@ constexpr size_t kMaxLoaded = 1024;  // in one round
 
 struct Loader::Query {
     store::Load load;
-    std::vector<std::vector<store::TableRef>> lists = {};  // of each actor
+    const Clock &clock;
 };
 
 struct Loader::Answer {
     std::vector<std::shared_ptr<const store::State>> states;  // of the first actors; none if a claim is in doubt
-    std::vector<store::FoundRows> counters = {};              // those of all their lists, in order
+    std::vector<store::LoadedExtra> extras = {};
+    Nanos time = 0;
 };
 
 Result<Loader::Answer> Loader::ask(store::StoreQueries &store, const Query &query) {
-    auto states = store.load(query.load);
+    const Nanos begin = query.clock.mono();
+    Answer answer;
+    auto states = store.load(query.load, &answer.extras);
     if (!states.ok()) {
         return std::move(states.status());
     }
-    Answer answer{std::move(states.value())};
+    answer.states = std::move(states.value());
     answer.states.resize(std::min(answer.states.size(), query.load.actors.size()));
-    store::Scan scan{.claims = {}, .ranges = {}, .last = query.load.last};
-    for (size_t at = 0; at < answer.states.size(); ++at) {
-        for (const store::TableRef &list : query.lists[at]) {
-            scan.ranges.push_back({list, query.load.actors[at].key});
-        }
-    }
-    if (!scan.ranges.empty()) {
-        scan.claims = query.load.claims;
-        auto counters = store.scan(scan);
-        if (!counters.ok()) {
-            return std::move(counters.status());
-        }
-        answer.counters = std::move(counters.value());
-        answer.states.resize(answer.counters.size() == scan.ranges.size() ? answer.states.size() : 0);
-    }
+    answer.time = query.clock.mono() - begin;
     return answer;
+}
+
+// Slow loads read from the disk. If they ran far ahead of the commits, a server with little memory would drop their
+// pages again, and the one connection of the commits would have to read them in turn. So jobs
+// begin small, and grow only while they are quick.
+void Loader::adapt(size_t loaded, Nanos time) {
+    constexpr Nanos kQuickLoad = 10 * kMillisecond;
+    fastest_ = std::min(fastest_, time);
+    if (time - fastest_ > 2 * kQuickLoad) {
+        most_of_job_ = std::max(std::min(most_of_job_, loaded / 2), kLeastOfJob);
+    } else if (time - fastest_ < kQuickLoad) {
+        most_of_job_ = std::max(most_of_job_, 2 * loaded);
+    }
 }
 
 // After an error, each actor of that load is tried alone. So a state that cannot be loaded blocks no other one, and
@@ -51,12 +53,13 @@ Result<Loader::Answer> Loader::ask(store::StoreQueries &store, const Query &quer
 void Loader::load(Round &round) {
     std::erase_if(failed_, [&](const auto &each) { return round.now - each.second.retry_at > 600 * kSecond; });
     const size_t room = kMaxLoadJobs - std::min(jobs_.count(), kMaxLoadJobs);
-    std::vector<Waiter> waiters = take_waiters(round, std::min(room * round.jobs.part_of(kMaxLoaded), kMaxLoaded));
+    const size_t most = std::min(round.jobs.part_of(kMaxLoaded), most_of_job_);
+    std::vector<Waiter> waiters = take_waiters(round, std::min(room * most, kMaxLoaded));
     const auto alone = std::stable_partition(waiters.begin(), waiters.end(), [this](const Waiter &each) {
         return !failed_.contains(DurableActor::of(each.cell.get())->id);
     });
     const std::span<const Waiter> together(waiters.begin(), alone);
-    const size_t part = round.jobs.part_of(together.size());
+    const size_t part = std::min(round.jobs.part_of(together.size()), most);
     for (size_t at = 0; at < together.size(); at += part) {
         send(round, together.subspan(at, std::min(part, together.size() - at)), part >= together.size());
     }
@@ -104,7 +107,7 @@ std::vector<Loader::Waiter> Loader::take_waiters(Round &round, size_t most) {
 }
 
 void Loader::send(Round &round, std::span<const Waiter> waiters, bool is_the_only) {
-    Query query{{{}, {}, int64_t{is_the_only ? 4 : 1} << 20, round.last}};
+    Query query{{{}, {}, int64_t{is_the_only ? 4 : 1} << 20, round.last}, system_.clock()};
     std::set<const PartitionWriter *> owners;
     for (const Waiter &waiter : waiters) {
         const PartitionWriter &hosted = *partitions_.find(*waiter.cell);
@@ -112,8 +115,10 @@ void Loader::send(Round &round, std::span<const Waiter> waiters, bool is_the_onl
         if (owners.insert(&hosted).second) {
             query.load.claims.push_back(*hosted.claim);
         }
-        query.load.actors.push_back(DurableActor::of(waiter.cell.get())->id);
-        query.lists.emplace_back(layout.tables.begin(), layout.tables.begin() + std::ssize(layout.settings.row_lists));
+        const store::ActorId &actor = query.load.actors.emplace_back(DurableActor::of(waiter.cell.get())->id);
+        query.load.extras.push_back(
+            {{layout.tables.begin(), layout.tables.begin() + std::ssize(layout.settings.row_lists)},
+             hosted.wants_ids(actor.key)});
     }
     const auto take_answer = [this, &round, repairs = round.repairs, own = std::vector(waiters.begin(), waiters.end())](
                                  const Query &asked, Result<Answer> answer) {
@@ -128,7 +133,10 @@ void Loader::send(Round &round, std::span<const Waiter> waiters, bool is_the_onl
 Status Loader::take(const Query &query, std::span<const Waiter> waiters, Result<Answer> answer) {
     const Nanos now = system_.clock().mono();
     const size_t loaded = answer.ok() ? answer.value().states.size() : 0;
-    for (size_t at = 0, next_counter = 0; at < waiters.size(); next_counter += query.lists[at++].size()) {
+    if (loaded > 0) {
+        adapt(loaded, answer.value().time);
+    }
+    for (size_t at = 0; at < waiters.size(); ++at) {
         const auto &[cell, load] = waiters[at];
         DurableActor &actor = *DurableActor::of(cell.get());
         PartitionWriter *hosted = partitions_.find(*cell);
@@ -139,16 +147,19 @@ Status Loader::take(const Query &query, std::span<const Waiter> waiters, Result<
             Failure &failure = failed_[actor.id];
             failure = {now + (failure.was_alone ? kSecond : 0), waiters.size() == 1};
         }
+        const store::Load::Extra &wanted = query.load.extras[at];
+        if (hosted->awaits_ids() || wanted.lists_ids) {
+            partitions_.change(*hosted).loaded(cell, at < loaded && wanted.lists_ids ? &answer.value().extras[at].ids
+                                                                                     : nullptr);
+        }
         if (at >= loaded) {
             partitions_.change(*hosted).unloaded.push_back(cell);
             continue;
         }
         failed_.erase(actor.id);
-        const size_t lists = query.lists[at].size();
-        auto counters = lists > 0 ? std::make_unique<store::Counter[]>(lists) : nullptr;
-        for (size_t list = 0; list < lists; ++list) {
-            counters[list] = answer.value().counters[next_counter + list].counter;
-        }
+        const std::vector<store::Counter> &found = answer.value().extras[at].counters;
+        auto counters = wanted.lists.empty() ? nullptr : std::make_unique<store::Counter[]>(wanted.lists.size());
+        std::copy_n(found.begin(), std::min(found.size(), wanted.lists.size()), counters.get());
         if (!upkeep_.delays_load(cell)) {
             actor.loaded(std::move(answer.value().states[at]), std::move(counters));
         }

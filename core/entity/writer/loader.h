@@ -1,4 +1,5 @@
-// Loader brings the actors that have just started their states, and the counters of their lists.
+// Loader brings the actors that have just started their states, the counters of their lists, and their
+// idempotency keys if a call waits for those.
 //
 // Commits can pass a load, but none changes a state for which an actor waits. The actor may have lost its claim
 // meanwhile, though, or even have run and lost its state again. So an answer counts only for the wait that has asked.
@@ -22,6 +23,8 @@ class Loader {
     Nanos next_time() const { return next_time_; }
 
   private:
+    static constexpr size_t kLeastOfJob = 8;
+
     struct Waiter {
         Ptr<Cell> cell;
         uint32_t load = 0;  // see Step::load
@@ -33,6 +36,7 @@ class Loader {
     struct Query;
     struct Answer;
 
+    void adapt(size_t loaded, Nanos time);
     std::vector<Waiter> take_waiters(Round &round, size_t most);
     void send(Round &round, std::span<const Waiter> waiters, bool is_the_only);
     static Result<Answer> ask(store::StoreQueries &store, const Query &query);
@@ -44,6 +48,8 @@ class Loader {
     UnderWay jobs_;
     std::map<store::ActorId, Failure> failed_;
     Nanos next_time_ = 0;
+    size_t most_of_job_ = kLeastOfJob;
+    Nanos fastest_ = INT64_MAX;  // of all loads, which stands for the round trip
     bool has_left_some_ = false;
 };
 

@@ -4,8 +4,10 @@
 
 #include "core/base/assertion.h"
 #include "core/base/text.h"
+#include "core/entity/step/indexes.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
+#include "core/features/contract/contracts.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/store/rules.h"
 
@@ -15,7 +17,7 @@ namespace {
 
 void report_parked(Cell &actor, const Step &step) {
     const store::Message &message = *step.handled;
-    const char *outcome = !step.reminders.empty()                   ? "waits for its next time"
+    const char *outcome = !step.reminders.empty() ? "is parked under a new id, while its schedule goes on"
                           : Origin::of(message).failed.type.empty() ? "is parked until `motet state retry`"
                                                                     : "is parked, which its sender is told";
     const std::string why = "the stored message " + store::public_id(message) + " has failed " +
@@ -66,7 +68,7 @@ bool PartitionWriter::has_running_actor() const {
 bool PartitionWriter::is_over() const {
     return actors_.empty() && (!parent || parent->stopped()) &&
            std::ranges::all_of(posting, [](const Ptr<Cell> &cell) { return cell->stopped(); }) && posts_.empty() &&
-           unsettled_.empty();
+           unsettled_.empty() && awaiting_ids_.empty();
 }
 
 void PartitionWriter::claimed(System &system, store::Claim stored) {
@@ -85,6 +87,7 @@ void PartitionWriter::lose(Code code, const std::string &why, bool ends) {
     claim.reset();
     is_quiet = false;
     deliveries.reset();
+    stop_awaiting_ids();
     ids_.clear();
     unloaded.clear();
     fail_asks(why);
@@ -113,8 +116,6 @@ void PartitionWriter::edited(const std::string &key, bool is_erased, Nanos now) 
         deletion.reminders.push_back({store::Reminder::Change::cancel, {}});
         followers.confirmed(key, deletion);        // ends the progress of its tasks
         replies.end_all(Code::FAILED, why, &key);  // a repetition would bring the data back
-    } else if (const store::Receipt *unstored = deliveries->find_unstored(key)) {
-        replies.fail(key, unstored->once, why);
     }
     followers.fail_all(why, &key);
     if (const auto found = actors_.find(key); found != actors_.end()) {
@@ -126,7 +127,7 @@ void PartitionWriter::edited(const std::string &key, bool is_erased, Nanos now) 
         std::erase(unloaded, cell);
         unloaded.push_back(cell);
     }
-    deliveries->edited(key, now);
+    deliveries->edited(key, is_erased, now);
 }
 
 void PartitionWriter::fail_asks(const std::string &why) {
@@ -143,13 +144,10 @@ std::shared_ptr<const Step> PartitionWriter::reject(Cell &cell, const Status &wh
                           : code == Code::INVALID ? "a table of " + actor.id.path + " rejects all rows: "
                           : code == Code::FAILED  ? "the database rejects this step, although it takes others: "
                                                   : "the database has not taken this step: ") +
-                             why.message());
+                             with_declaration(why.message(), *partition->layout));
     const std::string later = "the store has rejected an earlier step, on which this one has built";
     std::shared_ptr<const Step> step = actor.lose(Code::NOT_STORED, later, failure);
-    if (const store::Receipt *unstored = deliveries->find_unstored(actor.id.key);
-        unstored && !(step && step->handled)) {
-        replies.fail(actor.id.key, unstored->once, later);
-    }
+    put_back_unstored(&cell);
     deliveries->dropped(actor.id.key, step.get(), now);
     return step;
 }
@@ -177,98 +175,122 @@ void PartitionWriter::wake() {
 }
 
 // The actors take turns. The size of a backlog is known only some commits later, so one batch adds no more than a small
-// part of the limit to it. An unstored post ends the turn, because it must reach its actor before the next is stored.
-bool PartitionWriter::add_changes(System &system, store::Batch &batch, int64_t bytes, uint64_t seed) {
+// part of the limit to it.
+bool PartitionWriter::add_changes(store::Batch &batch, int64_t bytes, uint64_t seed) {
     MOTET_ASSERT(claim);
     put_back_unstored();  // an error has come between the last batch and its recall
     const int64_t share =
         std::min(bytes / std::max<int64_t>(std::ssize(posting), 1), partition->layout->settings.max_backlog / 16);
     deliveries->add_changes(batch);
     for (size_t turns = posting.size(); turns > 0 && bytes > 0; --turns, posting.pop_front()) {
-        const Ptr<Cell> cell = posting.front();
-        IncomingPosts &incoming = DurableActor::of(cell.get())->posts();
-        const int64_t before = bytes;
+        Turn turn{posting.front()};
+        IncomingPosts &incoming = DurableActor::of(turn.actor.get())->posts();
         while (OwnedEnvelope post = incoming.take()) {
-            bytes -= add_post(system, cell, post, batch, seed, bytes == before);
-            const bool is_unstored =
-                !unsettled_.empty() && unsettled_.back().message && unsettled_.back().actor == cell;
-            if (is_unstored || bytes <= before - share) {
-                if (incoming.has_more()) {
-                    posting.push_back(cell);
+            add_post(turn, post, batch, seed);
+            if (turn.is_over || turn.bytes >= share) {
+                if (!turn.awaits_ids && incoming.has_more()) {
+                    posting.push_back(turn.actor);
                 }
                 break;
             }
         }
+        bytes -= turn.bytes;
     }
     return !posts_.empty() || deliveries->has_changes();
 }
 
-// Returns its size. Takes the post only if it does not throw.
+// Takes the post only if it does not throw.
 //
-// A caller that waits for the reply gains nothing from a row. So its post goes straight to an idle receiver, and needs
-// one commit instead of two. A repetition always gets a row, because it may be what has ended the previous host.
-int64_t PartitionWriter::add_post(System &system, const Ptr<Cell> &cell, OwnedEnvelope &post, store::Batch &batch,
-                                  uint64_t seed, bool is_first) {
+// A caller that waits for the reply gains nothing from a row. So its post goes straight to its receiver, and needs one
+// commit instead of two. A repetition always gets a row, because it may be what has ended the previous host.
+void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &batch, uint64_t seed) {
     constexpr int64_t kMaxUnstored = int64_t{16} << 10;
     const Layout &layout = *partition->layout;
-    DurableActor &actor = *DurableActor::of(cell.get());
-    Result<OpenedPost> opened = open_post(system, layout, actor.id.key, *post, seed);
-    if (opened.ok() && opened.value().wants_reply) {
-        if (Status room = replies.check_room(opened.value().stored); !room.ok()) {
-            opened = std::move(room);
-        }
-    }
-    if (opened.ok() && opened.value().is_repeated && replies.has_failed(post->sender())) {
-        actor.posts().release(std::move(post));
-        return store::kRowSize;
-    }
+    DurableActor &actor = *DurableActor::of(turn.actor.get());
+    const std::string &key = actor.id.key;
+    Result<OpenedPost> opened = open_post(turn.actor->system(), layout, key, *post, seed);
+    turn.bytes += opened.ok() ? store::row_size(opened.value().stored.message) : store::kRowSize;
     if (!opened.ok()) {
-        actor.posts().refuse(std::move(post), opened.status().code(), opened.status().message());
-        return store::kRowSize;
+        return actor.posts().refuse(std::move(post), opened.status().code(), opened.status().message());
     }
-    store::Post &stored = opened.value().stored;
-    const int64_t size = store::row_size(stored.message);
+    auto &[stored, wants_reply, is_repeated, is_outdated] = opened.value();
+    store::Receipt receipt{actor.id, stored.once, stored.expires,   stored.digest, stored.client,
+                           {},       {},          stored.is_awaited};
+    if (const Status room = wants_reply ? replies.check_room(receipt) : Status(); !room.ok()) {
+        return actor.posts().refuse(std::move(post), room.code(), room.message());
+    }
+    if (is_outdated || (is_repeated && replies.has_failed(post->sender()))) {
+        return actor.posts().release(std::move(post));
+    }
+    const bool needs_row = !wants_reply || is_repeated || turn.has_row || layout.settings.attempts <= 1 ||
+                           store::row_size(stored.message) > kMaxUnstored ||
+                           (!unsettled_.empty() && !unsettled_.front().message) || !deliveries->takes_unstored(key);
+    turn.awaits_ids = !needs_row && await_ids(turn.actor);
+    if (turn.awaits_ids || (needs_row && turn.has_unsettled)) {
+        turn.is_over = true;
+        return actor.posts().put_back(std::move(post));
+    }
     std::list<Taken> own(1);
     Taken &taken = own.front();
-    taken.actor = cell;
-    taken.wants_reply = opened.value().wants_reply;
-    taken.receipt = {actor.id, stored.once, stored.expires, stored.digest, stored.client, {}, {}, stored.is_awaited};
-    if (const store::Receipt *running = deliveries->find_unstored(actor.id.key);
-        running && running->once == stored.once) {
+    taken.actor = turn.actor;
+    taken.wants_reply = wants_reply;
+    taken.receipt = std::move(receipt);
+    const bool is_new = !stored.once.empty() && ids_.add(key, stored.once);
+    if (const store::Receipt *running = is_new ? nullptr : deliveries->find_unstored(key, stored.once)) {
         taken.post = std::move(post);
-        answer(taken, *running, false, 0);
-        return size;
+        return answer(taken, *running, false, 0);
     }
-    const bool is_new = !stored.once.empty() && ids_.add(actor.id.key, stored.once);
-    if (taken.wants_reply && is_first && !opened.value().is_repeated && size <= kMaxUnstored &&
-        layout.settings.attempts > 1 && (unsettled_.empty() || unsettled_.front().message) &&
-        deliveries->is_idle(actor.id.key)) {
+    if (!needs_row) {
         taken.kind = Taken::Kind::unstored;
         taken.message = std::make_unique<store::Message>(std::move(stored.message));
-        if (is_new) {
+        if (is_new && !turn.has_unsettled) {
             taken.post = std::move(post);
-            start(taken, system.clock().mono());
-            ++started;
-            return size;
+            turn.is_over = !start(taken, turn.actor->system().clock().mono());
+            return turn.is_over ? actor.posts().put_back(std::move(taken.post)) : void(++started);
         }
-        if (actors_.contains(actor.id.key)) {
-            ids_.follow(actor.id.key);
-            ids_.add(actor.id.key, stored.once);
-        }
-    } else if (deliveries->is_full(actor.id.key)) {
+        turn.has_unsettled = true;
+    } else if (deliveries->is_full(key)) {
         taken.kind = Taken::Kind::refused;
     } else {
         batch.posts.push_back(std::move(stored));
     }
+    turn.has_row = needs_row;
     taken.post = std::move(post);
     std::list<Taken> &list = taken.kind == Taken::Kind::stored ? posts_ : unsettled_;
     list.splice(list.end(), own);
-    return size;
 }
 
-void PartitionWriter::start(Taken &taken, Nanos now) {
-    deliveries->deliver_unstored(std::move(*taken.message), taken.receipt, now);
+// The first call of an actor cannot run before the load anyway, so it waits for the ids that this can bring.
+bool PartitionWriter::await_ids(const Ptr<Cell> &cell) {
+    DurableActor &actor = *DurableActor::of(cell.get());
+    return ids_.follow(actor.id.key) && actor.is_loading() && awaiting_ids_.emplace(actor.id.key, cell).second;
+}
+
+// The list of an actor that has ended can lack the ids that have come since.
+void PartitionWriter::loaded(const Ptr<Cell> &cell, const store::ListedIds *ids) {
+    const std::string &key = DurableActor::of(cell.get())->id.key;
+    if (const auto found = actors_.find(key);
+        ids && found != actors_.end() && found->second == cell && wants_ids(key)) {
+        ids_.add_stored(key, *ids);
+    }
+    if (const auto waiting = awaiting_ids_.extract(key)) {
+        posting.push_back(waiting.mapped());
+    }
+}
+
+void PartitionWriter::stop_awaiting_ids() {
+    for (auto &[key, cell] : std::exchange(awaiting_ids_, {})) {
+        posting.push_back(std::move(cell));
+    }
+}
+
+// Returns false if the post must be put back.
+bool PartitionWriter::start(Taken &taken, Nanos now) {
+    if (!deliveries->deliver_unstored(*taken.message, taken.receipt, now)) {
+        return false;
+    }
     answer(taken, taken.receipt, false, now);
+    return true;
 }
 
 // known: the receipt of its id. is_stored: otherwise that belongs to an unstored post, which can still be lost.
@@ -283,7 +305,8 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
         return incoming.refuse(std::move(taken.post), Code::UNTRUSTED,
                                "another sender has used this id, and a client gets only the replies to its own posts");
     }
-    if (!is_same_digest(taken.receipt.digest, known.digest)) {
+    if (!is_same_digest(taken.receipt.digest, known.digest) &&
+        !has_digest_in_other_release(Contracts::of(taken.actor->system()), *taken.post, known.digest)) {
         return incoming.refuse(std::move(taken.post), Code::ALREADY_EXISTS,
                                "an earlier post with this id and other content was accepted, and counts; use a new id "
                                "only if this is a new request");
@@ -313,6 +336,7 @@ void PartitionWriter::add_unsettled(store::Recall &recall) const {
 }
 
 void PartitionWriter::settle(std::span<store::Recalled> &answers, Nanos now) {
+    std::list<Taken> again;  // with the later posts of their actors
     for (; !unsettled_.empty() && !answers.empty(); answers = answers.subspan(1)) {
         Taken &taken = unsettled_.front();
         const auto &[known, listed] = answers.front();
@@ -325,7 +349,14 @@ void PartitionWriter::settle(std::span<store::Recalled> &answers, Nanos now) {
         } else if (known || taken.kind == Taken::Kind::stored) {
             answer(taken, known ? *known : taken.receipt, true, now);
         } else if (taken.kind == Taken::Kind::unstored) {
-            start(taken, now);
+            if (const Status room = replies.check_room(taken.receipt); !room.ok()) {
+                actor.posts().refuse(std::move(taken.post), room.code(), room.message());
+            } else if (const store::Receipt *running = deliveries->find_unstored(actor.id.key, taken.receipt.once)) {
+                answer(taken, *running, false, now);
+            } else if (std::ranges::count(again, taken.actor, &Taken::actor) > 0 || !start(taken, now)) {
+                again.splice(again.end(), unsettled_, unsettled_.begin());
+                continue;
+            }
         } else {
             const std::string why = "the stored messages that wait for " + actor.id.path +
                                     (actor.id.key.empty() ? "" : " with the key " + excerpt(actor.id.key)) +
@@ -336,15 +367,22 @@ void PartitionWriter::settle(std::span<store::Recalled> &answers, Nanos now) {
         }
         unsettled_.pop_front();
     }
+    if (!again.empty()) {
+        unsettled_.splice(unsettled_.begin(), again);
+        put_back_unstored();
+    }
 }
 
-void PartitionWriter::put_back_unstored() {
-    unsettled_.remove_if([](Taken &each) {
-        if (each.kind == Taken::Kind::unstored) {
-            DurableActor::of(each.actor.get())->posts().put_back(std::move(each.post));
+void PartitionWriter::put_back_unstored(const Cell *actor) {
+    const auto is_meant = [actor](const Taken &each) {
+        return each.kind == Taken::Kind::unstored && (!actor || each.actor.get() == actor);
+    };
+    for (auto each = unsettled_.rbegin(); each != unsettled_.rend(); ++each) {
+        if (is_meant(*each)) {
+            DurableActor::of(each->actor.get())->posts().put_back(std::move(each->post));
         }
-        return each.kind == Taken::Kind::unstored;
-    });
+    }
+    unsettled_.remove_if(is_meant);
 }
 
 void PartitionWriter::confirm_changes(bool has_repeats, Nanos now) {
@@ -368,6 +406,9 @@ void PartitionWriter::undo_changes() {
 void PartitionWriter::confirmed(Cell &cell, const Step &step, Now now) {
     if (step.is_rejection) {
         unloaded.emplace_back(&cell);
+    }
+    if (step.error) {  // the posts that it has dropped are in the store, and none may overtake them
+        put_back_unstored(&cell);
     }
     if (step.parks) {
         report_parked(cell, step);

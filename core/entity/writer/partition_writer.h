@@ -30,6 +30,15 @@ class PartitionWriter {
     std::deque<Ptr<Cell>> posting;   // actors with IncomingPosts
     int32_t started = 0;             // counts the posts that add_changes() has given straight to their actors
 
+    // A load can bring the idempotency keys of its actor, which saves the first call a request. loaded() follows each
+    // answer. ids: nullptr if it has none.
+    bool wants_ids(const std::string &key) const { return ids_.lacks_stored(key); }
+    void loaded(const Ptr<Cell> &actor, const store::ListedIds *ids);
+
+    // Lets the posts that wait for such a load go on without it.
+    bool awaits_ids() const { return !awaiting_ids_.empty(); }
+    void stop_awaiting_ids();
+
     void open(const Ptr<Cell> &actor);
     void close(const Cell &actor);
 
@@ -68,7 +77,7 @@ class PartitionWriter {
 
     // Adds its changes, with posts of about this size. Returns false if there were none after all. The batch then ends
     // with confirm_changes(), with lose(), or with undo_changes() if it is not stored. seed: see Origin.
-    bool add_changes(System &system, store::Batch &batch, int64_t bytes, uint64_t seed);
+    bool add_changes(store::Batch &batch, int64_t bytes, uint64_t seed);
     void confirm_changes(bool has_repeats, Nanos now);
     void undo_changes();
 
@@ -81,8 +90,8 @@ class PartitionWriter {
     void settle(std::span<store::Recalled> &answers, Nanos now);
 
     // Follows a recall that has failed or was skipped. The next batch must not take later posts before those that are
-    // not stored.
-    void put_back_unstored();
+    // not stored. actor: nullptr stands for all.
+    void put_back_unstored(const Cell *actor = nullptr);
 
     // Notes a step that is stored.
     void confirmed(Cell &actor, const Step &step, Now now);
@@ -102,9 +111,20 @@ class PartitionWriter {
         std::unique_ptr<store::Message> message;  // of an unstored one
     };
 
-    int64_t add_post(System &system, const Ptr<Cell> &cell, OwnedEnvelope &post, store::Batch &batch, uint64_t seed,
-                     bool is_first);
-    void start(Taken &taken, Nanos now);
+    // What one actor has added to a batch. Its posts keep their order, so one must not pass an earlier one on another
+    // way.
+    struct Turn {
+        Ptr<Cell> actor;
+        int64_t bytes = 0;
+        bool has_row = false;
+        bool has_unsettled = false;  // an unstored post that waits for a recall
+        bool is_over = false;        // a post was put back
+        bool awaits_ids = false;     // until loaded()
+    };
+
+    void add_post(Turn &turn, OwnedEnvelope &post, store::Batch &batch, uint64_t seed);
+    bool await_ids(const Ptr<Cell> &cell);
+    bool start(Taken &taken, Nanos now);
     void answer(Taken &taken, const store::Receipt &known, bool is_stored, Nanos now);
 
     Deliveries::Actors actors_;
@@ -112,6 +132,7 @@ class PartitionWriter {
     std::vector<store::Attempt> unrecorded_;  // from the loss of a claim until the next one
     std::list<Taken> posts_;                  // of the open batch
     std::list<Taken> unsettled_;
+    std::map<std::string, Ptr<Cell>> awaiting_ids_;  // by key, actors with IncomingPosts that are not in `posting`
 };
 
 using Hosted = std::map<PartitionId, PartitionWriter>;

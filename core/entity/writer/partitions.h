@@ -12,7 +12,8 @@ namespace motet::durable {
 
 class Partitions {
   public:
-    explicit Partitions(WriterQueue &queue) : queue_(queue) {}
+    Partitions(WriterQueue &queue, const Contracts &contracts)
+        : queue_(queue), follow_load_{queue.followers(), contracts} {}
 
     // Takes a request that is neither a step nor a question.
     void take(const Request &request);
@@ -41,7 +42,7 @@ class Partitions {
 
     WriterQueue &queue_;
     int64_t known_ids_ = 0;
-    FollowLoad follow_load_{queue_.followers()};
+    FollowLoad follow_load_;
     Hosted hosted_;
     Nanos due_ = 0;
 };

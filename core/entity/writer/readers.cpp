@@ -17,14 +17,31 @@ const contract::Schema *row_schema_of(const Question &question) {
     constexpr std::string_view kPage = ".page";
     const char *name = TypeTable::of_process().name(question.message->type());
     const std::string_view page = name ? name : "";
-    return question.read->unknown && page.ends_with(kPage)
-               ? Contracts::of(question.message->sender()->system())
-                     .reader_of(std::string(page.substr(0, page.size() - kPage.size())) + ".row")
-               : nullptr;
+    return page.ends_with(kPage) ? Contracts::of(question.message->sender()->system())
+                                       .reader_of(std::string(page.substr(0, page.size() - kPage.size())) + ".row")
+                                 : nullptr;
 }
 
 bool is_lost(const Request &read) {
     return read.cell->stopped() || DurableActor::of(read.cell.get())->is_void(read.question->read->load);
+}
+
+// Returns why this release would not read a row as it was written; otherwise notes what a put of it would erase.
+std::string check_row(const Question &question, const contract::Schema &schema, const store::RowId &id,
+                      std::string_view row) {
+    const RowRead &read = *question.read;
+    if (!contract::has_declared_form(schema, view_of(row))) {
+        if (std::string why = contract::describe_misreading(schema, view_of(row), read.layout->settings.retired_fields);
+            !why.empty()) {
+            return why;
+        }
+        if (read.unknown) {
+            const Contracts &contracts = Contracts::of(question.message->sender()->system());
+            read.unknown->note(*read.range.table, id, schema, row, contracts.releases());
+        }
+    }
+    const Status fits = contract::check_defaults_of_row(schema, view_of(row));
+    return fits.ok() ? "" : fits.message();
 }
 
 // Replaces the stored rows by those of the step itself, and sends the page.
@@ -54,8 +71,12 @@ void answer_read(const Question &question, const store::FoundRows &found) {
     std::vector<std::string> items;
     for (const auto &[id, data] : rows) {
         items.push_back(make_item(id, data));
-        if (schema) {
-            read.unknown->note(*read.range.table, id, *schema, data);
+        if (const std::string why = schema ? check_row(question, *schema, id, data) : ""; !why.empty()) {
+            const std::string error = name + " cannot be read: " + why;
+            if (read.unknown) {
+                read.unknown->note_unreadable(error);
+            }
+            return refuse(question, Code::TYPE_MISMATCH, error);
         }
     }
     answer(question, question.message->type(), make_page(items));
@@ -293,7 +314,8 @@ void Readers::load_states(Round &round, const std::shared_ptr<Work> &work) {
         has_more_ = true;
         return std::move(states.status());
     };
-    round.jobs.add(Lane::callers, std::move(request), &store::StoreQueries::load, take, jobs_.token());
+    const auto ask = [](store::StoreQueries &store, const store::Load &load) { return store.load(load); };
+    round.jobs.add(Lane::callers, std::move(request), ask, take, jobs_.token());
 }
 
 }  // namespace motet::durable

@@ -10,7 +10,15 @@ namespace motet::durable {
 
 namespace {
 
+constexpr Nanos kQuickRehearsal = 100 * kMillisecond;
+
 DurableActor &actor_of(const Request &step) { return *DurableActor::of(step.cell.get()); }
+
+// Returns whether all earlier steps of its actor are stored.
+bool is_next_to_store(const Request &step) {
+    const auto unconfirmed = actor_of(step).output().unconfirmed();
+    return !unconfirmed.empty() && unconfirmed[0] == step.step;
+}
 
 bool writes_rows(const Request &step) { return step.step->rows || step.step->has_deleted(); }
 
@@ -55,9 +63,22 @@ bool SetAside::must_wait(const Request &step) {
 }
 
 void SetAside::leave_line(Waiter &waiter) {
-    if (Line *line = std::exchange(waiter.line, nullptr)) {
-        (waiter.has_failed ? line->failed : line->untried).erase(waiter.place);
+    if (std::exchange(waiter.line, nullptr)) {
+        waiter.stage->waiters.erase(waiter.place);
     }
+}
+
+void SetAside::move(Waiter &waiter, Stage &stage) {
+    waiter.steps.front().is_suspect = true;
+    stage.waiters.splice(stage.waiters.end(), std::exchange(waiter.stage, &stage)->waiters, waiter.place);
+}
+
+// Its actor loses the later steps.
+void SetAside::give_up(Waiter &waiter, const Status &why) {
+    leave_line(waiter);
+    Request first = std::move(waiter.steps.front());
+    waiters_.erase(first.cell.get());
+    on_given_up_(std::move(first), why);
 }
 
 // Follows each change of its first step. It lets the steps go that need not wait, and ends the waiter if none is left.
@@ -73,11 +94,12 @@ void SetAside::enter_line(Waiter &waiter) {
     }
     const std::string tables = name_of_tables(waiter.steps.front());
     Line &line = lines_[tables];
-    if (line.untried.empty() && line.failed.empty() && !line.is_closed) {
+    if (line.is_empty() && !line.is_closed) {
         line.since = system_.clock().mono();
     }
     line.tables = tables;
-    waiter = {std::move(waiter.steps), &line, line.untried.insert(line.untried.end(), &waiter)};
+    std::list<Waiter *> &untried = line.untried.waiters;
+    waiter = {std::move(waiter.steps), &line, &line.untried, untried.insert(untried.end(), &waiter)};
 }
 
 bool SetAside::take(Request &step) {
@@ -106,9 +128,9 @@ bool SetAside::take_failed(size_t count, const Status &why) {
         if (has_named ? is_named(*each) : writes_rows(*each)) {
             has_any = each->is_suspect = true;
             Line &line = lines_[name_of_tables(*each)];
-            line.since = line.untried.empty() && line.failed.empty() ? system_.clock().mono() : line.since;
+            line.since = line.is_empty() ? system_.clock().mono() : line.since;
             line.is_closed = true;
-            line.window = 1;
+            line.windows = {1, 1};
             line.why = why.message();
             line.is_lock = why.code() == Code::NOT_BEGUN;
         }
@@ -140,17 +162,19 @@ void SetAside::confirmed(const Request &step, Nanos now) {
     }
 }
 
-// Drops what is void, and tells the actors and the queue what waits.
+// Drops what is void, gives back what a move cannot wait for, and tells the actors and the queue what waits.
 void SetAside::review(Nanos now) {
     review_at_ = now + 100 * kMillisecond;
     std::map<std::string, int64_t> bytes;
-    std::vector<Waiter *> lost;
+    std::vector<Waiter *> lost, overdue;
     for (auto &[tables, line] : lines_) {
-        for (const std::list<Waiter *> *list : {&line.untried, &line.failed}) {
-            for (Waiter *waiter : *list) {
+        for (const Stage *stage : line.stages()) {
+            for (Waiter *waiter : stage->waiters) {
                 DurableActor &actor = actor_of(waiter->steps.front());
                 if (is_void(waiter->steps.front())) {
                     lost.push_back(waiter);
+                } else if (actor.stalls_partition.load() && is_next_to_store(waiter->steps.front())) {
+                    overdue.push_back(waiter);
                 } else {
                     actor.output().set_locked_out(now + kSecond);
                     bytes[actor.id.path] += static_cast<int64_t>(actor.output().bytes());
@@ -161,11 +185,15 @@ void SetAside::review(Nanos now) {
     for (Waiter *waiter : lost) {
         enter_line(*waiter);
     }
+    for (Waiter *waiter : overdue) {
+        const std::string &why = waiter->why.empty() ? waiter->line->why : waiter->why;
+        give_up(*waiter, {Code::NOT_STORED, why + ", and its entity must move to another node"});
+    }
     queue_.note_set_aside(bytes);
     std::erase_if(lines_, [](const auto &each) {
         const Line &line = each.second;
-        return !line.is_closed && line.untried.empty() && line.failed.empty() && !line.first_try.any() &&
-               !line.retry.any();
+        return !line.is_closed && line.is_empty() && !line.untried.rehearsal.any() && !line.slow.rehearsal.any() &&
+               !line.failed.rehearsal.any();
     });
 }
 
@@ -173,18 +201,20 @@ void SetAside::review(Nanos now) {
 void SetAside::add_waits(std::vector<StoreReport::TableWait> &waits) const {
     for (const auto &[tables, line] : lines_) {
         const auto is_locked_out = [](const Waiter *waiter) { return waiter->errors == 0; };
-        int64_t untried = std::ssize(line.untried);
+        const std::list<Waiter *> &failed = line.failed.waiters;
+        int64_t untried = std::ssize(line.untried.waiters) + std::ssize(line.slow.waiters);
         for (const bool is_lock : {true, false}) {
             const auto fits = [&](const Waiter *waiter) { return is_locked_out(waiter) == is_lock; };
-            if (const auto first = std::ranges::find_if(line.failed, fits); first != line.failed.end()) {
-                const int64_t count = std::ranges::count_if(line.failed, fits) + std::exchange(untried, 0);
+            if (const auto first = std::ranges::find_if(failed, fits); first != failed.end()) {
+                const int64_t count = std::ranges::count_if(failed, fits) + std::exchange(untried, 0);
                 waits.push_back(
                     {tables, actor_of((*first)->steps.front()).id, count - 1, (*first)->why, is_lock, line.since});
             }
         }
         if (untried > 0 && !line.why.empty()) {
-            waits.push_back({tables, actor_of(line.untried.front()->steps.front()).id, untried - 1, line.why,
-                             line.is_lock, line.since});
+            const Waiter *first = (line.slow.waiters.empty() ? line.untried : line.slow).waiters.front();
+            waits.push_back(
+                {tables, actor_of(first->steps.front()).id, untried - 1, line.why, line.is_lock, line.since});
         }
     }
 }
@@ -194,7 +224,9 @@ void SetAside::add_waits(std::vector<StoreReport::TableWait> &waits) const {
 struct SetAside::Trial {
     std::vector<std::pair<Ptr<Cell>, std::shared_ptr<const Step>>> steps = {};
     Nanos sent_at = 0;
-    Nanos stored_at = 0;  // as its line had it then
+    Nanos stored_at = 0;                 // as its line had it then
+    Nanos patience = kPatienceWithRows;  // 0: the timeout of the store
+    size_t *window = nullptr;            // of its line, if it is a first try
 };
 
 struct SetAside::Outcome {
@@ -210,11 +242,10 @@ void SetAside::rehearse(Round &round) {
         review(round.now);
     }
     for (auto &[tables, line] : lines_) {
-        if (!line.first_try.any()) {
-            send(round, line, false);
-        }
-        if (!line.retry.any()) {
-            send(round, line, true);
+        for (Stage *stage : line.stages()) {
+            if (!stage->rehearsal.any() && !stage->waiters.empty()) {
+                send(round, line, *stage);
+            }
         }
     }
 }
@@ -223,28 +254,39 @@ void SetAside::rehearse(Round &round) {
 // locks could hold up their commit.
 //
 // A retry waits longer for a lock, so that the step goes on as soon as that ends, and its holder can be found.
-void SetAside::send(Round &round, Line &line, bool is_retry) {
+//
+// Short first tries take turns between the oldest steps and the newest. So a step does not wait for all that hang
+// before it, however many they are.
+void SetAside::send(Round &round, Line &line, Stage &stage) {
     constexpr Nanos kLockWaitOfRetry = 500 * kMillisecond;
     struct Query {
         store::Rehearsal rehearsal;
         const Clock &clock;
     };
-    Query query{{{}, is_retry ? kLockWaitOfRetry : store::kLockWait, kPatienceWithRows}, system_.clock()};
+    const bool is_retry = &stage == &line.failed;
+    Query query{{{}, is_retry ? kLockWaitOfRetry : store::kLockWait}, system_.clock()};
     Trial trial{.sent_at = round.now, .stored_at = line.stored_at};
+    bool is_backward = false;
+    if (&stage == &line.untried) {
+        is_backward = line.takes_newest = line.has_hung && !line.takes_newest;
+        trial.window = &line.windows[is_backward ? 1 : 0];
+        trial.patience =
+            line.has_hung ? std::clamp(3 * line.latest, kQuickRehearsal, kPatienceWithRows) : kPatienceWithRows;
+    }
     RowBatcher rows;
     size_t bytes = 0;
-    for (const Waiter *waiter : is_retry ? line.failed : line.untried) {
-        if (trial.steps.size() == (is_retry ? 1 : line.window) || bytes >= kMaxBytesOfBatch ||
+    for (auto begin = stage.waiters.begin(), end = stage.waiters.end(); begin != end;) {
+        const Waiter *waiter = is_backward ? *--end : *begin++;
+        if (trial.steps.size() == (trial.window ? *trial.window : 1) || bytes >= kMaxBytesOfBatch ||
             round.now < waiter->retry_at) {
             break;
         }
         const Request &first = waiter->steps.front();
         DurableActor &actor = actor_of(first);
-        if (const auto unconfirmed = actor.output().unconfirmed();
-            !unconfirmed.empty() && unconfirmed[0] == first.step) {
+        if (is_next_to_store(first)) {
             rows.add(query.rehearsal.rows, actor.id, *actor.partition->layout, first.step->rows.get(),
                      first.step->has_deleted());
-            query.rehearsal.patience = waiter->errors < 2 ? kPatienceWithRows << 2 * waiter->errors : 0;
+            trial.patience = waiter->errors < 2 ? trial.patience << 2 * waiter->errors : 0;
             trial.steps.emplace_back(first.cell, first.step);
             bytes += first.step->bytes;
         }
@@ -252,6 +294,7 @@ void SetAside::send(Round &round, Line &line, bool is_retry) {
     if (trial.steps.empty()) {
         return;
     }
+    query.rehearsal.patience = trial.patience;
     const auto ask = [](store::StoreQueries &store, const Query &own) -> Result<Outcome> {
         const Nanos begin = own.clock.mono();
         Status status = store.rehearse(own.rehearsal);
@@ -265,8 +308,7 @@ void SetAside::send(Round &round, Line &line, bool is_retry) {
         take_answer(line, trial, found.ok() ? std::move(found.value()) : Outcome{{Code::IO, error.message()}});
         return std::move(error);
     };
-    round.jobs.add(is_retry ? Lane::retries : Lane::rehearsals, std::move(query), ask, take,
-                   (is_retry ? line.retry : line.first_try).token());
+    round.jobs.add(is_retry ? Lane::retries : Lane::rehearsals, std::move(query), ask, take, stage.rehearsal.token());
 }
 
 // Only a commit can tell whether a value is wrong, because that depends on the order of the steps. So such an answer
@@ -285,26 +327,29 @@ void SetAside::take_answer(Line &line, const Trial &trial, const Outcome &outcom
     }
     const Code code = outcome.status.code();
     if (code == Code::OK || code == Code::REFUSAL || code == Code::INVALID) {
-        return pass(line, group, outcome.time);
+        return pass(line, trial, group, outcome.time);
     }
     line.why = outcome.status.message();
     line.is_lock = code == Code::NOT_BEGUN;
-    if (!group[0]->has_failed) {
+    const bool has_hung = trial.window && !line.is_lock && system_.clock().mono() - trial.sent_at >= trial.patience;
+    if (trial.window) {
         line.is_closed = true;
-        line.window = std::max<size_t>(trial.steps.size() / 2, 1);
+        line.has_hung = line.has_hung || has_hung;
+        *trial.window = std::max<size_t>(trial.steps.size() / 2, 1);
     }
     if (trial.steps.size() == 1) {
-        fail(*group[0], trial, outcome.status);
+        has_hung &&trial.patience < kPatienceWithRows ? move(*group[0], line.slow)
+                                                      : fail(*group[0], trial, outcome.status);
     }
 }
 
 // All other steps of the node will wait for the commit of a group, so a slow one does not grow.
-void SetAside::pass(Line &line, std::span<Waiter *const> group, Nanos time) {
-    constexpr Nanos kQuick = 100 * kMillisecond;
+void SetAside::pass(Line &line, const Trial &trial, std::span<Waiter *const> group, Nanos time) {
+    line.latest = time;
     line.fastest = std::min(line.fastest, time);
-    if (group.size() == line.window &&
-        (time < kQuick || (time < kPatienceWithRows / 2 && time < line.fastest * 3 / 2))) {
-        line.window *= 2;
+    if (trial.window && group.size() == *trial.window &&
+        (time < kQuickRehearsal || (time < kPatienceWithRows / 2 && time < line.fastest * 3 / 2))) {
+        *trial.window *= 2;
     }
     for (Waiter *waiter : group) {
         Request first = std::move(waiter->steps.front());
@@ -317,9 +362,11 @@ void SetAside::pass(Line &line, std::span<Waiter *const> group, Nanos time) {
         waiter->steps.empty() ? void(waiters_.erase(cell)) : enter_line(*waiter);
     }
     const auto is_suspect = [](const Waiter *waiter) { return waiter->steps.front().is_suspect; };
-    if (line.is_closed && std::ranges::none_of(line.untried, is_suspect)) {
-        line.is_closed = false;
-        for (Waiter *waiter : std::vector(line.untried.begin(), line.untried.end())) {
+    const std::list<Waiter *> &untried = line.untried.waiters;
+    const bool still_hangs = line.has_hung && (!line.slow.waiters.empty() || !line.failed.waiters.empty());
+    if (line.is_closed && !still_hangs && std::ranges::none_of(untried, is_suspect)) {
+        line.is_closed = line.has_hung = false;
+        for (Waiter *waiter : std::vector(untried.begin(), untried.end())) {
             enter_line(*waiter);
         }
     }
@@ -332,8 +379,8 @@ void SetAside::fail(Waiter &waiter, const Trial &trial, const Status &why) {
     constexpr int32_t kErrors = 3;
     constexpr Nanos kSoon = 3 * kSecond, kLate = 30 * kSecond;
     const Nanos now = system_.clock().mono();
-    Line &line = *waiter.line;
-    leave_line(waiter);
+    Stage &failed = waiter.line->failed;
+    move(waiter, failed);
     if (why.code() == Code::NOT_BEGUN) {
         waiter.errors = 0;
     } else if (waiter.errors++ == 0) {
@@ -342,16 +389,11 @@ void SetAside::fail(Waiter &waiter, const Trial &trial, const Status &why) {
     const Nanos age = waiter.errors > 0 ? now - waiter.first_error : 0;
     const bool has_answer = why.code() == Code::FAILED;
     const bool is_to_blame = has_answer && trial.stored_at > waiter.first_error;
-    if (waiter.errors >= kErrors && age >= (is_to_blame || (has_answer && line.failed.empty()) ? kSoon : kLate)) {
-        Request first = std::move(waiter.steps.front());
-        waiters_.erase(first.cell.get());  // its actor loses the later steps
-        return on_given_up_(std::move(first), {is_to_blame ? Code::FAILED : Code::NOT_STORED, why.message()});
+    if (waiter.errors >= kErrors &&
+        age >= (is_to_blame || (has_answer && failed.waiters.size() == 1) ? kSoon : kLate)) {
+        return give_up(waiter, {is_to_blame ? Code::FAILED : Code::NOT_STORED, why.message()});
     }
-    waiter.steps.front().is_suspect = true;
-    waiter.line = &line;
-    waiter.has_failed = true;
     waiter.why = why.message();
-    waiter.place = line.failed.insert(line.failed.end(), &waiter);
     waiter.retry_at = trial.sent_at + std::clamp(age / 2, 100 * kMillisecond, kSecond);
 }
 

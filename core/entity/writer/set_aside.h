@@ -3,10 +3,14 @@
 // Committer. A step that fails alone is tried again apart, until it passes or is judged. docs/internals/store.md has
 // the rule.
 //
+// Each step that hangs would cost the ones behind it the whole patience of a rehearsal. So after one has, first tries
+// are short, and a step that needs longer gets its full time apart.
+//
 // A step always takes the later steps of its actor with it. Steps that write to the same tables form one line.
 // Knows: which steps wait, and why. Must never know: how a batch is committed, claims.
 #pragma once
 
+#include <array>
 #include <unordered_map>
 
 #include "core/entity/writer/round.h"
@@ -49,29 +53,39 @@ class SetAside {
 
   private:
     struct Line;
+    struct Waiter;
+    struct Stage {
+        std::list<Waiter *> waiters;
+        UnderWay rehearsal;
+    };
     struct Waiter {
         std::deque<Request> steps;
-        Line *line = nullptr;                 // that of the first step
-        std::list<Waiter *>::iterator place;  // in one of its lists
-        bool has_failed = false;              // this and all below: about that step alone
-        int32_t errors = 0;                   // without those that blame no step
+        Line *line = nullptr;  // that of the first step
+        Stage *stage = nullptr;
+        std::list<Waiter *>::iterator place;
+        int32_t errors = 0;  // without those that blame no step. This and all below: about that step alone
         Nanos first_error = 0;
         Nanos retry_at = 0;
         std::string why = {};
     };
     struct Line {
         std::string tables;  // for people
-        std::list<Waiter *> untried;
-        std::list<Waiter *> failed;
+        Stage untried;
+        Stage slow;  // they have outlasted a short first try
+        Stage failed;
         bool is_closed = false;  // new steps are rehearsed too, because none has passed since a failure
-        size_t window = 1;
-        Nanos fastest = INT64_MAX;  // of the rehearsals that have passed
-        Nanos stored_at = 0;        // of its last step
+        bool has_hung = false;   // it stays closed until no step is slow or has failed
+        bool takes_newest = false;
+        std::array<size_t, 2> windows = {1, 1};  // for the oldest untried steps, and for the newest
+        Nanos fastest = INT64_MAX;               // of the rehearsals that have passed
+        Nanos latest = 0;                        // the time that the last of them has taken
+        Nanos stored_at = 0;                     // of its last step
         Nanos since = 0;
         std::string why;
         bool is_lock = false;
-        UnderWay first_try;
-        UnderWay retry;
+
+        std::array<Stage *, 3> stages() { return {&untried, &slow, &failed}; }
+        bool is_empty() const { return untried.waiters.empty() && slow.waiters.empty() && failed.waiters.empty(); }
     };
     struct Trial;
     struct Outcome;
@@ -80,10 +94,12 @@ class SetAside {
     bool must_wait(const Request &step);
     void leave_line(Waiter &waiter);
     void enter_line(Waiter &waiter);
+    void move(Waiter &waiter, Stage &stage);
+    void give_up(Waiter &waiter, const Status &why);
     void review(Nanos now);
-    void send(Round &round, Line &line, bool is_retry);
+    void send(Round &round, Line &line, Stage &stage);
     void take_answer(Line &line, const Trial &trial, const Outcome &outcome);
-    void pass(Line &line, std::span<Waiter *const> group, Nanos time);
+    void pass(Line &line, const Trial &trial, std::span<Waiter *const> group, Nanos time);
     void fail(Waiter &waiter, const Trial &trial, const Status &why);
 
     System &system_;

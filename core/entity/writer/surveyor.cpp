@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/text.h"
-#include "core/entity/delivery/waiting_messages.h"
 #include "core/entity/step/stored_message.h"
 
 namespace motet::durable {
@@ -56,6 +55,26 @@ void judge_tables(const WriterQueue &queue, const std::map<std::string, std::str
                                                "is no longer safe to use: " +
                                                faults.at(table->name),
                                            id_in_console({layout->path, ""})});
+            }
+        }
+    }
+}
+
+// IndexUpkeep replaces an invalid index that is declared.
+void judge_indexes(const WriterQueue &queue, const std::multimap<std::string, std::string> &invalid,
+                   StoreReport &report) {
+    for (const std::shared_ptr<const Layout> &layout : queue.layouts()) {
+        for (const store::TableRef &table : layout->tables) {
+            for (auto [each, end] = invalid.equal_range(table->name); each != end; ++each) {
+                const std::string &name = each->second;
+                if (std::ranges::none_of(table->indexes,
+                                         [&](const auto &index) { return name.ends_with(index.tag); })) {
+                    report.findings.push_back({ProblemKind::store,
+                                               "the index " + name + " of " + table->name +
+                                                   " is invalid, because its build has not finished, so no query uses "
+                                                   "it; drop it, and create it again if you need it",
+                                               id_in_console({layout->path, ""})});
+                }
             }
         }
     }
@@ -120,6 +139,7 @@ void Surveyor::count(Pass pass, const IsEmpty &is_empty) {
             waiting.add(*layouts[i], survey.partitions[i], query.now);
         }
         waiting.write_to(pass.report);
+        deferred_.add_problems(survey.deferred, begin, pass.report.waiting.problems);
         tasks_.add(survey.tasks, query.now, pass.report);
         has_open_tasks_ = std::ranges::any_of(survey.tasks, [](const store::TasksOfKind &kind) {
             return kind.waiting + kind.running + kind.failing > 0;
@@ -182,6 +202,7 @@ void Surveyor::inspect(Pass pass, std::vector<std::string> paths, Nanos begin) {
         judge_paths(query.paths, found.value().inspection.paths, pass.report);
         judge_snapshot(found.value().inspection.snapshot, pass.report);
         judge_tables(queue_, found.value().inspection.faulty_tables, pass.report);
+        judge_indexes(queue_, found.value().inspection.invalid_indexes, pass.report);
         // One slow answer must not end the search for long, since it may only have waited for a lock.
         const Nanos pause = std::min(system_.clock().mono() - begin, kSecond) * kPauseForItsTime;
         inspection_ = {begin + 10 * kSecond, begin + pause};

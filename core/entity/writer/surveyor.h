@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 
+#include "core/entity/delivery/waiting_messages.h"
 #include "core/entity/job/jobs.h"
 #include "core/entity/step/writer_queue.h"
 #include "core/entity/task/task_report.h"
@@ -67,6 +68,7 @@ class Surveyor {
     Pace count_;
     Pace inspection_;
     bool is_idle_ = false;
+    DeferredMessages deferred_;
     TaskReport tasks_;
     bool has_open_tasks_ = false;
     std::map<std::string, int> unhosted_;  // in how many inspections in a row

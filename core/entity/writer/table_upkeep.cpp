@@ -48,11 +48,33 @@ Status check_new_table(const store::Table &table, const WantedTables &wanted,
     return {};
 }
 
+// The saves of a release that does not publish its states would pass by a unique index on them.
+Status check_unpublished(store::StoreQueries &store, const WantedTables &wanted,
+                         const std::vector<store::FormerTable> &former) {
+    const auto is_of_state = [](const store::FormerTable &each) {
+        return each.exists && each.table.kind == store::Table::Kind::state;
+    };
+    const auto old = std::ranges::find_if(former, is_of_state);
+    if (old == former.end() || (!wanted.tables.empty() && wanted.tables.back()->kind == store::Table::Kind::state)) {
+        return {};
+    }
+    Result<store::TableIndexes> found = store.list_indexes(old->table);
+    if (!found.ok() || found.value().unique_one.empty()) {
+        return std::move(found.status());
+    }
+    return {Code::INVALID, old->table.name + " has the unique index " + found.value().unique_one +
+                               ", which this release would pass by, because it does not publish its states. Set "
+                               "durable.publish-state, or drop that index"};
+}
+
 // Returns the tables that had been dropped. The table of a state needs no check, because it is filled again.
 Result<std::vector<std::string>> check_and_create(store::StoreQueries &store, const WantedTables &wanted) {
     Result<std::vector<store::FormerTable>> former = store.list_tables(wanted.path);
     if (!former.ok()) {
         return std::move(former.status());
+    }
+    if (Status status = check_unpublished(store, wanted, former.value()); !status.ok()) {
+        return status;
     }
     std::vector<std::string> dropped;
     for (const store::TableRef &table : wanted.tables) {
@@ -66,7 +88,7 @@ Result<std::vector<std::string>> check_and_create(store::StoreQueries &store, co
             return status;
         }
     }
-    if (Status created = store.create_tables(wanted.tables); !created.ok()) {
+    if (Status created = wanted.tables.empty() ? Status() : store.create_tables(wanted.tables); !created.ok()) {
         return created;
     }
     return dropped;
@@ -165,7 +187,7 @@ void TableUpkeep::prepare_tables(Jobs &jobs, WriterQueue &queue) {
 }
 
 Status TableUpkeep::create_tables(Jobs &jobs, const Layout &layout, const std::function<Status(bool)> &then) {
-    if (layout.tables.empty()) {
+    if (!layout.needs_check_of_tables()) {
         return then(true);
     }
     add_creation(jobs, layout, [then](Status created) { return then(created.ok()); });
@@ -299,9 +321,31 @@ void TableUpkeep::confirmed(Nanos begin, Nanos end) {
     if (const auto *path = std::get_if<std::string>(&last_)) {
         Fill &fill = fills_.at(*path);
         fill.cursor = fill.next;
-        fill.stuck = {};
+        fill.narrowed = std::min(2 * fill.narrowed, fill.page);
+        if (fill.cursor.stage == Fill::Stage::marks && fill.has_skipped) {
+            fill.stuck.until = end + std::max(kStuckPause, 10 * (end - fill.began));
+        } else if (!fill.has_skipped) {
+            fill.stuck = {};
+        }
     } else {
         needs_list_ = true;
+    }
+}
+
+// A state that a constraint refuses must not keep the others out of the table. So the page shrinks until that state is
+// alone, and the pass goes on behind it.
+void TableUpkeep::pass_refused_state(Fill &fill, const Status &why) {
+    if (std::exchange(fill.narrowed, std::max(fill.narrowed / 8, 1)) > 1) {
+        return;
+    }
+    fill.cursor = fill.next;
+    if (!std::exchange(fill.has_skipped, true)) {
+        fill.stuck.why = "the states of " + filled_path() + " cannot be published: " + printable(why.message()) +
+                         "; that concerns " + name_in_text(store::ActorId{filled_path(), *fill.next.after}) +
+                         " and perhaps further keys";
+        if (const auto more = system_.log().admit("refused states", system_.clock().mono())) {
+            system_.log().error(fill.stuck.why + *more);
+        }
     }
 }
 
@@ -309,6 +353,12 @@ void TableUpkeep::confirmed(Nanos begin, Nanos end) {
 void TableUpkeep::rejected(const Status &why, Nanos now, bool was_too_slow) {
     const auto *path = std::get_if<std::string>(&last_);
     const auto *actor = std::get_if<store::ActorId>(&last_);
+    if (Fill *fill = path ? &fills_.at(*path) : nullptr;
+        fill && why.code() == Code::REFUSAL && fill->cursor.stage == Fill::Stage::states && fill->next.after) {
+        const Nanos end = system_.clock().mono();
+        next_at_ = end + (end - now);
+        return pass_refused_state(*fill, why);
+    }
     Stuck &stuck = path ? fills_.at(*path).stuck : clears_.at(*actor).stuck;
     const std::string text = (path ? "the states of " + *path + " cannot be published: "
                                    : "the rows of " + name_in_text(*actor) + " cannot be deleted: ") +
@@ -339,13 +389,21 @@ Problem TableUpkeep::problem() const {
 }
 
 // A release that changes the fields of the state fills the table again, so that all rows have the same names.
-std::string TableUpkeep::form_of(const Layout &layout) const {
-    const contract::Schema *schema = Contracts::of(system_).reader_of(layout.path.substr(layout.path.rfind('/') + 1));
+std::string published_form(System &system, const Layout &layout) {
+    const contract::Schema *schema = Contracts::of(system).reader_of(layout.path.substr(layout.path.rfind('/') + 1));
     std::string names;
     for (size_t i = 0; schema && i < schema->records.size(); ++i) {
         names += joined(schema->records[i].fields, ",", std::mem_fn(&contract::Field::key)) + ";";
     }
     return std::to_string(layout.count) + " " + store::store_id_of(stable_hash(names));
+}
+
+bool covers_all_partitions(std::span<const store::Published> marks, const std::string &form) {
+    std::map<std::string, int32_t> found;  // by the number of partitions, with which each form begins
+    for (const store::Published &mark : marks) {
+        found[mark.form.substr(0, mark.form.find(' '))] += form.empty() || mark.form == form ? 1 : 0;
+    }
+    return std::ranges::any_of(found, [](const auto &each) { return each.first == std::to_string(each.second); });
 }
 
 // A pass is followed by another look at the marks, which finds the partitions that were claimed meanwhile.
@@ -371,14 +429,14 @@ void TableUpkeep::go_on_with_fill(Round &round) {
 void TableUpkeep::begin_fill(Hosted &all, std::span<const store::Published> marks) {
     const std::string &path = filled_path();
     Fill &fill = fills_.at(path);
-    fill = {.cursor = {}, .next = {}, .owners = {}, .stuck = {}, .page = fill.page};
+    fill = {.cursor = {}, .next = {}, .owners = {}, .stuck = {}, .page = fill.page, .began = system_.clock().mono()};
     const Layout *layout = find_hosted_layout(all, path);
     for (int32_t number = 0; layout && layout->settings.publishes_state && number < layout->count; ++number) {
         if (const PartitionWriter *hosted = find_claimed(all, {path, number}, 0)) {
             fill.owners.emplace(number, hosted->claim->owner);
         }
     }
-    const std::string form = layout ? form_of(*layout) : "";
+    const std::string form = layout ? published_form(system_, *layout) : "";
     for (const store::Published &mark : marks) {
         if (mark.form == form) {
             fill.owners.erase(mark.partition);
@@ -443,8 +501,9 @@ void TableUpkeep::add_states(Round &round, const Layout &layout, std::vector<sto
             }
             fill.next = page.value().empty() ? Fill::Cursor()
                                              : Fill::Cursor{Fill::Stage::states, page.value().back().actor.key};
-            for (auto each = fill.owners.begin(); page.value().empty() && each != fill.owners.end(); ++each) {
-                batch.rows.published.push_back({layout.path, each->first, form_of(layout)});
+            for (auto each = fill.owners.begin();
+                 page.value().empty() && !fill.has_skipped && each != fill.owners.end(); ++each) {
+                batch.rows.published.push_back({layout.path, each->first, published_form(system_, layout)});
             }
         }
         return end_page(round, std::move(page.status()), std::move(batch), begin);
@@ -452,7 +511,7 @@ void TableUpkeep::add_states(Round &round, const Layout &layout, std::vector<sto
     const std::optional<std::string> &after = fills_.at(layout.path).cursor.after;
     round.jobs.add(Lane::in_turn,
                    store::StateQuery{layout.path, after ? store::ActorId{layout.path, *after} : store::ActorId(),
-                                     fills_.at(layout.path).page},
+                                     std::min(fills_.at(layout.path).page, fills_.at(layout.path).narrowed)},
                    &store::StoreQueries::list_states, take);
 }
 

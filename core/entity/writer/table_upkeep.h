@@ -16,6 +16,12 @@
 
 namespace motet::durable {
 
+// Returns the Published::form that this node writes.
+std::string published_form(System &system, const Layout &layout);
+
+// Returns whether the marks of a path say that all its states are published. form: unless empty, no other one counts.
+bool covers_all_partitions(std::span<const store::Published> marks, const std::string &form);
+
 class TableUpkeep {
   public:
     TableUpkeep(System &system, WriterQueue &queue) : system_(system), queue_(queue) {}
@@ -89,11 +95,15 @@ class TableUpkeep {
         Cursor next;                        // when its batch is stored
         std::map<int32_t, int64_t> owners;  // of the partitions that it fills
         Stuck stuck;
-        int32_t page = 500;  // keys
+        int32_t page = 500;        // keys
+        int32_t narrowed = 500;    // a lower limit, while it looks for a state that the table refuses
+        bool has_skipped = false;  // it has left out such a state, so another pass must follow
+        Nanos began = 0;
     };
 
     void add_creation(Jobs &jobs, const Layout &layout, std::function<Status(Status)> then);
     static void release(const Clearing &clearing, PartitionWriter &hosted);
+    void pass_refused_state(Fill &fill, const Status &why);
     void go_on_with_fill(Round &round);
     void begin_fill(Hosted &all, std::span<const store::Published> marks);
     void read_page(Round &round);
@@ -101,7 +111,6 @@ class TableUpkeep {
     void add_states(Round &round, const Layout &layout, std::vector<store::Claim> claims);
     Status end_page(const Round &round, Status status, store::Batch batch, Nanos begin);
     const std::string &filled_path() const { return std::get<std::string>(last_); }
-    std::string form_of(const Layout &layout) const;
 
     System &system_;
     WriterQueue &queue_;

@@ -115,6 +115,9 @@ void Writer::tick() {
             continue;
         }
         hosted.replies.sweep();
+        if (hosted.awaits_ids()) {
+            partitions_.change(hosted).stop_awaiting_ids();
+        }
         readers_.tick(hosted, round_.now);
         if (link_.is_failing()) {
             hosted.release_unloaded();
@@ -157,9 +160,9 @@ Status Writer::make_requests() {
         if (Status opened = link_.open(); !opened.ok()) {
             return opened;
         }
-        return run_stages({&Writer::settle, &Writer::take_answers, &Writer::recheck, &Writer::upload, &Writer::commit,
-                           &Writer::recall, &Writer::rehearse, &Writer::watch_paths, &Writer::poll,
-                           &Writer::serve_partitions, &Writer::prepare_tables, &Writer::serve_readers,
+        return run_stages({&Writer::settle, &Writer::take_answers, &Writer::recheck, &Writer::exchange_schemas,
+                           &Writer::upload, &Writer::commit, &Writer::recall, &Writer::rehearse, &Writer::watch_paths,
+                           &Writer::poll, &Writer::serve_partitions, &Writer::prepare_tables, &Writer::serve_readers,
                            &Writer::keep_tables, &Writer::recheck, &Writer::survey});
     } catch (const std::bad_alloc &) {  // states can be large. It may have stopped anywhere, so all begins again
         jobs_.clear();
@@ -189,6 +192,11 @@ Status Writer::settle() { return committer_.settle(round_.now); }
 
 Status Writer::take_answers() {
     link_.take_answers(true);
+    return {};
+}
+
+Status Writer::exchange_schemas() {
+    schemas_.exchange(jobs_, round_.now);
     return {};
 }
 

@@ -7,6 +7,7 @@
 #include "core/entity/writer/committer.h"
 #include "core/entity/writer/due_messages.h"
 #include "core/entity/writer/loader.h"
+#include "core/entity/writer/schema_records.h"
 #include "core/entity/writer/store_link.h"
 #include "core/entity/writer/surveyor.h"
 #include "core/entity/writer/suspects.h"
@@ -52,6 +53,7 @@ class Writer {
 
     Status settle();
     Status take_answers();
+    Status exchange_schemas();
     Status upload();
     Status commit();
     Status rehearse();
@@ -77,7 +79,7 @@ class Writer {
     std::set<PartitionId> posted_;
     Nanos tick_at_ = 0;
 
-    Partitions partitions_{queue_};
+    Partitions partitions_{queue_, Contracts::of(system_)};
     Readers readers_{queue_.faults()};
     TableUpkeep upkeep_{system_, queue_};
     Fence fence_{system_, link_.store.commits(), link_.report, partitions_, upkeep_};
@@ -86,6 +88,7 @@ class Writer {
     Claimer claimer_{system_, fence_, paths_, upkeep_};
     Loader loader_{system_, partitions_, upkeep_};
     DueMessages messages_{system_, link_.store.commits(), link_.report};
+    SchemaRecords schemas_{Contracts::of(system_)};
     Suspects suspects_;
     Surveyor surveyor_{system_, queue_};
     TableWaits waits_{system_, link_.report};

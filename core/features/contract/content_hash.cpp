@@ -36,8 +36,8 @@ std::string json_of(const motet::Field &value) {
 
 class ContentHash {
   public:
-    ContentHash(const Schema *schema, Bytes payload, bool is_loose)
-        : schema_(schema), is_loose_(is_loose), scanner_(payload) {}
+    ContentHash(const Schema *schema, Bytes payload, bool is_loose, const Schema *writer = nullptr)
+        : schema_(schema), writer_(writer), is_loose_(is_loose), scanner_(payload) {}
 
     std::optional<uint64_t> whole() {
         const uint64_t hash = next(schema_ ? &schema_->type : nullptr, 0);
@@ -99,31 +99,62 @@ class ContentHash {
         return type && type->kind == Kind::record ? &schema_->records[type->record] : nullptr;
     }
 
+    // Returns the key that a record has for a written one, which may be from before or after a rename.
+    std::string key_in(const Record &record, const std::string &written) const {
+        if (std::ranges::count(record.fields, written, &Field::key) > 0) {
+            return written;
+        }
+        const Field *other = of_writer(written);
+        for (const Field &field : record.fields) {
+            if (std::ranges::binary_search(field.was, written) ||
+                (other && std::ranges::binary_search(other->was, field.key))) {
+                return field.key;
+            }
+        }
+        return written;
+    }
+
+    // Returns nullptr if the writer has no field with this key.
+    const Field *of_writer(const std::string &key) const {
+        for (size_t at = 0; writer_ && at < writer_->records.size(); ++at) {
+            const std::vector<Field> &fields = writer_->records[at].fields;
+            if (const auto found = std::ranges::find(fields, key, &Field::key); found != fields.end()) {
+                return &*found;
+            }
+        }
+        return nullptr;
+    }
+
     // A field that this release does not know may be zero too, so that the next release can repeat a post.
     uint64_t next_field(const Record &record, size_t depth) {
         static const Type kUnknown{Kind::bytes};
         const Item name = scanner_.next();
-        const std::string key = folded(name.bytes);
+        const std::string key = key_in(record, folded(name.bytes));
         const auto field = std::ranges::find(record.fields, key, &contract::Field::key);
         const uint64_t of_name = name.is(Item::Kind::text) ? stable_hash(key) : of(name, nullptr, depth);
-        if (field != record.fields.end() && has_plain_default(*field)) {
-            const bool is_default = json_of(Scanner(scanner_).next()) == field->preset;
-            const uint64_t value = next(&field->type, depth);
+        const bool is_own = field != record.fields.end();
+        const Field *known = is_own ? &*field : of_writer(key);
+        if (known && has_plain_default(*known)) {
+            const bool is_default = json_of(Scanner(scanner_).next()) == known->preset;
+            const uint64_t value = next(&known->type, depth);
             return is_default ? 0 : joined(of_name, value);
         }
-        const uint64_t value = next(field == record.fields.end() ? &kUnknown : &field->type, depth);
+        // The records of the writer are not those of the schema, so its type only tells whether zero differs from nil.
+        const bool has_nil = known && encoding_of(known->type.kind) == Encoding::other;
+        const uint64_t value = next(is_own ? &field->type : has_nil ? nullptr : &kUnknown, depth);
         return value == 0 ? 0 : joined(of_name, value);
     }
 
     const Schema *const schema_;
+    const Schema *const writer_;
     const bool is_loose_;
     Scanner scanner_;
 };
 
 }  // namespace
 
-std::optional<uint64_t> hash_of_content(const Schema *schema, Bytes payload) {
-    return ContentHash(schema, payload, false).whole();
+std::optional<uint64_t> hash_of_content(const Schema *schema, Bytes payload, const Schema *writer) {
+    return ContentHash(schema, payload, false, writer).whole();
 }
 
 std::optional<uint64_t> loose_hash_of_content(Bytes payload) { return ContentHash(nullptr, payload, true).whole(); }

@@ -14,7 +14,8 @@ namespace motet::contract {
 // which a writer may leave out. But zero differs from nil wherever both are possible.
 //
 // schema: nullptr for a type that is not declared. Returns nothing unless the bytes are one value of MessagePack.
-std::optional<uint64_t> hash_of_content(const Schema *schema, Bytes payload);
+// writer: another release, which gives the former names and the defaults of the fields that the schema lacks.
+std::optional<uint64_t> hash_of_content(const Schema *schema, Bytes payload, const Schema *writer = nullptr);
 
 // Returns a hash that is the same for equal messages, whether or not their schema is known. It ignores all order, and
 // all entries that are empty or zero, so some different messages have the same one too.

@@ -170,6 +170,32 @@ const contract::Schema *Contracts::reader_of(std::string_view type) const {
     return nullptr;
 }
 
+std::vector<std::string> Contracts::retired_in(std::string_view of_class) const {
+    std::unique_lock lock(mutex_);
+    const contract::Hosting *own = contract::hosting_in(exchange_.own(), of_class);
+    lock.unlock();
+    return own ? own->retired : releases_.retired_in(of_class);
+}
+
+bool Contracts::has_other_host(std::string_view of_class) const {
+    const std::lock_guard lock(mutex_);
+    return releases_.has_other_host(of_class, exchange_.own());
+}
+
+// Only a member counts as a host, so that no client can make work wait.
+void Contracts::learn(const contract::Catalog &other, bool is_of_member) {
+    const contract::Catalog own = catalog();
+    std::set<std::string_view> classes;
+    for (const std::shared_ptr<const contract::Schema> &schema : own.schemas()) {
+        classes.insert(schema->class_name());
+    }
+    for (const auto &[schema, is_hosted] : contract::class_schemas_of(other)) {
+        if (classes.contains(schema->class_name())) {
+            releases_.add({schema, is_hosted && is_of_member});
+        }
+    }
+}
+
 Status Contracts::declare(std::string_view schema) {
     Result<contract::Schema> parsed = contract::Schema::parse(schema);
     if (!parsed.ok()) {
@@ -182,6 +208,7 @@ Status Contracts::declare(std::string_view schema) {
         }
     }
     methods_.forget();
+    ++revision_;
     publish();
     wake();
     return {};
@@ -289,6 +316,9 @@ void Contracts::carry_out(Context &context, const contract::Exchange::Effects &e
         if (const Result<Ref> there = system_.resolve(send.to.text() + "/system/contracts"); there.ok()) {
             (void)there.value()->tell(send.type, send.payload, &context.self(), {});
         }
+    }
+    for (const auto &[other, is_of_member] : effects.catalogs) {
+        learn(other, is_of_member);
     }
     const auto log = [&](LogLevel level, const std::string &text) {
         constexpr int64_t kLogged = 50;  // lines, before there is a pause

@@ -13,6 +13,7 @@
 #include "core/cluster/driver/cluster.h"
 #include "core/features/contract/exchange.h"
 #include "core/features/contract/methods.h"
+#include "core/features/contract/releases.h"
 #include "core/local/actor/extensions.h"
 
 namespace motet {
@@ -51,7 +52,18 @@ class Contracts final : public Extension {
     // wallets has the former name accounts. Any other name stays.
     std::string present_name(const std::string &type) const;
 
+    // Returns what a reader may skip in the payloads of a class: what this node has retired if it hosts the class, and
+    // otherwise what its hosts have.
+    std::vector<std::string> retired_in(std::string_view of_class) const;
+
+    // Returns whether a class has had a host of another release than this node's.
+    bool has_other_host(std::string_view of_class) const;
+
+    // Returns a number that rises with each declaration. It takes no lock.
+    uint64_t revision() const { return revision_.load(); }
+
     const contract::Methods &methods() const { return methods_; }
+    contract::Releases &releases() const { return releases_; }
 
     // See ClusterHooks::vet.
     void vet(const Member &joiner, std::function<void(Status)> answer);
@@ -68,13 +80,16 @@ class Contracts final : public Extension {
     void wake();
     Code receive(Context &context, const Envelope &envelope);
     void carry_out(Context &context, const contract::Exchange::Effects &effects);
+    void learn(const contract::Catalog &other, bool is_of_member);
     void send_reports(const Ref &subscriber, TypeRange events);
     Ptr<Cluster> cluster() const;
 
     System &system_;
     const contract::Mode mode_;
     std::atomic<bool> is_ready_{true};
-    contract::Methods methods_{*this};
+    std::atomic<uint64_t> revision_{0};
+    mutable contract::Releases releases_;
+    contract::Methods methods_{*this, system_.clock()};
 
     mutable std::mutex mutex_;
     contract::Exchange exchange_ MOTET_GUARDED_BY(mutex_);

@@ -73,6 +73,7 @@ void Exchange::set_members(const std::vector<MemberTypes> &members) {
     for (const MemberTypes &member : members) {
         if (const std::optional<Summary> summary = Summary::parse(member.summary); summary && mode_ != Mode::off) {
             Peer &peer = update(member.node, *summary);
+            peer.compared_with = std::exchange(peer.was_member, true) ? peer.compared_with : 0;
             peer.member = true;
             peer.reachable = member.reachable;
         }
@@ -264,6 +265,9 @@ void Exchange::compare(const UniqueAddress &node, Peer &peer) {
             }
         }
         release.compared_with = count;
+    }
+    if (size_t &given = release.given_with[peer.member]; std::exchange(given, count) != count) {
+        effects_.catalogs.emplace_back(release.download.catalog(), peer.member);
     }
     for (const Mismatch &mismatch : release.mismatches) {
         const auto before = peer.reported.find(mismatch.type);

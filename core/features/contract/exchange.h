@@ -50,7 +50,8 @@ class Exchange {
         std::vector<Report> reports;
         std::vector<std::string> warnings;
         std::vector<std::pair<UniqueAddress, std::optional<Status>>> decisions;  // about the nodes of vet()
-        bool waits = false;  // schemas are missing: call advance() again in a second
+        std::vector<std::pair<Catalog, bool>> catalogs;  // that differ from the own one, and whether a member has it
+        bool waits = false;                              // schemas are missing: call advance() again in a second
         bool waits_for_member = false;
     };
 
@@ -85,6 +86,7 @@ class Exchange {
     struct Peer {
         Summary summary;
         bool member = false;
+        bool was_member = false;
         bool reachable = false;                  // as a member
         bool announced = false;                  // it is associated, and has sent its summary
         std::optional<Nanos> joins_until;        // it waits for a decision
@@ -110,7 +112,8 @@ class Exchange {
         bool of_guests = true;
         bool warned = false;  // of the timeouts
         std::vector<Mismatch> mismatches;
-        size_t compared_with = 0;  // the number of own types in mismatches
+        size_t compared_with = 0;   // the number of own types in mismatches
+        size_t given_with[2] = {};  // the same for Effects::catalogs, by whether the peer was a member
     };
     using Key = std::pair<uint64_t, std::string>;  // count and digest
 

@@ -6,8 +6,9 @@
 
 #include "core/base/text.h"
 #include "core/features/contract/contracts.h"
+#include "core/features/contract/payload_check.h"
 #include "core/features/contract/verdict.h"
-#include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/message/body.h"
 #include "core/local/message/fields.h"
 #include "core/local/message/type_table.h"
@@ -118,20 +119,24 @@ std::string outcome_of(std::string_view reply_type, Bytes reply, const Type *wan
 
 }  // namespace
 
-// The number of a type that another node has named can stand for another name later, so its role is not kept.
-Methods::Role Methods::role(TypeId of_class, TypeId type) const {
+// Other nodes can name any number of types, so the entry of such a type is kept only if it is declared.
+Methods::Entry Methods::look_up(TypeId of_class, TypeId type) const {
     if (type < types::first_user) {
-        return Role::runs;
+        return {};
     }
-    const uint64_t key = (uint64_t{static_cast<uint32_t>(of_class)} << 32 | static_cast<uint32_t>(type)) << 8;
-    std::atomic<uint64_t> &entry = roles_[static_cast<size_t>(type + 31 * (of_class & 0xffff)) % roles_.size()];
-    if (const uint64_t known = entry.load(std::memory_order_relaxed); known >> 8 == key >> 8) [[likely]] {
-        return static_cast<Role>(known & 0xff);
+    std::atomic<const Entry *> &recent = recent_[static_cast<size_t>(type + 31 * (of_class & 0xffff)) % recent_.size()];
+    if (const Entry *known = recent.load(std::memory_order_acquire);
+        known && known->type == type && known->of_class == of_class) [[likely]] {
+        return *known;
     }
+    const std::string name(name_of_type(type)), class_name(name_of_type(of_class));
     const std::lock_guard lock(mutex_);
-    const Role found = find_role(name_of_type(of_class), name_of_type(type));
-    if (type < TypeTable::kFirstLearned) {
-        entry.store(key | static_cast<uint8_t>(found), std::memory_order_relaxed);
+    Entry found{of_class, type, find_role(class_name, name), contracts_.reader_of(name)};
+    if (found.schema && !found.schema->is_method && found.role != Role::result) {
+        found.schema = nullptr;
+    }
+    if (type < TypeTable::kFirstLearned || found.schema) {
+        recent.store(&*entries_.insert(found).first, std::memory_order_release);
     }
     return found;
 }
@@ -179,23 +184,105 @@ Status Methods::unknown(std::string_view of_class, std::string_view type) const 
                                  : "; its methods are " + listed(names))};
 }
 
-Status Methods::check(TypeId of_class, const Envelope &message, bool is_outcome) const {
-    const std::string_view type = name_of_type(message.type());
-    switch (role(of_class, message.type())) {
-    case Role::unknown:
-        return unknown(name_of_type(of_class), type);
-    case Role::callback:
-        return is_outcome ? Status() : only_an_outcome(type);
-    case Role::stream:  // without its stream, the method would do only a part of its work
-        return is_stream(message.sender())
-                   ? Status()
-                   : Status(Call::of(message.sender()) ? Code::INVALID_STATE : Code::UNHANDLED,
-                            std::string(type) + " replies with a stream, but was not asked for one");
-    case Role::runs:
-    case Role::result:
-        break;
+// A caller on this node has the same release, so no news can explain its call.
+CallCheck::Wait Methods::wait_of(std::string_view type, Bytes payload, const std::string &name,
+                                 const ActorRef *sender) const {
+    Releases &releases = contracts_.releases();
+    if (releases.find_host(type, payload)) {
+        return CallCheck::Wait::for_host;
     }
-    return {};
+    const Ask *own = Ask::from(sender);
+    return (!own || !own->has_caller) && releases.may_yet_learn(name, clock_.mono()) ? CallCheck::Wait::briefly
+                                                                                     : CallCheck::Wait::no;
+}
+
+CallCheck Methods::check_unknown(std::string_view of_class, const Envelope &call) const {
+    const std::string type(name_of_type(call.type()));
+    const std::optional<std::string_view> member = member_of(of_class, type);
+    if (member && Hosting{.retired = contracts_.retired_in(of_class)}.retires(std::string(*member) + "()")) {
+        return {{Code::REFUSAL, "Retired: " + std::string(of_class) + " has retired the method " + printable(*member)}};
+    }
+    return {unknown(of_class, type), member ? wait_of(type, call.payload(), type, call.sender()) : CallCheck::Wait::no};
+}
+
+// A value that the method would not get is lost, unless it is the default or is retired. The outcome is a result, of
+// which a reader may skip new fields.
+CallCheck Methods::check_arguments(const Schema &method, Bytes payload, const ActorRef *sender) const {
+    if (has_declared_form(method, payload)) {
+        return {};
+    }
+    const Hosting host{.retired = contracts_.retired_in(method.class_name())};
+    const std::string_view may_skip = find_folded_field(payload, "$skip").bytes;
+    std::string lost;
+    visit_skipped(&method, payload, [&](const Skipped &field) {
+        const bool is_of_outcome = method.outcome() && field.place.starts_with("outcome.");
+        const bool is_harmless =
+            field.value.empty() || host.retires(method.name_in_class(field.place)) ||
+            (is_of_outcome ? field.missing.empty() || field.is_nil() || field.place == "outcome.code"
+                           : may_skip.find(',' + field.place + ',') != may_skip.npos ||
+                                 contracts_.releases().is_default(method.name, field));
+        if (lost.empty() && !is_harmless) {
+            lost = printable(method.name_in_class(field.place.substr(0, 200)));
+        }
+    });
+    if (!lost.empty()) {
+        // As for a missing method, a task waits in any case, since a worker process knows no other release.
+        const bool is_task = find_folded_field(payload, "$task").is(motet::Field::Kind::text);
+        const CallCheck::Wait wait = wait_of(method.name, payload, method.name + lost, sender);
+        return {{Code::TYPE_MISMATCH, "this release of " + std::string(method.class_name()) + " does not know " + lost +
+                                          ", and runs no call without a value that it was given"},
+                is_task ? CallCheck::Wait::for_host : wait};
+    }
+    Status fits = check_payload(method, payload);
+    const CallCheck::Wait wait = fits.ok() ? CallCheck::Wait::no : wait_of(method.name, payload, method.name, sender);
+    return {std::move(fits), wait};
+}
+
+std::string Methods::skippable_in(const std::string &method, Bytes payload) const {
+    const size_t dot = method.rfind('.');
+    const Hosting host{.retired = contracts_.retired_in(std::string_view(method).substr(0, dot))};
+    std::string names = ",";
+    visit_skipped(nullptr, payload, [&](const Skipped &field) {
+        if (host.retires(method.substr(dot + 1) + '(' + field.place + ')') ||
+            contracts_.releases().is_default(method, field)) {
+            names += field.place + ',';
+        }
+    });
+    return names.size() > 1 ? names : "";
+}
+
+bool Methods::always_runs(TypeId of_class, const Envelope &message) const {
+    const Entry entry = look_up(of_class, message.type());
+    return entry.role == Role::runs && (!entry.schema || has_declared_form(*entry.schema, message.payload()));
+}
+
+CallCheck Methods::check(TypeId of_class, const Envelope &message, bool is_outcome) const {
+    const Entry entry = look_up(of_class, message.type());
+    if (entry.role == Role::unknown) {
+        return check_unknown(std::string(name_of_type(of_class)), message);
+    }
+    if (entry.role == Role::callback && !is_outcome) {
+        return {only_an_outcome(name_of_type(message.type()))};
+    }
+    if (entry.role == Role::stream && !is_stream(message.sender())) {  // it would do only a part of its work
+        return {{Call::of(message.sender()) ? Code::INVALID_STATE : Code::UNHANDLED,
+                 std::string(name_of_type(message.type())) + " replies with a stream, but was not asked for one"}};
+    }
+    return entry.schema && entry.role != Role::result
+               ? check_arguments(*entry.schema, message.payload(), message.sender())
+               : CallCheck();
+}
+
+Status Methods::check_result(const Envelope &reply) const {
+    const bool may_be_one = reply.type() < TypeTable::kFirstLearned || name_of_type(reply.type()).ends_with(kReply);
+    const Schema *schema = may_be_one ? look_up(0, reply.type()).schema : nullptr;
+    if (!schema || schema->is_method || has_declared_form(*schema, reply.payload())) {
+        return {};
+    }
+    const std::string why = describe_misreading(*schema, reply.payload(), contracts_.retired_in(schema->class_name()));
+    return why.empty()
+               ? Status()
+               : Status(Code::TYPE_MISMATCH, "the call has run, but this release cannot read its result: " + why);
 }
 
 Status Methods::check_done(const std::string &call, bool is_stream, const Schema &done) const {
@@ -262,8 +349,8 @@ std::string Methods::with_outcome(const std::string &callback, const std::string
 
 void Methods::forget() {
     const std::lock_guard lock(mutex_);
-    for (std::atomic<uint64_t> &entry : roles_) {
-        entry.store(0, std::memory_order_relaxed);
+    for (std::atomic<const Entry *> &entry : recent_) {
+        entry.store(nullptr, std::memory_order_relaxed);
     }
     fitting_.clear();
 }

@@ -10,6 +10,7 @@
 #include <string>
 #include <tuple>
 
+#include "core/base/clock.h"
 #include "core/base/lock_check.h"
 #include "core/features/contract/schema.h"
 #include "core/local/actor/method_rules.h"
@@ -22,11 +23,19 @@ namespace motet::contract {
 
 class Methods final : public MethodRules {
   public:
-    explicit Methods(const Contracts &contracts) : contracts_(contracts) {}
+    Methods(const Contracts &contracts, const Clock &clock) : contracts_(contracts), clock_(clock) {}
 
-    bool always_runs(TypeId of_class, TypeId type) const override { return role(of_class, type) == Role::runs; }
-    Status check(TypeId of_class, const Envelope &message, bool is_outcome) const override;
-    bool is_result(TypeId type) const override { return role(0, type) == Role::result; }
+    bool always_runs(TypeId of_class, const Envelope &message) const override;
+    CallCheck check(TypeId of_class, const Envelope &message, bool is_outcome) const override;
+    Status check_result(const Envelope &reply) const override;
+    bool is_result(TypeId type) const override { return look_up(0, type).role == Role::result; }
+
+    // Checks that this release understands the arguments of a declared method. sender: nullptr if there is none.
+    CallCheck check_arguments(const Schema &method, Bytes payload, const ActorRef *sender) const;
+
+    // A worker process knows no other release. So the attempt of a task tells it which parameters it may skip, as the
+    // text "$skip". This returns that text, which is empty if there are none.
+    std::string skippable_in(const std::string &method, Bytes payload) const;
 
     // Checks a call that is about to be stored as a post, reminder or task, and that its callbacks can take its
     // outcome. An empty type stands for no callback, and a type that is not declared fits everything. Errors: UNTRUSTED
@@ -45,16 +54,30 @@ class Methods final : public MethodRules {
   private:
     enum class Role : uint8_t { runs = 1, stream, callback, result, unknown };
 
-    Role role(TypeId of_class, TypeId type) const;
+    struct Entry {
+        TypeId of_class = 0;
+        TypeId type = 0;
+        Role role = Role::runs;
+        const Schema *schema = nullptr;  // of a call or result
+
+        auto operator<=>(const Entry &) const = default;
+    };
+
+    Entry look_up(TypeId of_class, TypeId type) const;
     Role find_role(std::string_view of_class, std::string_view type) const;
     Status unknown(std::string_view of_class, std::string_view type) const;
+    CallCheck check_unknown(std::string_view of_class, const Envelope &call) const;
+    CallCheck::Wait wait_of(std::string_view type, Bytes payload, const std::string &name,
+                            const ActorRef *sender) const;
     Status check_done(const std::string &call, bool is_stream, const Schema &done) const;
 
     const Contracts &contracts_;
+    const Clock &clock_;
     mutable std::mutex mutex_;
-    // Each message of such an actor needs its role, so recent ones are read without the lock. An entry has a class, a
-    // type and their role, and is written under the lock.
-    mutable std::array<std::atomic<uint64_t>, 1024> roles_{};
+    // Each message of such an actor needs its entry, so recent ones are read without the lock. They are written under
+    // the lock, and point into entries_, which only grows.
+    mutable std::array<std::atomic<const Entry *>, 1024> recent_{};
+    mutable std::set<Entry> entries_ MOTET_GUARDED_BY(mutex_);
     mutable std::set<std::tuple<std::string, bool, std::string>> fitting_ MOTET_GUARDED_BY(mutex_);  // of check_done()
 };
 

@@ -2,6 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+
+#include "core/base/text.h"
+#include "core/features/contract/releases.h"
 
 namespace motet::contract {
 
@@ -93,6 +97,117 @@ void compare_direction(const NameIndex &writer, const NameIndex &reader, bool fi
     }
 }
 
+// Compares what one release of a class writes with what another understands.
+class ClassComparison {
+  public:
+    ClassComparison(const Catalog &writer, std::string written_class, const NameIndex &reader, std::string read_class)
+        : writer_(writer), reader_(reader), written_class_(std::move(written_class)),
+          read_class_(std::move(read_class)), host_(hosting_in(reader.catalog(), read_class_)) {}
+
+    void add_to(std::vector<Mismatch> &out, bool is_of_rollback) const {
+        for (const auto &written : writer_.schemas()) {
+            if (written->class_name() != written_class_ || writer_.is_replaced(*written)) {
+                continue;
+            }
+            const Schema *read = reader_.reader_of(read_class_ + written->name.substr(written_class_.size()));
+            for (Difference &difference : compare(*written, read, is_of_rollback)) {
+                if (difference.verdict > Verdict::compatible &&
+                    (!is_of_rollback || difference.verdict == Verdict::incompatible || !read)) {
+                    out.push_back({std::move(difference), written->name, !is_of_rollback, written->language,
+                                   read ? read->language : "", is_of_rollback});
+                }
+            }
+        }
+    }
+
+  private:
+    std::vector<Difference> compare(const Schema &written, const Schema *read, bool is_of_rollback) const {
+        static const Hosting kOfCaller;
+        const Hosting &host = host_ ? *host_ : kOfCaller;
+        if (written.hosting) {
+            return host_ ? compare_options(*written.hosting, is_of_rollback) : std::vector<Difference>();
+        }
+        const std::string method = written.is_method ? written.name_in_class("") : "";
+        if (!read && !method.empty() && !host.retires(method)) {
+            return {
+                {host.is_stored ? Verdict::incompatible : Verdict::suspect,
+                 written.name + ": the reader lacks this method, so its calls wait, unless " + method + " is retired"}};
+        }
+        const bool is_in_memory = host_ && !host.is_stored && written.name == written_class_;
+        return read && !is_in_memory ? compare_payloads(written, *read, &host) : std::vector<Difference>();
+    }
+
+    std::vector<Difference> compare_options(const Hosting &written, bool is_of_rollback) const {
+        std::vector<Difference> found;
+        const auto add = [&](const std::string &text) {
+            found.push_back({Verdict::incompatible, written_class_ + text});
+        };
+        if (written.version > host_->version) {
+            add(": the writer has the version " + std::to_string(written.version) + ", and the reader " +
+                std::to_string(host_->version) +
+                (is_of_rollback ? ", so saved keys wait until it gets the higher one" : ", so it reads no saved key"));
+        }
+        const auto has = [](const std::vector<std::string> &names, const std::string &name) {
+            return std::ranges::any_of(names, [&name](const std::string &each) { return equal_folded(each, name); });
+        };
+        for (const auto &[same, other] :
+             {std::pair(&Hosting::lists, &Hosting::maps), {&Hosting::maps, &Hosting::lists}}) {
+            const auto added =
+                std::ranges::find_if(host_->*same, [&, kind = same](auto &name) { return !has(written.*kind, name); });
+            for (const std::string &name : written.*same) {
+                if (has(host_->*other, name)) {
+                    add('.' + name +
+                        ": only one of the two has its rows in a list, so the reader cannot use their table; give the "
+                        "new collection another name");
+                } else if (!is_of_rollback && !has(host_->*same, name) && !host_->retires(name) &&
+                           added != (host_->*same).end()) {
+                    add('.' + name + ": the reader lacks this collection, and has " + *added +
+                        ", so it does not run; keep the stored name, or retire " + name);
+                }
+            }
+        }
+        return found;
+    }
+
+    const Catalog &writer_;
+    const NameIndex &reader_;
+    const std::string written_class_;
+    const std::string read_class_;
+    const Hosting *const host_;  // of the reader; nullptr if it only calls the class
+};
+
+std::set<std::string> classes_in(const Catalog &catalog) {
+    std::set<std::string> classes;
+    for (const ClassSchema &each : class_schemas_of(catalog)) {
+        classes.emplace(each.schema->class_name());
+    }
+    return classes;
+}
+
+Catalog without_classes(const Catalog &catalog, const std::set<std::string> &classes) {
+    Catalog rest;
+    for (const auto &schema : catalog.schemas()) {
+        if (!schema->hosting && !classes.contains(std::string(schema->class_name()))) {
+            (void)rest.add(*schema);
+        }
+    }
+    return rest;
+}
+
+std::vector<Mismatch> compare_messages(const Catalog &older, const Catalog &newer) {
+    std::vector<Mismatch> mismatches = compare_catalogs(older, newer);
+    const NameIndex of_older(older);
+    const NameIndex of_newer(newer);
+    for (const auto &schema : older.schemas()) {
+        if (!schema->receive_only && !of_newer.reader_of(schema->name) &&
+            !counterpart_of(*schema, of_older, of_newer)) {
+            const Difference removed{Verdict::suspect, schema->name + ": the reader lacks this type"};
+            mismatches.push_back({removed, schema->name, true, schema->language, {}});
+        }
+    }
+    return mismatches;
+}
+
 }  // namespace
 
 std::string Mismatch::describe(std::string_view first, std::string_view second) const {
@@ -114,17 +229,24 @@ std::vector<Mismatch> compare_catalogs(const Catalog &first, const Catalog &seco
 }
 
 std::vector<Mismatch> compare_releases(const Catalog &older, const Catalog &newer) {
-    std::vector<Mismatch> mismatches = compare_catalogs(older, newer);
     const NameIndex of_older(older);
     const NameIndex of_newer(newer);
-    for (const auto &schema : older.schemas()) {
-        if (!schema->receive_only && !of_newer.reader_of(schema->name) &&
-            !counterpart_of(*schema, of_older, of_newer)) {
-            const Difference removed{Verdict::suspect, schema->name + ": the reader lacks this type"};
-            mismatches.push_back({removed, schema->name, true, schema->language, {}});
+    const std::set<std::string> present = classes_in(newer);
+    std::set<std::string> compared;
+    std::vector<Mismatch> mismatches;
+    for (const std::string &before : classes_in(older)) {
+        const Schema *state = of_newer.reader_of(before);
+        if (const std::string after = state ? state->name : before; present.contains(after)) {
+            ClassComparison(older, before, of_newer, after).add_to(mismatches, false);
+            ClassComparison(newer, after, of_older, before).add_to(mismatches, true);
+            compared.insert({before, after});
         }
     }
-    std::stable_sort(mismatches.begin(), mismatches.end(), is_worse);
+    std::ranges::move(compare_messages(without_classes(older, compared), without_classes(newer, compared)),
+                      std::back_inserter(mismatches));
+    std::ranges::stable_sort(mismatches, [](const Mismatch &a, const Mismatch &b) {
+        return a.is_of_rollback != b.is_of_rollback ? b.is_of_rollback : is_worse(a, b);
+    });
     return mismatches;
 }
 

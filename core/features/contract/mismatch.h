@@ -17,6 +17,7 @@ struct Mismatch : Difference {
     bool first_writes;
     std::string writer_language;  // empty: not known
     std::string reader_language;
+    bool is_of_rollback = false;  // the older release of a class does not understand what the newer one can write
 
     // Returns the text with the writer and the reader. first, second: where the programs are, such as "this node".
     std::string describe(std::string_view first, std::string_view second) const;
@@ -26,7 +27,8 @@ struct Mismatch : Difference {
 // compatible, the worst first.
 std::vector<Mismatch> compare_catalogs(const Catalog &first, const Catalog &second);
 
-// Does the same for two releases of one program. A type that the newer one lacks is suspect.
+// Does the same for two releases of one program. A type that the newer one lacks is suspect. For a class, only the
+// newer one must understand the older one, because work waits in the other direction. Those differences come last.
 std::vector<Mismatch> compare_releases(const Catalog &older, const Catalog &newer);
 
 }  // namespace motet::contract

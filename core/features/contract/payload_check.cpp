@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <map>
 #include <set>
 #include <span>
 #include <string_view>
@@ -266,7 +267,7 @@ void check_array(const Value &value, std::string_view wanted_dtype, std::optiona
 
 class PayloadChecker {
   public:
-    explicit PayloadChecker(const Schema &schema) : schema_(schema) {}
+    PayloadChecker(const Schema &schema, bool is_row) : schema_(schema), is_row_(is_row) {}
 
     void check(const Type &type, const Value &value) const {
         const Encoding found = encoding_in(value);
@@ -314,6 +315,10 @@ class PayloadChecker {
                 check_at(field.type, *value, [&] { return '.' + field.name; });
             } else if (field.required) {
                 throw TypeMismatch{"the field is missing", '.' + field.name};
+            } else if (is_row_ && field.varies) {
+                throw TypeMismatch{"the row is older than this field, whose computed default would differ at each "
+                                   "read; give it a constant default, and pass the value when you create a row",
+                                   '.' + field.name};
             }
         }
     }
@@ -403,20 +408,140 @@ class PayloadChecker {
     }
 
     const Schema &schema_;
+    const bool is_row_;
+};
+
+// Follows the rules of PayloadChecker, and gives up at the first thing that is unusual.
+class FormScanner {
+  public:
+    FormScanner(const Schema &schema, Bytes payload) : schema_(schema), scanner_(payload) {}
+
+    bool fits() { return next_fits(schema_.type, 0) && !scanner_.failed() && scanner_.at_end(); }
+
+  private:
+    using Item = motet::Field;
+
+    bool next_fits(const Type &type, size_t depth) {
+        const Item item = scanner_.next();
+        return !scanner_.failed() && depth < kMaxValueDepth && item_fits(type, item, depth + 1);
+    }
+
+    bool item_fits(const Type &type, const Item &item, size_t depth) {
+        switch (type.kind) {
+        case Kind::any:
+        case Kind::opaque:
+            return skip_inside(item);
+        case Kind::optional:
+            return item.is(Item::Kind::absent) || item_fits(type.parts[0], item, depth);
+        case Kind::either:
+            return either_fits(type, item, depth);
+        case Kind::array:
+            return item.is(Item::Kind::map) && skip_inside(item);
+        case Kind::record:
+            return item.is(Item::Kind::map) && fields_fit(type, item.count, depth);
+        case Kind::tagged_union: {
+            const bool has_tag = item.is(Item::Kind::map) && item.count > 0 && scanner_.next().bytes == "$type";
+            const std::optional<size_t> member = has_tag ? find_member(type, scanner_.next().bytes) : std::nullopt;
+            return member && fields_fit(type.parts[*member], item.count - 1, depth);
+        }
+        case Kind::list:
+        case Kind::set:
+        case Kind::tuple:
+        case Kind::map:
+            return parts_fit(type, item, depth);
+        default:
+            return scalar_fits(type, item);
+        }
+    }
+
+    // Only one alternative may look inside, or nested ones would take a time that doubles with each level.
+    bool either_fits(const Type &either, const Item &item, size_t depth) {
+        if (!item.is_container()) {
+            return std::ranges::any_of(either.parts, [&item](const Type &part) { return scalar_fits(part, item); });
+        }
+        const Type *part = alternative_for(either, item.is(Item::Kind::map) ? Encoding::map : Encoding::list);
+        return part && item_fits(*part, item, depth);
+    }
+
+    bool parts_fit(const Type &type, const Item &item, size_t depth) {
+        bool fits = item.is(type.kind == Kind::map ? Item::Kind::map : Item::Kind::array) &&
+                    (type.kind != Kind::tuple || item.count == type.parts.size());
+        for (uint64_t at = 0, part = 0; fits && at < item.inner(); ++at) {
+            fits = next_fits(type.parts[part], depth);
+            part = part + 1 == type.parts.size() ? 0 : part + 1;
+        }
+        return fits;
+    }
+
+    static bool scalar_fits(const Type &type, const Item &item) {
+        const Encoding wanted = encoding_of(type.kind);
+        switch (item.kind) {
+        case Item::Kind::integer: {
+            const auto number = static_cast<int64_t>(item.integer);
+            if (type.kind == Kind::numbered_enum) {
+                return find_member(type, item.negative ? std::to_string(number) : std::to_string(item.integer))
+                    .has_value();
+            }
+            const std::optional<Range> range = range_of(type.kind == Kind::duration ? Kind::i64 : type.kind);
+            return range && (item.negative ? number >= range->least : item.integer <= range->most);
+        }
+        case Item::Kind::text:
+            return type.kind == Kind::named_enum ? find_member(type, item.bytes).has_value()
+                                                 : wanted == Encoding::text && has_form_of(type.kind, item.bytes);
+        case Item::Kind::real:
+            return type.kind == Kind::f64 || (type.kind == Kind::f32 && std::abs(item.real) < 0x1.ffffffp127);
+        case Item::Kind::boolean:
+            return wanted == Encoding::boolean;
+        case Item::Kind::binary:
+            return wanted == Encoding::bytes;
+        case Item::Kind::ref:
+            return wanted == Encoding::ref;
+        default:
+            return wanted == Encoding::time && item.is(Item::Kind::extension) && item.extension == kTimestampExtension;
+        }
+    }
+
+    // Writers mostly have the same order of fields, so each search begins behind the last one that was found. A name
+    // with $ is the engine's.
+    bool fields_fit(const Type &record, uint32_t count, size_t depth) {
+        const std::vector<Field> &fields = schema_.records[record.record].fields;
+        auto missing = std::ranges::count(fields, true, &Field::required);
+        for (size_t next = 0; count > 0; --count) {
+            const std::string_view name = scanner_.next().bytes;
+            if (name.starts_with('$') && skip_inside(scanner_.next())) {
+                continue;
+            }
+            const Field *found = nullptr;
+            for (size_t left = fields.size(); left > 0 && !found; --left) {
+                const Field &field = fields[next];
+                found = field.name == name || equal_folded(field.key, name) ? &field : nullptr;
+                next = next + 1 == fields.size() ? 0 : next + 1;
+            }
+            if (!found || !next_fits(found->type, depth)) {
+                return false;
+            }
+            missing -= found->required ? 1 : 0;
+        }
+        return missing == 0;
+    }
+
+    bool skip_inside(const Item &item) {
+        for (uint64_t left = item.inner(); left > 0 && !scanner_.failed(); --left) {
+            left += scanner_.next().inner();
+        }
+        return !scanner_.failed();
+    }
+
+    const Schema &schema_;
+    Scanner scanner_;
 };
 
 class SkippedFieldFinder {
   public:
-    SkippedFieldFinder(const Schema *schema, bool with_nil) : schema_(schema), with_nil_(with_nil) {}
+    SkippedFieldFinder(const Schema *schema, const std::function<void(const Skipped &)> &found)
+        : schema_(schema), found_(found) {}
 
-    SkippedFields find(const Value &root) && {
-        if (schema_) {
-            visit(schema_->type, root);
-        } else {
-            visit_fields({}, root);
-        }
-        return std::move(found_);
-    }
+    void find(const Value &root) { schema_ ? visit(schema_->type, root) : visit_fields({}, root); }
 
   private:
     void visit(const Type &type, const Value &value) {
@@ -451,7 +576,7 @@ class SkippedFieldFinder {
     std::optional<size_t> visit_member(const Type &type, std::string_view name) {
         const std::optional<size_t> member = find_member(type, name);
         if (!member && type.fallback) {
-            add(name);
+            found_({place_ + std::string(name)});
         }
         return member;
     }
@@ -468,6 +593,7 @@ class SkippedFieldFinder {
     }
 
     void visit_fields(std::span<const Field> fields, const Value &map) {
+        std::optional<std::vector<std::string>> missing;
         for (const msgpack::object_kv &entry : entries_in(map)) {
             const std::string key = folded(text_in(entry.key));
             const auto field = std::find_if(fields.begin(), fields.end(), [&key](const Field &each) {
@@ -482,22 +608,34 @@ class SkippedFieldFinder {
                 place_.append(field->name) += '.';
                 visit(field->type, entry.val);
                 place_.resize(size);
-            } else if (!key.empty() && key != "$type" && (with_nil_ || !entry.val.is_nil())) {
-                add(text_in(entry.key));
+            } else if (!key.empty() && !key.starts_with('$')) {
+                msgpack::sbuffer value(0);
+                msgpack::pack(value, entry.val);
+                missing = missing ? std::move(missing) : missing_in(fields, map);
+                found_({place_ + std::string(text_in(entry.key)), {value.data(), value.size()}, *missing});
             }
         }
     }
 
-    void add(std::string_view name) {
-        const std::string whole = place_ + std::string(name);
-        found_.try_emplace(folded(whole), whole);
+    static std::vector<std::string> missing_in(std::span<const Field> fields, const Value &map) {
+        std::set<std::string> keys;
+        for (const msgpack::object_kv &entry : entries_in(map)) {
+            keys.insert(folded(text_in(entry.key)));
+        }
+        const auto is_there = [&keys](const std::string &key) { return keys.contains(key); };
+        std::vector<std::string> missing;
+        for (const Field &field : fields) {
+            if (!is_there(field.key) && std::ranges::none_of(field.was, is_there)) {
+                missing.push_back(field.name);
+            }
+        }
+        return missing;
     }
 
     const Schema *const schema_;
-    const bool with_nil_;
+    const std::function<void(const Skipped &)> &found_;
     std::string place_;                     // the fields around the present value, each with a dot after it
     std::map<size_t, std::string> places_;  // of the records around it
-    SkippedFields found_;
 };
 
 // REQUIRES: check_value() accepts the payload. Then its depth is limited, and each length that it claims is true.
@@ -508,14 +646,15 @@ msgpack::object_handle unpack_checked(Bytes payload) {
 
 }  // namespace
 
-SkippedFields skipped_fields(const Schema *schema, Bytes payload, bool with_nil) {
-    if (payload.empty() || !check_value(payload).ok()) {
-        return {};
+bool has_declared_form(const Schema &schema, Bytes payload) { return FormScanner(schema, payload).fits(); }
+
+void visit_skipped(const Schema *schema, Bytes payload, const std::function<void(const Skipped &)> &visit) {
+    if (!payload.empty() && check_value(payload).ok()) {
+        SkippedFieldFinder(schema, visit).find(unpack_checked(payload).get());
     }
-    return SkippedFieldFinder(schema, with_nil).find(unpack_checked(payload).get());
 }
 
-Status check_payload(const Schema &schema, Bytes payload) {
+static Status check_payload(const Schema &schema, Bytes payload, bool is_row) {
     if (schema.type.kind == Kind::opaque) {
         return {};
     }
@@ -527,7 +666,7 @@ Status check_payload(const Schema &schema, Bytes payload) {
         root = unpack_checked(payload);
     }
     try {
-        if (const PayloadChecker checker(schema); root->is_nil() && schema.type.kind == Kind::record) {
+        if (const PayloadChecker checker(schema, is_row); root->is_nil() && schema.type.kind == Kind::record) {
             checker.check_record(schema.type, root.get());
         } else {
             checker.check(schema.type, root.get());
@@ -536,6 +675,13 @@ Status check_payload(const Schema &schema, Bytes payload) {
     } catch (const TypeMismatch &found) {
         return Status(Code::TYPE_MISMATCH, schema.name + found.place + ": " + found.why);
     }
+}
+
+Status check_payload(const Schema &schema, Bytes payload) { return check_payload(schema, payload, false); }
+
+Status check_defaults_of_row(const Schema &schema, Bytes row) {
+    const auto has_any = [](const Record &record) { return std::ranges::any_of(record.fields, &Field::varies); };
+    return std::ranges::any_of(schema.records, has_any) ? check_payload(schema, row, true) : Status();
 }
 
 }  // namespace motet::contract

@@ -3,8 +3,9 @@
 // Knows: MessagePack, the rules of readers. Must never know: classes of a language.
 #pragma once
 
-#include <map>
+#include <functional>
 #include <string>
+#include <vector>
 
 #include "core/features/contract/schema.h"
 #include "core/local/message/message.h"
@@ -15,17 +16,29 @@ namespace motet::contract {
 // found.
 Status check_payload(const Schema &schema, Bytes payload);
 
-// The parts of a payload that a reader skips, so that they are missing when it writes the value again: the fields that
-// its records do not have, and the members of enums and unions that it replaces by a fallback.
-//
-// Each has a name such as "orders.note": the fields that lead to it, without the positions in lists and the keys of
-// maps. A record inside itself begins with the name of its outermost use, so a tree has one name for each field. The
-// map has these names by their folded forms.
-using SkippedFields = std::map<std::string, std::string>;
+// A row is never written again by a read, so each read would make up another value for a missing field whose default
+// varies. Errors: TYPE_MISMATCH for such a row.
+Status check_defaults_of_row(const Schema &schema, Bytes row);
+
+// Returns true if a payload fits, and has no name that the schema lacks. That is the usual case, so it is found in one
+// pass without an allocation. After false, the other functions tell what differs, if anything does.
+bool has_declared_form(const Schema &schema, Bytes payload);
+
+// A part of a payload that a reader skips, so that it is missing when the reader writes the value again: a field that
+// its record does not have, or a member of an enum or union that it replaces by a fallback.
+struct Skipped {
+    // Such as "orders.note": the fields that lead to it, without the positions in lists and the keys of maps. A record
+    // inside itself begins with the name of its outermost use, so a tree has one name for each field.
+    std::string place;
+    std::string value = {};                 // of a field, in MessagePack; empty for a member
+    std::vector<std::string> missing = {};  // the declared fields that the same record lacks
+
+    bool is_nil() const { return value == "\xc0"; }
+};
 
 // schema: nullptr for a type that is not declared. Its payload counts as a record without known fields, because nothing
-// tells its inner records from maps. with_nil: whether a field counts whose value is nil. Anything that does not fit
-// the schema is left out, since check_payload() reports that.
-SkippedFields skipped_fields(const Schema *schema, Bytes payload, bool with_nil);
+// tells its inner records from maps. Anything that does not fit the schema is left out, since check_payload() reports
+// that.
+void visit_skipped(const Schema *schema, Bytes payload, const std::function<void(const Skipped &)> &visit);
 
 }  // namespace motet::contract

@@ -25,6 +25,19 @@ std::string json_texts(std::vector<std::string> texts) {
     return '[' + joined(texts, ",") + ']';
 }
 
+std::string json_of(const Hosting &hosting) {
+    return std::string(hosting.is_stored ? "{\"stored\":true," : "{") +
+           "\"version\":" + std::to_string(hosting.version) + ",\"retired\":" + json_texts(hosting.retired) +
+           ",\"lists\":" + json_texts(hosting.lists) + ",\"maps\":" + json_texts(hosting.maps) + '}';
+}
+
+Hosting with_folded_names(Hosting hosting) {
+    for (std::vector<std::string> *names : {&hosting.retired, &hosting.lists, &hosting.maps}) {
+        std::ranges::transform(*names, names->begin(), folded);
+    }
+    return hosting;
+}
+
 // Numbers the records in the order of their first use, which also ends a recursion.
 class CanonicalWriter {
   public:
@@ -38,8 +51,9 @@ class CanonicalWriter {
         }
         return "{\"name\":" + json_text(schema_.name) + ",\"was\":" + json_texts(schema_.was) +
                ",\"reply\":" + json_text(schema_.reply) + (schema_.receive_only ? ",\"receive-only\":true" : "") +
-               (schema_.is_stream ? ",\"stream\":true" : "") + ",\"type\":" + root + ",\"records\":[" +
-               joined(records, ",") + "]}";
+               (schema_.is_stream ? ",\"stream\":true" : "") +
+               (schema_.hosting ? ",\"host\":" + json_of(with_folded_names(*schema_.hosting)) : "") +
+               ",\"type\":" + root + ",\"records\":[" + joined(records, ",") + "]}";
     }
 
   private:
@@ -107,6 +121,43 @@ const Field *Schema::outcome() const {
     const std::vector<Field> &parameters = records[type.record].fields;
     const auto found = std::ranges::find_if(parameters, &Field::is_outcome);
     return found == parameters.end() ? nullptr : &*found;
+}
+
+bool Hosting::retires(std::string_view name) const {
+    return std::ranges::any_of(retired, [name](const std::string &each) { return equal_folded(each, name); });
+}
+
+std::string Hosting::schema(std::string_view of_class, bool replaces) const {
+    return "{\"name\":" + json_text(std::string(of_class).append(kSuffix)) +
+           ",\"type\":\"opaque\",\"receive-only\":true," + (replaces ? "\"replaces\":true," : "") +
+           "\"host\":" + json_of(*this) + '}';
+}
+
+std::string_view Schema::class_name() const {
+    std::string_view rest = name;
+    const bool has_two_more = hosting || rest.ends_with(".reply") || rest.ends_with(".row");
+    for (int more = is_method ? 1 : has_two_more ? 2 : 0; more > 0; --more) {
+        rest = rest.substr(0, rest.rfind('.'));
+    }
+    return rest;
+}
+
+std::span<const Field> Schema::fields_of_state() const {
+    return class_name() == name && type.kind == Kind::record ? records[type.record].fields : std::span<const Field>();
+}
+
+// The payload of a result or row is {"value": X}.
+std::string Schema::name_in_class(std::string_view place) const {
+    const size_t prefix = class_name().size() + 1;
+    if (prefix > name.size()) {
+        return std::string(place);
+    }
+    const std::string member = name.substr(prefix, name.find('.', prefix) - prefix);
+    if (is_method) {
+        return member + '(' + std::string(place) + ')';
+    }
+    const std::string inner(place.substr(std::min(place.find('.'), place.size())));
+    return member + (name.ends_with(".reply") ? "()" : "") + inner;
 }
 
 std::string Schema::fingerprint() const {

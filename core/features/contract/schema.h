@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,7 @@ struct Field {
     std::vector<std::string> was;  // folded and sorted
     Type type;
     bool required = true;
+    bool varies = false;      // its default can differ each time, such as a random code
     bool is_outcome = false;  // the parameter of a method that the engine fills, so no writer sends it
     std::string preset;       // the default in a form that can be compared; empty: none, or the program computes it
 };
@@ -52,6 +54,23 @@ struct Field {
 struct Record {
     std::string name;
     std::vector<Field> fields;
+};
+
+// The options with which a program hosts or serves a class. The engine declares them as a schema without a payload, so
+// that they reach other nodes, the store and the check in CI on the same way as the fields do.
+struct Hosting {
+    static constexpr std::string_view kSuffix = ".host.options";  // follows the name of the class
+
+    bool is_stored = false;  // it is durable or serves tasks, so its calls can outlive a release
+    int32_t version = 0;
+    std::vector<std::string> retired = {};
+    std::vector<std::string> lists = {};  // this and the next: the names of its collections
+    std::vector<std::string> maps = {};
+
+    bool retires(std::string_view name) const;
+
+    // Returns the text of that schema. replaces: as in Schema.
+    std::string schema(std::string_view of_class, bool replaces) const;
 };
 
 struct Schema {
@@ -65,6 +84,7 @@ struct Schema {
     bool is_stream = false;  // of replies
     Type type;
     std::vector<Record> records;
+    std::optional<Hosting> hosting;
     std::string json;       // all of this, on one line
     std::string canonical;  // equal for schemas that differ only in spelling, order, class names and language
 
@@ -76,6 +96,16 @@ struct Schema {
 
     // Returns the parameter `outcome` of a method; nullptr if it has none.
     const Field *outcome() const;
+
+    // Returns the class of a call, result, row or Hosting. For any other schema that is its own name, as for a state.
+    std::string_view class_name() const;
+
+    // Returns the fields of a state or plain message; none for a call, result or row.
+    std::span<const Field> fields_of_state() const;
+
+    // Returns the name under which users know and retire a field of it, such as pay(note), pay().fee or lines.note.
+    // place: the fields that lead to it, with dots between them.
+    std::string name_in_class(std::string_view place) const;
 
     // Returns a hash of the canonical form, as 16 hexadecimal digits.
     std::string fingerprint() const;
@@ -118,6 +148,9 @@ std::string listed(const std::vector<std::string> &names);
 
 // Returns a type in a few words: "list of optional text".
 std::string describe(const Schema &schema, const Type &type);
+
+// Returns whether a value in MessagePack is the default of a field; false if the schema does not show that.
+bool is_default_of(const Schema &schema, const Field &field, std::string_view value);
 
 // Returns the canonical form of a schema whose other fields are set.
 std::string canonical_form(const Schema &schema);

@@ -12,6 +12,7 @@
 
 #include "core/base/text.h"
 #include "core/features/contract/schema.h"
+#include "core/local/message/codec.h"
 #include "core/local/message/type_table.h"
 
 namespace motet::contract {
@@ -142,7 +143,7 @@ class SchemaParser {
         check_size(text);
         const Json root = parse_json(text);
         check_keys(root, {"name", "was", "reply", "method", "stream", "language", "receive-only", "replaces", "type",
-                          "records"});
+                          "records", "host"});
         schema_.name = type_name(required(root, "name"));
         place_ = schema_.name;
         for (const Json &former : list(root, "was")) {
@@ -155,6 +156,9 @@ class SchemaParser {
         schema_.language = root.contains("language") ? name(root["language"]) : "";
         schema_.receive_only = flag(root, "receive-only");
         schema_.replaces = flag(root, "replaces");
+        if (root.contains("host")) {
+            schema_.hosting = hosting(root["host"]);
+        }
         read_records(root.value("records", Json::object()));
         place_ = schema_.name;
         schema_.type = type(required(root, "type"), 1);
@@ -232,6 +236,18 @@ class SchemaParser {
         return text;
     }
 
+    static Hosting hosting(const Json &described) {
+        check_keys(described, {"stored", "version", "retired", "lists", "maps"});
+        const Json &version = required(described, "version");
+        expect(version.is_number_unsigned() && version.get<uint64_t>() <= INT32_MAX, "a version", version);
+        const auto names = [&described](std::string_view key) {
+            std::vector<std::string> all;
+            std::ranges::transform(list(described, key), std::back_inserter(all), name);
+            return all;
+        };
+        return {flag(described, "stored"), version.get<int32_t>(), names("retired"), names("lists"), names("maps")};
+    }
+
     void read_records(const Json &records) {
         expect(records.is_object(), "an object with the records", records);
         for (const auto &entry : records.items()) {
@@ -257,7 +273,7 @@ class SchemaParser {
     }
 
     Field field(const Json &described, std::map<std::string, std::string> &owners) {
-        check_keys(described, {"name", "type", "was", "default", "computed-default"});
+        check_keys(described, {"name", "type", "was", "default", "computed-default", "varies"});
         Field made;
         made.name = name(required(described, "name"));
         made.key = folded(made.name);
@@ -276,6 +292,7 @@ class SchemaParser {
         made.was.assign(keys.begin(), keys.end());
         made.type = type(required(described, "type"), 1);
         const bool computed = flag(described, "computed-default");
+        made.varies = flag(described, "varies");
         made.required = !computed && !described.contains("default") && made.type.kind != Kind::optional;
         made.preset = made.type.kind == Kind::optional && !computed ? "null" : "";
         return made;
@@ -427,6 +444,15 @@ class SchemaParser {
 };
 
 }  // namespace
+
+bool is_default_of(const Schema &schema, const Field &field, std::string_view value) {
+    if (value == std::string_view("\xc4\0", 2)) {  // JSON has no bytes, so an empty text stands for empty ones
+        return field.preset == "\"\"";
+    }
+    const Result<std::string> text = json_from_msgpack({reinterpret_cast<const uint8_t *>(value.data()), value.size()});
+    Json parsed = Json::parse(text.ok() ? text.value() : "", nullptr, false);
+    return !parsed.is_discarded() && comparable_default(schema, std::move(parsed), field.type).dump() == field.preset;
+}
 
 Result<Schema> Schema::parse(std::string_view text) {
     SchemaParser parser;

@@ -83,7 +83,8 @@ bool are_alike(const Type &a, const Type &b) {
 // Compares each pair of records once, from a queue. So recursive types end, and long chains do not fill the stack.
 class PayloadComparison {
   public:
-    PayloadComparison(const Schema &writer, const Schema &reader) : writer_(writer), reader_(reader) {}
+    PayloadComparison(const Schema &writer, const Schema &reader, const Hosting *host)
+        : writer_(writer), reader_(reader), host_(host) {}
 
     std::vector<Difference> run() {
         try {
@@ -93,6 +94,7 @@ class PayloadComparison {
             compare(writer_.type, reader_.type, reader_.name);
             for (; !waiting_.empty(); waiting_.pop_front()) {
                 const RecordPair &next = waiting_.front();
+                around_ = next.around;
                 compare_fields(writer_.records[next.written], reader_.records[next.read], next.place);
             }
         } catch (const TooMuchWork &) {
@@ -104,10 +106,15 @@ class PayloadComparison {
 
   private:
     struct TooMuchWork {};
+    struct Path {
+        std::string fields;           // as in Skipped::place, each with a dot after it
+        std::vector<size_t> records;  // of the reader
+    };
     struct RecordPair {
         size_t written;
         size_t read;
         std::string place;
+        Path around;
     };
 
     void spend(size_t steps) {
@@ -125,10 +132,14 @@ class PayloadComparison {
     }
 
     void add_types(Verdict verdict, const Type &written, const Type &read, const std::string &place) {
-        add(verdict, place, [&] {
-            const bool is_duration = written.kind == Kind::duration || read.kind == Kind::duration;
+        // Python's int has the values of u64 too, but a program that shares it with other languages does not use them.
+        const bool is_narrower =
+            verdict == Verdict::narrower && !(written.kind == Kind::integer && read.kind == Kind::i64);
+        const bool changes_unit =
+            verdict == Verdict::suspect && (written.kind == Kind::duration || read.kind == Kind::duration);
+        add(host_ && (is_narrower || changes_unit) ? Verdict::incompatible : verdict, place, [&] {
             return "the writer has " + describe(writer_, written) + ", and the reader has " + describe(reader_, read) +
-                   (verdict == Verdict::suspect && is_duration ? "; a duration is sent as nanoseconds" : "");
+                   (changes_unit ? "; a duration is sent as nanoseconds" : "");
         });
     }
 
@@ -223,9 +234,12 @@ class PayloadComparison {
             }
         }
         if (!unknown.empty()) {
-            add(read.fallback ? Verdict::compatible : Verdict::incompatible, place, [&] {
+            const bool is_erased = host_ && writes_back() &&
+                                   !std::ranges::all_of(unknown, [this](const auto &name) { return is_retired(name); });
+            add(read.fallback && !is_erased ? Verdict::compatible : Verdict::incompatible, place, [&] {
                 return "the writer can send " + listed(unknown) + ", and the reader " +
-                       (read.fallback ? "takes " + read.names[*read.fallback] + " instead"
+                       (read.fallback ? "takes " + read.names[*read.fallback] +
+                                            (is_erased ? " instead, which it does not save over it" : " instead")
                                       : "has only " + listed(read.names) + " and no fallback");
             });
         } else if (read.names.size() > written.names.size()) {
@@ -233,13 +247,25 @@ class PayloadComparison {
         }
     }
 
+    // A class retires a field by the path to it, so each use of a record counts there, except for one inside itself.
     void enqueue(const Type &written, const Type &read, const std::string &place) {
         constexpr size_t kLongestPlace = 200;  // bytes
-        if (seen_.emplace(written.record, read.record).second) {
-            waiting_.push_back(
-                {written.record, read.record, place.size() > kLongestPlace ? reader_.name + "(...)" : place});
+        const bool is_new = seen_.emplace(written.record, read.record).second;
+        if (is_new || (host_ && std::ranges::count(around_.records, read.record) == 0)) {
+            spend(1 + around_.records.size());
+            waiting_.push_back({written.record, read.record,
+                                place.size() > kLongestPlace ? reader_.name + "(...)" : place,
+                                host_ ? around_ : Path()});
+            waiting_.back().around.records.push_back(read.record);
         }
     }
+
+    bool is_retired(const std::string &field) const {
+        return host_->retires(reader_.name_in_class(around_.fields + field));
+    }
+
+    // Returns whether the reader is a state or a row, whose next value replaces the one that it has read.
+    bool writes_back() const { return !reader_.is_method && !reader_.name.ends_with(".reply"); }
 
     void compare_fields(const Record &written, const Record &read, const std::string &place) {
         std::map<std::string_view, const Field *> unknown;  // to the reader
@@ -276,20 +302,38 @@ class PayloadComparison {
         for (const Field *field : missing) {
             add_missing(*field, unknown, place + '.' + field->name);
         }
-        // A caller that passes `dry_run` must not get a real run.
-        const bool are_parameters = writer_.is_method && place == reader_.name;
         for (const auto &entry : unknown) {
-            add(are_parameters ? Verdict::suspect : Verdict::compatible, place + '.' + entry.second->name, [&] {
-                return are_parameters
-                           ? "the reader ignores this parameter, so update the hosts before the callers use it"
-                           : "the reader skips this field";
+            add_unknown(*entry.second, missing, place + '.' + entry.second->name);
+        }
+    }
+
+    void add_unknown(const Field &field, const std::vector<const Field *> &missing, const std::string &place) {
+        const std::string name = host_ ? reader_.name_in_class(around_.fields + field.name) : "";
+        const bool is_kept = around_.fields.empty() && writes_back();  // at the top of a state
+        if (host_ && !host_->retires(name) && !missing.empty() && !reader_.is_method) {
+            add(Verdict::incompatible, place, [&] {
+                return "the reader lacks this field, and has " + missing.front()->name +
+                       ", so it takes the record for a renamed one, and does not read it; declare the former name, or "
+                       "retire " +
+                       name;
             });
+        } else if (host_ && !host_->retires(name) && !is_kept && (writes_back() || reader_.is_method)) {
+            add(host_->is_stored || !reader_.is_method ? Verdict::incompatible : Verdict::suspect, place, [&] {
+                return "the reader lacks this field, so work that would lose " +
+                       std::string(field.preset.empty() ? "its value" : "another value than its default") +
+                       " waits, unless " + name + " is retired";
+            });
+        } else {
+            add(Verdict::compatible, place, [] { return "the reader skips this field"; });
         }
     }
 
     void compare_field(const Field &written, const Field &read, const std::string &outer) {
         const std::string place = outer + '.' + read.name;
+        const size_t size = around_.fields.size();
+        around_.fields.append(read.name) += '.';
         compare(written.type, read.type, place);
+        around_.fields.resize(size);
         if (!written.preset.empty() && !read.preset.empty() && written.preset != read.preset) {
             add(Verdict::suspect, place, [&] {
                 return "the default is " + shortened(written.preset) + " for the writer, and " +
@@ -304,9 +348,9 @@ class PayloadComparison {
         const auto alike = std::find_if(unknown.begin(), unknown.end(),
                                         [&](const auto &entry) { return are_alike(entry.second->type, field.type); });
         const bool renamed = alike != unknown.end();
-        const Verdict verdict = field.required ? Verdict::incompatible
-                                : renamed      ? Verdict::suspect
-                                               : Verdict::compatible;
+        const Verdict verdict = field.required                            ? Verdict::incompatible
+                                : renamed && !host_ && !reader_.is_method ? Verdict::suspect
+                                                                          : Verdict::compatible;
         add(verdict, place, [&] {
             return std::string("the writer lacks this field, and the reader ") +
                    (field.required ? "requires it" : "takes its default") +
@@ -321,6 +365,8 @@ class PayloadComparison {
 
     const Schema &writer_;
     const Schema &reader_;
+    const Hosting *const host_;
+    Path around_;  // the present type
     std::set<std::pair<size_t, size_t>> seen_;
     std::deque<RecordPair> waiting_;
     std::vector<Difference> differences_;
@@ -335,8 +381,9 @@ std::string_view name_of(Verdict verdict) {
     return kNames[static_cast<size_t>(verdict)];
 }
 
-std::vector<Difference> compare_payloads(const Schema &writer, const Schema &reader) {
-    return writer.canonical == reader.canonical ? std::vector<Difference>() : PayloadComparison(writer, reader).run();
+std::vector<Difference> compare_payloads(const Schema &writer, const Schema &reader, const Hosting *host) {
+    return writer.canonical == reader.canonical ? std::vector<Difference>()
+                                                : PayloadComparison(writer, reader, host).run();
 }
 
 }  // namespace motet::contract

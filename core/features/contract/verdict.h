@@ -30,6 +30,9 @@ inline bool is_worse(const Difference &a, const Difference &b) { return a.verdic
 
 // Returns the differences of the payloads, the worst first; none if they are the same. Returns only the first few of
 // each verdict. The work is limited for any two schemas.
-std::vector<Difference> compare_payloads(const Schema &writer, const Schema &reader);
+//
+// host: unless nullptr, the schemas are those of a class, and the reader has these options. Then all that it would not
+// understand is incompatible, by the rules with which it judges each payload when it runs.
+std::vector<Difference> compare_payloads(const Schema &writer, const Schema &reader, const Hosting *host = nullptr);
 
 }  // namespace motet::contract

@@ -202,7 +202,7 @@ Status RouterSettings::set(std::string_view key, std::string_view value) {
                                      [&](const RouterProperty &candidate) { return candidate.key == key; });
         if (property == std::end(kProperties)) {
             const std::string keys = joined(kProperties, ", ", [](const RouterProperty &known) { return known.key; });
-            return {Code::UNKNOWN_KEY,
+            return {Code::UNKNOWN_SETTING,
                     "props have no key \"" + std::string(key) + "\"; of a router there are router, " + keys};
         }
         if (!put(*property, changed, value)) {

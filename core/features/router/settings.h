@@ -44,7 +44,7 @@ struct RouterSettings {
     // "round-robin-pool"
     std::string name() const;
 
-    // Sets a property. Errors: UNKNOWN_KEY; BAD_VALUE, with the accepted values.
+    // Sets a property. Errors: UNKNOWN_SETTING; BAD_VALUE, with the accepted values.
     Status set(std::string_view key, std::string_view value);
 
     // Checks the combination of properties. A group needs paths, each property must be for this kind of router, and

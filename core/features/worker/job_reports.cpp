@@ -78,7 +78,13 @@ class JobReports::Observer final : public HandlerObserver {
         reports_->observers_.erase(this);
     }
 
+    // A handler that sends the items of a stream itself, as that of a task does, is only as old as its last item.
     Nanos handler_age(Nanos now) const {
+        if (const Ref ask = stream()) {
+            const Call::Progress progress = ask->call()->progress();
+            return items_.tick(now, progress.is_writable || !is_open_here(ask.get()),
+                               progress.items + static_cast<uint64_t>(busy_since_.load()));
+        }
         const Nanos since = busy_since_.load();
         return since > 0 ? now - since : 0;
     }
@@ -86,7 +92,7 @@ class JobReports::Observer final : public HandlerObserver {
     bool runs_signal() const { return busy_since_.load() == kInSignal; }
 
     // An actor that pauses before a restart is idle.
-    bool awaits_turn() const { return !MailboxLoad(actor_).is_idle(); }
+    bool awaits_turn() const { return !stream() && !MailboxLoad(actor_).is_idle(); }
 
     // The time of a start has its own limit. A batch runs as long as its first message.
     void begins(const Envelope &envelope) override {
@@ -94,6 +100,7 @@ class JobReports::Observer final : public HandlerObserver {
         if (is_lifecycle || !first_ || first_ == &envelope) {
             first_ = &envelope;
             busy_since_.store(is_lifecycle ? kInSignal : reports_->clock_.mono());
+            set_stream(is_stream(envelope.sender()) ? hold(envelope.sender()) : nullptr);
         }
         if (envelope.type() == types::pre_restart) {  // also after a failure that was not that of a handler
             report_restart(JobReport::Kind::restarts);
@@ -108,6 +115,7 @@ class JobReports::Observer final : public HandlerObserver {
         if (first_ == &envelope) {
             first_ = nullptr;
             busy_since_.store(0);
+            set_stream(nullptr);
         }
         const bool is_start = envelope.type() == types::pre_start || envelope.type() == types::post_restart;
         if (code != Code::OK && !is_declined(code)) {  // before the end of the job, after which the next one is given
@@ -127,6 +135,15 @@ class JobReports::Observer final : public HandlerObserver {
   private:
     static constexpr Nanos kInSignal = -1;
 
+    Ref stream() const {
+        const std::lock_guard lock(mutex_);
+        return stream_;
+    }
+    void set_stream(Ref ask) {
+        const std::lock_guard lock(mutex_);
+        std::swap(stream_, ask);
+    }
+
     // If the actor of the process is a pool, its other routees still work.
     void report_restart(JobReport::Kind kind) const {
         if (!actor_.parent()->routing()) {
@@ -138,6 +155,9 @@ class JobReports::Observer final : public HandlerObserver {
     const Cell &actor_;                 // owns this object
     const Envelope *first_ = nullptr;   // of the messages that have begun; only compared
     std::atomic<Nanos> busy_since_{0};  // 0: idle
+    mutable std::mutex mutex_;
+    Ref stream_ MOTET_GUARDED_BY(mutex_);  // the sender of first_, if that is a stream
+    mutable Stall items_;                  // only for the thread of the heartbeats
 };
 
 class JobReports::Intake final : public Routing {

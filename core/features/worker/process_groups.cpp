@@ -10,6 +10,7 @@
 #include <fstream>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/fork.h"
@@ -93,7 +94,9 @@ void ProcessGroups::look_for_groups(pid_t child, const std::string &mark) {
             descendants.push_back(next.mapped());
         }
     }
-    strangers_ = std::move(others);
+    // The environment of a process reads as empty while it starts another program, so one look can miss a daemon.
+    strangers_ = std::exchange(passed_, others);
+    std::erase_if(strangers_, [&others](pid_t process) { return !others.contains(process); });
 }
 
 }  // namespace motet

@@ -34,6 +34,7 @@ class ProcessGroups {
 
     std::map<pid_t, std::array<Descriptor, 2>> lifelines_;  // both ends of a pipe; see kill_at_hangup()
     std::set<pid_t> strangers_;                             // processes that are not descendants, and need no look
+    std::set<pid_t> passed_;                                // those that the last look has not taken for descendants
 };
 
 }  // namespace motet

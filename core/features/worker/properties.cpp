@@ -19,7 +19,7 @@ constexpr size_t kMaxWorkerArguments = Channel::kMaxPacket / 2;
 // Returns why these props cannot run in a worker process of this system.
 Status check_worker(System &system, const Props &props) {
     if (props.supervision.elsewhere) {
-        return {Code::REFUSED, "an actor that another node creates may not run a command"};
+        return {Code::PEER_REFUSED, "an actor that another node creates may not run a command"};
     }
     if (system.driver()) {
         return {Code::INVALID_STATE, "a simulated node cannot start a process; register the type in the test instead"};
@@ -100,7 +100,7 @@ Status set_command(Props &props, const PropertyValue &value) {
 
 Status set_variable(Props &props, const PropertyValue &value) {
     if (value.name().find('=') != std::string_view::npos) {
-        return {Code::UNKNOWN_KEY, std::string(value.key()) + ": the name of a variable cannot contain '='"};
+        return {Code::UNKNOWN_SETTING, std::string(value.key()) + ": the name of a variable cannot contain '='"};
     }
     worker_of(props).command.environment[std::string(value.name())] = value.given();
     return {};

@@ -44,11 +44,17 @@ std::vector<std::string> configuration_for_worker(const Config &parent) {
                                                  {"control.operators-file", ""},
                                                  {"http.enabled", "off"},
                                                  {"shutdown.on-sigterm", "off"}};
+    if (std::error_code ignored; parent.text("trace.export") == "file") {  // the worker can have another directory
+        values.emplace("trace.file", std::filesystem::absolute(parent.text("trace.file"), ignored));
+    }
     if (is_behind_nat(parent)) {  // no port is mapped to the worker, so only its parent can reach it
         values.insert({{"remote.host", "127.0.0.1"}, {"remote.bind-host", ""}});
     }
     for (const Setting &setting : kSettings) {
         if (setting.key.starts_with("remote.")) {
+            values.emplace(setting.key, parent.get(setting.key).value());
+        } else if ((setting.key.starts_with("trace.") || setting.key.starts_with("otlp.")) &&
+                   parent.is_set(setting.key)) {
             values.emplace(setting.key, parent.get(setting.key).value());
         } else if (setting.key.starts_with("cluster.") && setting.key.find('<') == std::string_view::npos) {
             values.emplace(setting.key, setting.standard);

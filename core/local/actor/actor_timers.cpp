@@ -1,6 +1,8 @@
 #include "core/local/actor/actor_timers.h"
 
+#include <algorithm>
 #include <cstring>
+#include <map>
 
 #include "core/local/actor/cell.h"
 #include "core/local/message/signals.h"
@@ -130,7 +132,7 @@ Status ActorTimers::set_receive_timeout(Nanos timeout) {
     owner_.system().timers().cancel(idle_.timer);
     idle_.timeout = timeout;
     idle_.generation = 0;
-    idle_.since = owner_.system().clock().mono();
+    idle_.since = waiting_clock(owner_.system());
     if (timeout > 0) {
         await_idle(timeout);
     }
@@ -141,11 +143,38 @@ Status ActorTimers::set_receive_timeout(Nanos timeout) {
 void ActorTimers::handled() {
     const bool own = std::exchange(ticked_, false);
     if (idle_.timeout > 0 && !own) {
-        idle_.since = owner_.system().clock().mono();
+        idle_.since = waiting_clock(owner_.system());
         if (idle_.generation == 0) {
             await_idle(idle_.timeout);
         }
     }
+}
+
+Nanos ActorTimers::time_left() const {
+    Nanos due = idle_.generation != 0 ? idle_.timer.due() : INT64_MAX;
+    for (const auto &[key, entry] : entries_) {
+        due = std::min(due, entry.timer.due());
+    }
+    return due == INT64_MAX ? due : due - owner_.system().clock().mono();
+}
+
+void ActorTimers::skip(Nanos time) {
+    Timers &timers = owner_.system().timers();
+    const auto move = [&](Timer &timer, Nanos interval, TimerWork work) {
+        const Nanos left = timer.due() - timers.clock().mono() - time;
+        if (timers.cancel(timer)) {
+            timers.schedule(timer, left < 0 && interval > 0 ? interval + left % interval : left, std::move(work));
+        }
+    };
+    std::map<uint64_t, int64_t> keys;  // timers with the same deadline must run in the order of their starts
+    for (const auto &[key, entry] : entries_) {
+        keys.emplace(entry.generation, key);
+    }
+    for (const auto &[generation, key] : keys) {
+        Entry &entry = entries_.at(key);
+        move(entry.timer, entry.interval, tick(key, generation));
+    }
+    move(idle_.timer, 0, tick(0, idle_.generation));
 }
 
 void ActorTimers::await_idle(Nanos delay) {
@@ -154,7 +183,7 @@ void ActorTimers::await_idle(Nanos delay) {
 }
 
 Envelope *ActorTimers::idle_signal() {
-    const Nanos idle = owner_.system().clock().mono() - idle_.since;
+    const Nanos idle = waiting_clock(owner_.system()) - idle_.since;
     if (idle < idle_.timeout) {
         await_idle(idle_.timeout - idle);
         return nullptr;

@@ -14,6 +14,12 @@
 
 namespace motet {
 
+// Returns a monotonic time for measuring how long a program waits. It includes the idle time that a simulation skips,
+// which only its wall clock shows.
+inline Nanos waiting_clock(const System &system) {
+    return system.driver() ? system.clock().now().wall : system.clock().mono();
+}
+
 // When a timer runs.
 struct TimerPlan {
     Nanos delay = 0;     // until the first time
@@ -53,6 +59,11 @@ class ActorTimers {
 
     // Notes that the actor has handled a message.
     void handled();
+
+    // For a simulation that skips idle time. REQUIRES: the actor is idle. time_left() returns the time until the next
+    // tick, or INT64_MAX. skip() brings all ticks this much closer, and a repeating timer omits those within that time.
+    Nanos time_left() const;
+    void skip(Nanos time);
 
   private:
     struct Entry {

@@ -5,6 +5,7 @@
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
+#include "core/local/actor/run_span.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -123,7 +124,10 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place,
                                   limit};
         keep(body);
         system_.monitor().note_lost(cause, target, body.type);
-        publish(body, why);
+        if (!is_task_attempt(*envelope)) {
+            log(body, why);
+        }
+        publish(body);
     }
     envelope->destroy();
     return cause == Code::STOPPED && system_.asks().is_closed() ? Code::CLOSED : cause;  // as for an ask
@@ -137,8 +141,7 @@ void DeadLetters::keep(const DeadLetterBody &body) {
     }
 }
 
-void DeadLetters::publish(const DeadLetterBody &body, std::string_view why) {
-    log(body, why);
+void DeadLetters::publish(const DeadLetterBody &body) {
     if (system_.events().has_subscribers(types::dead_letter)) {
         system_.events().publish(types::dead_letter, encode_dead_letter(body), nullptr, body.trace);
     }

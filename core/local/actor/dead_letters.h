@@ -59,7 +59,7 @@ class DeadLetters {
 
   private:
     void keep(const DeadLetterBody &body);
-    void publish(const DeadLetterBody &body, std::string_view why);
+    void publish(const DeadLetterBody &body);
     void log(const DeadLetterBody &body, std::string_view why);
 
     System &system_;

@@ -60,6 +60,9 @@ class EntityProvider : public Extension {
 
     // Returns whether a name means the same entities here and on another node.
     virtual bool shares_entities(const Address &node) const = 0;
+
+    // Joins the programs that use the same store, unless this node was told to join others.
+    virtual void join_by_store() = 0;
 };
 
 class EntityRef final : public ActorRef, public Pooled {

@@ -83,6 +83,12 @@ class OutputGate {
     // message is never stashed, and never a dead letter.
     virtual bool owns_message() const = 0;
 
+    // Returns whether that message comes again if the handler fails, or since it has failed. The gate then logs that.
+    virtual bool repeats_failure() const = 0;
+
+    // Returns the trace context of the running handler. Its span belongs to the gate, which knows its final outcome.
+    virtual TraceContext trace() const = 0;
+
     // Takes a message, and sends it after the handler. Without a target, it is an event. message can be nullptr.
     // Errors: NO_MEMORY, QUEUE_FULL.
     virtual Code send(const ActorRef *target, Envelope *message) MOTET_OUTWARD = 0;

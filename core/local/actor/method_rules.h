@@ -7,15 +7,29 @@
 
 namespace motet {
 
+// Whether a message runs on this node, and if not, what becomes of it.
+struct CallCheck {
+    enum class Wait : uint8_t {
+        no,
+        briefly,   // no release is known to understand it, but the news of one can still be on its way
+        for_host,  // of a release that understands it
+    };
+    Status refusal = {};
+    Wait wait = Wait::no;
+};
+
 class MethodRules {
   public:
-    // Returns whether a message of this type can run from any sender, so that check() is not needed. It takes no
-    // lock after the first time. of_class: see PropsFields::class_type.
-    virtual bool always_runs(TypeId of_class, TypeId type) const = 0;
+    // Returns whether a message can run from any sender, so that check() is not needed. It takes no lock after the
+    // first one of its type. of_class: see PropsFields::class_type.
+    virtual bool always_runs(TypeId of_class, const Envelope &message) const = 0;
 
-    // Returns why a message must not run. is_outcome: the engine has made it from the end of a post or task.
-    // Errors: UNHANDLED, INVALID_STATE (a stream was asked for one reply), UNTRUSTED.
-    virtual Status check(TypeId of_class, const Envelope &message, bool is_outcome) const = 0;
+    // is_outcome: the engine has made the message from the end of a post or task. Refusals: UNHANDLED, TYPE_MISMATCH,
+    // INVALID_STATE (a stream was asked for one reply), UNTRUSTED, REFUSAL (the method is retired).
+    virtual CallCheck check(TypeId of_class, const Envelope &message, bool is_outcome) const = 0;
+
+    // Returns TYPE_MISMATCH if a reply is the result of a method, and this node would not read what was written.
+    virtual Status check_result(const Envelope &reply) const = 0;
 
     // Returns whether a type is the result of a declared method.
     virtual bool is_result(TypeId type) const = 0;

@@ -2,6 +2,7 @@
 
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/continuations.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/builtin_messages.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
@@ -140,13 +141,15 @@ static void show_skipped(Cell &cell, const Envelope &message) {
 
 // An actor gets the result of its own method if it has told itself the call, as a timer does. No caller waits for it.
 static bool admit_call(Cell &cell, const MethodRules &rules, Envelope *message) {
-    const Status refusal = rules.check(cell.props().class_type, *message, false);
+    const auto [refusal, wait] = rules.check(cell.props().class_type, *message, false);
     if (refusal.ok() && !(message->sender() == &cell && rules.is_result(message->type()))) {
         return true;
     }
     show_skipped(cell, *message);
-    if (refusal.ok()) {
+    if (refusal.ok() || (wait != CallCheck::Wait::no && defer_call(*message, refusal, cell))) {
         message->destroy();
+    } else if (refusal.code() == Code::REFUSAL) {
+        cell.system().dead_letters().decline(message, refusal.code(), cell, refusal.message());
     } else {
         cell.system().dead_letters().take(message, refusal.code(), cell, 0, refusal.message());
     }
@@ -156,7 +159,7 @@ static bool admit_call(Cell &cell, const MethodRules &rules, Envelope *message) 
 // An ask whose caller has given up is skipped, so that an overloaded actor spends its time on those that still count.
 bool admit(Cell &cell, Envelope *message) {
     if (const MethodRules *rules = method_rules_of(cell);
-        rules && !rules->always_runs(cell.props().class_type, message->type()) && !admit_call(cell, *rules, message)) {
+        rules && !rules->always_runs(cell.props().class_type, *message) && !admit_call(cell, *rules, message)) {
         return false;
     }
     const Code refusal = message->question ? begin_ask(cell, message->sender(), message->type()) : Code::OK;

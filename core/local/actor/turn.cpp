@@ -11,7 +11,7 @@
 #include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/monitor/metered.h"
 #include "core/local/actor/next_message.h"
-#include "core/local/actor/process_span.h"
+#include "core/local/actor/run_span.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -50,12 +50,18 @@ inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext
     return code;
 }
 
-template <typename Handler> [[gnu::noinline]] Code run_in_span(Cell &cell, const Envelope &message, Handler handler) {
-    System &system = cell.system();
-    std::unique_ptr<Span> span = process_span(system, message, cell);
-    const Code code = run_in_trace(cell, message, span->context, handler);
-    const ColdState *cold = cell.state().cold_if_any();
-    system.recorder().finish(std::move(span), system.clock().now(), code, cold ? cold->explanation : "");
+// A continuation is a part of the run that has waited, whose span run_continuation() has made the present one.
+template <typename Handler>
+[[gnu::noinline]] Code run_in_span(Cell &cell, const Envelope &message, bool is_new, Handler handler) {
+    std::shared_ptr<RunSpan> span;
+    const TraceContext trace = is_new ? begin_traced_handler(cell, message, span) : message.trace();
+    if (!span) {
+        return run_in_trace(cell, message, trace, handler);
+    }
+    const std::shared_ptr<RunSpan> outer = std::exchange(cell.continuations().span, span);  // that of a batch
+    const Code code = run_in_trace(cell, message, trace, handler);
+    span->note_outcome(code, cell.state().cold().explanation);
+    cell.continuations().span = outer;
     return code;
 }
 
@@ -65,7 +71,7 @@ template <typename Handler>
 inline Code run_handler(Cell &cell, const Envelope &message, bool is_new, const Handler &handler) {
     const Metered metered(cell, message, is_new);
     if (cell.system().recorder().records(message.trace())) [[unlikely]] {
-        return run_in_span(cell, message, handler);
+        return run_in_span(cell, message, is_new, handler);
     }
     return run_in_trace(cell, message, message.trace(), handler);
 }
@@ -135,10 +141,14 @@ void run_continuation(Cell &cell, Envelope *tick) {
     Code code = Code::OK;
     if (can_run_handler(cell)) {
         cell.state().cold().batch.asks = entry->batch;
+        cell.continuations().span = entry->span;
         code = run_handler(cell, *entry->message, false,
                            [&](Context &context) { return entry->continuation->run(context, *entry->future); });
     }
     const std::string text = cell.state().take_explanation();
+    if (const std::shared_ptr<RunSpan> span = std::move(cell.continuations().span)) {
+        span->note_outcome(code, text);
+    }
     Envelope *message = std::exchange(entry->message, nullptr);
     entry.reset();
     if (cell.inbox().awaits() && !exclusive_continuations(cell)) {
@@ -168,9 +178,9 @@ bool entity_takes_message(Cell &cell) {
     return cell.allows_handlers();
 }
 
-bool always_runs(const Cell &cell, TypeId type) {
+bool always_runs(const Cell &cell, const Envelope &message) {
     const MethodRules *rules = method_rules_of(cell);
-    return !rules || rules->always_runs(cell.props().class_type, type);
+    return !rules || rules->always_runs(cell.props().class_type, message);
 }
 
 // The usual case: a message of a user is at the front of the mailbox, and nothing comes before it.
@@ -178,7 +188,7 @@ inline Envelope *usual_message(Cell &cell) {
     Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
     const bool is_usual = front && !is_builtin(front->type()) && can_run_handler(cell) &&
                           !exclusive_continuations(cell) && (!cell.state().is_entity() || entity_takes_message(cell)) &&
-                          (cell.props().class_type == 0 || always_runs(cell, front->type())) &&
+                          (cell.props().class_type == 0 || always_runs(cell, *front)) &&
                           (!front->question || begin_ask(cell, front->sender(), front->type()) == Code::OK);
     return is_usual ? front : nullptr;
 }

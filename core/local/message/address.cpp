@@ -4,12 +4,11 @@
 #include <charconv>
 
 #include "core/base/host.h"
+#include "core/base/text.h"
 
 namespace motet {
 
 namespace {
-
-bool is_letter_or_digit(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9'); }
 
 Status bad(std::string_view text, const std::string &reason) {
     return Status(Code::BAD_ADDRESS, "\"" + std::string(text) + "\" is not an address: " + reason);

@@ -1,5 +1,5 @@
-// The payloads with which a node follows an entity. A program writes the first three fields of a Follow, and its node
-// then asks for one page after the other.
+// The payloads with which a node follows an entity. A program writes the first three fields of a Follow and its reader,
+// and its node then asks for one page after the other.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,19 @@
 namespace motet {
 
 struct FollowFields {
+    static constexpr int64_t kMaxFollowers =
+        256;  // a thread gives a page to all of them, and does nothing else meanwhile
+
     std::string what;
     int64_t after = 0;
     std::string task = {};
     uint64_t mark = 0;
     bool continues = false;  // `after` and `mark` are from a page, so the answer can wait until there is news
+    int64_t followers = 1;   // that share this ask
 
-    static constexpr std::string_view names[] = {"what", "after", "task", "mark", "continues"};
+    static constexpr std::string_view names[] = {"what", "after", "task", "mark", "continues", "followers"};
     static constexpr size_t kRequired = 1;
-    auto fields(auto use) { return use(what, after, task, mark, continues); }
+    auto fields(auto use) { return use(what, after, task, mark, continues, followers); }
 
     // Returns the call that a host must open to clients for this.
     std::string as_call_of(std::string_view entities) const {
@@ -35,8 +39,13 @@ struct FollowPage {
     int64_t after = 0;
     uint64_t mark = 0;  // stands for a state, one incarnation of a list, or one run of a task
 
-    static constexpr std::string_view names[] = {"type", "items", "after", "mark"};
-    auto fields(auto use) { return use(type, items, after, mark); }
+    // A follower need not have declared the class, so the host tells it which unknown fields are not renamed ones.
+    std::vector<std::string> retired = {};
+    std::vector<std::string> state = {};  // the keys of its fields, if the items are states
+
+    static constexpr std::string_view names[] = {"type", "items", "after", "mark", "retired", "state"};
+    static constexpr size_t kRequired = 4;
+    auto fields(auto use) { return use(type, items, after, mark, retired, state); }
 };
 
 }  // namespace motet

@@ -61,6 +61,7 @@ struct SystemMessage {
     std::string text;
     bool existence_confirmed = true;  // terminated: the actor existed when the watch began
     bool address_terminated = false;  // terminated: its whole node was lost
+    bool is_logged = false;           // failed: its restart needs no further line
     FailedAt at = FailedAt::work;     // failed
     int64_t delay = 0;                // failed: nanoseconds to wait before a restart
     Ptr<const RefCounted> props;      // failed: the props of subject

@@ -23,7 +23,7 @@ constexpr Standard kStandard[] = {
     {"service-requests-done", 0},
     {"service-stop", 0},
     {phases::before_cluster_shutdown, 0},
-    {"partitions-shutdown", 10 * kSecond},
+    {phases::tasks_done, 0},
     {phases::cluster_leave, 0, 1 * kSecond},
     {phases::cluster_exiting, 10 * kSecond, 3 * kSecond},
     {phases::calls_done, 0},
@@ -138,10 +138,11 @@ Result<std::vector<Phase>> phases_from(const Config &config) {
         phase.least = own ? own->least : 0;
         phase.takes_rest = phase.timeout == 0 && name == phases::actor_system_terminate;
         phase.can_grow = phase.timeout == 0 && name == phases::cluster_exiting;
-        phase.timeout = phase.timeout > 0            ? phase.timeout
-                        : own && own->timeout > 0    ? own->timeout
-                        : name == phases::calls_done ? config.duration("actor.grace-period")
-                                                     : config.duration("shutdown.phase-timeout");
+        const bool has_grace = name == phases::tasks_done || name == phases::calls_done;
+        phase.timeout = phase.timeout > 0         ? phase.timeout
+                        : own && own->timeout > 0 ? own->timeout
+                        : has_grace               ? config.duration("actor.grace-period")
+                                                  : config.duration("shutdown.phase-timeout");
         phases.push_back(std::move(phase));
     }
     if (!phases.back().enabled) {

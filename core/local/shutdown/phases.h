@@ -15,6 +15,7 @@ namespace motet {
 // The phases with tasks of the engine.
 namespace phases {
 constexpr std::string_view before_cluster_shutdown = "before-cluster-shutdown";
+constexpr std::string_view tasks_done = "tasks-done";
 constexpr std::string_view cluster_leave = "cluster-leave";
 constexpr std::string_view cluster_exiting = "cluster-exiting";
 constexpr std::string_view calls_done = "calls-done";

@@ -36,6 +36,9 @@ const Json &part_shape() {
         "partitions": [{"group": "", "count": 0, "here": [0], "durable": false}],
         "stores": [{"name": "", "status": "", "steps": 0, "commit_time": 0, "wait": 0, "lag": 0, "parked": 0,
                     "waiting": 0, "oldest_age": 0, "oldest": "", "followers": 0}],
+        "tasks_ms": 0,
+        "tasks": [{"kind": "", "status": "", "waiting": 0, "delayed": 0, "running": 0, "failing": 0, "parked": 0,
+                   "wait": 0, "error": ""}],
         "lost": [{"cause": "", "target": "", "type": "", "count": 0, "first_ms": 0, "last_ms": 0}],
         "events": [{"time_ms": 0, "level": "", "text": ""}]})"));  // never freed: threads can outlive main()
     return *kShape;
@@ -193,6 +196,22 @@ Json to_json(const Problem &problem) {
                                  {"stack", problem.stack}});
 }
 
+// These are the tasks of the whole store, so a view takes them from the node that has counted last.
+void add_tasks(const durable::StoreReport::Tasks &tasks, Json &part) {
+    part["tasks_ms"] = tasks.counted_at;
+    for (const store::TasksOfKind &each : tasks.kinds) {
+        part["tasks"].push_back({{"kind", each.kind},
+                                 {"status", each.status()},
+                                 {"waiting", each.waiting},
+                                 {"delayed", each.delayed},
+                                 {"running", each.running},
+                                 {"failing", each.failing},
+                                 {"parked", each.parked},
+                                 {"wait", each.wait(tasks.counted_at) / 1000},
+                                 {"error", each.error}});
+    }
+}
+
 void add_actors(const MonitorReport &report, Json &part) {
     constexpr size_t kMaxOfNode = 20;
     std::vector<Json> problems;
@@ -319,6 +338,7 @@ std::string encode_part(const NodeReport &report, size_t largest) {
              {"oldest", store.waiting.oldest.text()},
              {"followers", report.followers}});
     }
+    add_tasks(report.store.tasks, part);
     for (auto line = report.events.rbegin(); line != report.events.rend(); ++line) {
         part["events"].push_back({{"time_ms", line->time / kMillisecond},
                                   {"level", kLevels.at(static_cast<size_t>(line->level))},

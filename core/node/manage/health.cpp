@@ -1,5 +1,6 @@
 #include "core/node/manage/health.h"
 #include "core/cluster/state/available_nodes.h"
+#include "core/entity/durable/durables.h"
 
 #include <algorithm>
 
@@ -82,6 +83,11 @@ Status Health::ready() const {
     }
     if (std::string hindrance = system_.extensions().hindrance(); !hindrance.empty()) {
         return {Code::INVALID_STATE, std::move(hindrance)};
+    }
+    // It is not a hindrance of the extension, because the tasks and the other classes of this node need not wait.
+    const auto *durables = system_.extensions().find<durable::Durables>();
+    if (std::string tables = durables ? durables->awaited_tables() : ""; !tables.empty()) {
+        return {Code::INVALID_STATE, std::move(tables)};
     }
     const std::lock_guard lock(mutex_);
     return problems_.empty() ? Status() : Status(Code::INVALID_STATE, first_problem());

@@ -10,6 +10,7 @@
 #include "core/base/config/config.h"
 #include "core/base/config/value.h"
 #include "core/base/json.h"
+#include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/entity/durable/discard.h"
 #include "core/entity/step/origin.h"
@@ -17,6 +18,7 @@
 #include "core/entity/step/step_rows.h"
 #include "core/entity/step/step_tasks.h"
 #include "core/features/contract/schema.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
@@ -29,7 +31,8 @@ namespace motet {
 namespace {
 
 constexpr std::string_view kStateVerbs =
-    "list|export|show|put|erase|finish|messages|parked|retry|discard|backup|create|paths|move|purge|fork|copy|tables";
+    "list|export|show|put|erase|finish|messages|parked|retry|discard|backup|create|paths|move|purge|fork|copy|tables|"
+    "kinds|tasks|retry-tasks|cancel-tasks|pause|resume";
 
 // For each verb: the argument that it needs, and all that it accepts.
 constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
@@ -50,7 +53,13 @@ constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
     {"path", "path"},
     {"", ""},
     {"to", "to"},
-    {"path", "path|lists|maps|state"}};
+    {"path", "path|lists|maps|state"},
+    {"", ""},
+    {"", "kind|status|group|path|key|name|after-id"},
+    {"serials", "serials"},
+    {"serials", "serials"},
+    {"kind", "kind"},
+    {"kind", "kind"}};
 
 std::string hex_of_key(std::string_view bytes) {
     std::string text(2 * bytes.size(), '\0');
@@ -115,7 +124,11 @@ std::string time_member(const std::string &name, store::Millis time) {
     return time > 0 ? text_member(name, time_text(time)) : '"' + name + "\":null";
 }
 
-std::string due_text(store::Millis due) {
+std::string due_text(const store::Message &message) {
+    const store::Millis due = message.due;
+    if (due != store::kParked && message.error.starts_with(kNeedsRelease)) {
+        return "release";
+    }
     if (due <= store::kOverdue || due >= store::kAtClaim) {
         return due == store::kParked ? "parked" : due == store::kAtClaim ? "start" : "now";
     }
@@ -126,7 +139,7 @@ std::string due_text(store::Millis due) {
 std::string message_members(const store::Message &message) {
     const bool is_of_task = message.is_of_task;
     return text_member("id", store::public_id(message)) + "," + actor_members(message.actor) + "," +
-           text_member("type", message.type) + "," + text_member("due", due_text(message.due)) + "," +
+           text_member("type", message.type) + "," + text_member("due", due_text(message)) + "," +
            time_member("stored", message.stored) + "," + text_member("reminder", is_of_task ? "" : message.name) + "," +
            text_member("task", is_of_task ? message.name : "") + "," + text_member("schedule", message.schedule) +
            ",\"attempts\":" + std::to_string(message.attempts) + "," + text_member("error", message.error);
@@ -135,7 +148,7 @@ std::string message_members(const store::Message &message) {
 std::string stored_message_line(const StateCommand &command, const store::Message &message) {
     if (!command.json && !command.with_values) {
         return line_with_tabs({store::public_id(message), message.actor.path, message.actor.key, message.type,
-                               due_text(message.due), message.is_of_task ? "task " + message.name : message.name,
+                               due_text(message), message.is_of_task ? "task " + message.name : message.name,
                                std::to_string(message.attempts), message.error});
     }
     return "{" + message_members(message) +
@@ -168,9 +181,9 @@ std::string json_of_row(const StateCommand &command, const store::KeyView::Row &
 }
 
 std::string json_of_task(const store::KeyView::Task &found, store::Millis now) {
-    const auto &[task, node, is_paused] = found;
+    const auto &[task, node, is_parked] = found;
     const char *const status = !node.empty()    ? "running"
-                               : is_paused      ? "paused"
+                               : is_parked      ? "parked"
                                : task.due > now ? "delayed"
                                                 : "waiting";
     return "{" + text_member("name", task.name) + "," + text_member("id", durable::TaskTerms::of(task).id) + "," +
@@ -188,7 +201,7 @@ store::Millis last_step_of(const store::KeyView &view) {
     for (const auto &[message, size] : view.sent.found) {
         last = std::max(last, message.stored);
     }
-    for (const auto &[task, node, is_paused] : view.tasks) {
+    for (const auto &[task, node, is_parked] : view.tasks) {
         last = std::max(last, task.started);
     }
     return last;
@@ -399,20 +412,21 @@ Result<std::string> outcome_of_copy(const StateCommand &command, const store::Co
            joined(copied.left_out, ",", quoted) + "]}";
 }
 
-// Returns the tables that a class with these arguments would have. The names of fields have commas between them.
+std::vector<std::string> split_at_commas(std::string_view rest) {
+    std::vector<std::string> names;
+    while (!rest.empty()) {
+        names.emplace_back(rest.substr(0, rest.find(',')));
+        rest.remove_prefix(std::min(names.back().size() + 1, rest.size()));
+    }
+    std::erase(names, "");
+    return names;
+}
+
+// Returns the tables that a class with these arguments would have.
 Result<std::vector<store::TableRef>> tables_in(std::map<std::string_view, std::string> &arguments) {
-    const auto fields = [](std::string_view rest) {
-        std::vector<std::string> names;
-        while (!rest.empty()) {
-            names.emplace_back(rest.substr(0, rest.find(',')));
-            rest.remove_prefix(std::min(names.back().size() + 1, rest.size()));
-        }
-        std::erase(names, "");
-        return names;
-    };
     durable::Durability declared;
-    declared.row_lists = fields(arguments["lists"]);
-    declared.row_maps = fields(arguments["maps"]);
+    declared.row_lists = split_at_commas(arguments["lists"]);
+    declared.row_maps = split_at_commas(arguments["maps"]);
     declared.publishes_state = arguments["state"] == "on";
     return durable::tables_of(arguments["path"], declared);
 }
@@ -434,6 +448,99 @@ Result<std::string> count_of_messages(const StateCommand &command, int64_t count
                                            : "no message has the id " + id + "; `motet state messages` shows the ids");
     }
     return command.json ? "{\"messages\":" + std::to_string(count) + "}" : std::to_string(count) + "\n";
+}
+
+// Returns the error of a request, or gives the outcome the text for its result.
+Status describe_in(Result<std::string> &outcome, auto result, const auto &describe) {
+    if (result.ok()) {
+        outcome = describe(result.value());
+    }
+    return std::move(result.status());
+}
+
+// ---- Tasks
+
+Result<StateCommand> with_tasks(StateCommand command, std::map<std::string_view, std::string> &arguments) {
+    constexpr std::string_view kStatuses = "waiting|delayed|running|failing|parked";
+    command.tasks = {arguments["kind"], arguments["status"], arguments["group"], command.path,
+                     arguments["key"],  arguments["name"],   command.after.id};
+    if (const std::string &status = command.tasks.status; !status.empty() && !find_choice(kStatuses, status)) {
+        return Status(Code::INVALID,
+                      "the status of a task is " + describe_choices(kStatuses) + ", and not " + excerpt(status));
+    }
+    for (const std::string &text : split_at_commas(arguments["serials"])) {
+        const std::optional<int64_t> serial = parse_integer(text);
+        if (!serial) {
+            return Status(Code::INVALID, "the serial of a task is a number, and not " + excerpt(text));
+        }
+        command.serials.push_back(*serial);
+    }
+    return command;
+}
+
+std::string line_of_kind(const StateCommand &command, const store::TasksOfKind &kind, store::Millis now) {
+    const char *const status = kind.status();
+    const std::string waiting = std::to_string(kind.waiting), delayed = std::to_string(kind.delayed);
+    const std::string running = std::to_string(kind.running), failing = std::to_string(kind.failing);
+    const std::string parked = std::to_string(kind.parked), wait = std::to_string(kind.wait(now) / 1000);
+    if (!command.json) {
+        return line_with_tabs({kind.kind, status, waiting, delayed, running, failing, parked, wait, kind.error});
+    }
+    return "{" + text_member("kind", kind.kind) + "," + text_member("status", status) + ",\"waiting\":" + waiting +
+           ",\"delayed\":" + delayed + ",\"running\":" + running + ",\"failing\":" + failing + ",\"parked\":" + parked +
+           ",\"wait\":" + wait + "," + text_member("error", kind.error) + "}\n";
+}
+
+// The serial is a text, because many readers of JSON would round it.
+std::string page_of(const StateCommand &command, const std::vector<store::ListedTask> &rows) {
+    std::string page = rows.empty() ? "" : "after-id=" + std::to_string(rows.back().task.serial) + "\n";
+    for (const auto &[task, status] : rows) {
+        const std::string attempts = std::to_string(task.attempts), crashes = std::to_string(task.crashes);
+        if (!command.json) {
+            page += line_with_tabs({std::to_string(task.serial), task.path, task.key, task.name, task.type, task.group,
+                                    status, time_text(task.due), attempts, crashes, task.error});
+            continue;
+        }
+        page += "{" + text_member("serial", std::to_string(task.serial)) + "," + actor_members({task.path, task.key}) +
+                "," + text_member("name", task.name) + "," + text_member("kind", task.kind) + "," +
+                text_member("type", task.type) + "," + text_member("group", task.group) + "," +
+                text_member("status", status) + "," + text_member("node", task.node) + "," +
+                time_member("since", task.started) + "," + time_member("due", task.due) + ",\"attempts\":" + attempts +
+                ",\"crashes\":" + crashes + "," + text_member("error", task.error) + "}\n";
+    }
+    return page;
+}
+
+Status request_about_tasks(const StateCommand &command, store::Store &store, store::Millis now,
+                           Result<std::string> &outcome) {
+    using Verb = StateCommand::Verb;
+    const auto count = [](int64_t tasks) { return std::to_string(tasks); };
+    if (command.verb == Verb::kinds) {
+        return describe_in(outcome, store.queries().survey({}, now), [&](const store::Survey &survey) {
+            return joined(survey.tasks, "", [&](const auto &kind) { return line_of_kind(command, kind, now); });
+        });
+    }
+    if (command.verb == Verb::tasks) {
+        return describe_in(outcome, store.admin().list_tasks(command.tasks),
+                           [&](const auto &rows) { return page_of(command, rows); });
+    }
+    if (command.verb == Verb::retry_tasks) {
+        return describe_in(outcome, store.admin().retry_tasks(command.serials, now), count);
+    }
+    if (command.verb == Verb::cancel_tasks) {
+        store::Message failure = durable::make_failure(Code::CANCELED, "an operator has canceled the task");
+        failure.stored = now;
+        failure.nonce = static_cast<int64_t>(random_number());
+        return describe_in(outcome, store.admin().fail_tasks(command.serials, failure), count);
+    }
+    const auto confirm = [&](bool is_known) -> Result<std::string> {
+        if (!is_known) {
+            return Status(Code::NOT_FOUND, "no task has had the kind " + excerpt(command.tasks.kind) +
+                                               "; `motet tasks` shows the kinds");
+        }
+        return std::string(command.json ? "{\"ok\":true}" : "");
+    };
+    return describe_in(outcome, store.admin().pause_kind(command.tasks.kind, command.verb == Verb::pause), confirm);
 }
 
 }  // namespace
@@ -524,12 +631,13 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
         }
         command.tables = std::move(tables.value());
     }
-    return command;
+    return with_tasks(std::move(command), values);
 }
 
 bool StateCommand::needs_local_user() const {
-    return with_values || (verb != Verb::list && verb != Verb::messages && verb != Verb::parked &&
-                           verb != Verb::retry && verb != Verb::paths && verb != Verb::show);
+    constexpr Verb kHarmless[] = {Verb::list,  Verb::messages, Verb::parked,      Verb::retry, Verb::paths, Verb::show,
+                                  Verb::kinds, Verb::tasks,    Verb::retry_tasks, Verb::pause, Verb::resume};
+    return with_values || std::ranges::count(kHarmless, verb) == 0;
 }
 
 // A lock of another session is not an error of the store. The caller repeats the command, so that no thread of a node
@@ -546,11 +654,8 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
 Status StateCommand::request(store::Store &store, Result<std::string> &outcome) const {
     const store::ActorId actor{path, key.value_or("")};
     const std::string done = json ? "{\"ok\":true}" : "";
-    const auto answer = [&outcome](auto result, const auto &describe) -> Status {
-        if (result.ok()) {
-            outcome = describe(result.value());
-        }
-        return std::move(result.status());
+    const auto answer = [&outcome](auto result, const auto &describe) {
+        return describe_in(outcome, std::move(result), describe);
     };
     const auto page = [this](const auto &rows) { return page_of(*this, rows); };
     const auto count = [this](int64_t messages) { return count_of_messages(*this, messages); };
@@ -592,6 +697,13 @@ Status StateCommand::request(store::Store &store, Result<std::string> &outcome) 
         return answer(store.admin().fork(now), [this](const store::Fork &forked) {
             return forked.host.empty() ? count_of_messages(*this, forked.paused) : store_in_use(forked.host);
         });
+    case Verb::kinds:
+    case Verb::tasks:
+    case Verb::retry_tasks:
+    case Verb::cancel_tasks:
+    case Verb::pause:
+    case Verb::resume:
+        return request_about_tasks(*this, store, now, outcome);
     case Verb::backup:
     case Verb::create:
     case Verb::copy:

@@ -39,7 +39,13 @@ struct StateCommand {
         purge,
         fork,
         copy,
-        tables
+        tables,
+        kinds,
+        tasks,
+        retry_tasks,
+        cancel_tasks,
+        pause,
+        resume
     };
 
     // words: what follows "state". Errors: INVALID.
@@ -70,6 +76,8 @@ struct StateCommand {
     store::State state;      // for a put. A negative version keeps the stored one
     std::string schema;      // of that state; empty: unknown
     std::vector<store::TableRef> tables;
+    store::TaskQuery tasks;
+    std::vector<int64_t> serials;  // of tasks
 
   private:
     Status request(store::Store &store, Result<std::string> &outcome) const;

@@ -177,6 +177,12 @@ void SimulatedNetwork::mend_all() {
     resume();
 }
 
+bool SimulatedNetwork::has_faults() const {
+    const auto is_bad = [](const auto &link) { return link.second.loss > 0 || link.second.most_lateness > 0; };
+    return !disturbances_.empty() || std::ranges::any_of(links_, is_bad) ||
+           latest_arrival_ > scheduler_.now().mono + settings_.most_delay;
+}
+
 bool SimulatedNetwork::connected(Node from, Node to) const {
     const auto link = links_.find({from, to});
     return (link == links_.end() || link->second.loss < 1) &&

@@ -68,6 +68,9 @@ class SimulatedNetwork {
     void mend_all();
     bool connected(Node from, Node to) const;
 
+    // Returns whether a link has a problem, or a packet is still late because of one.
+    bool has_faults() const;
+
     // Returns when the last packet arrives, if no connection breaks from now on.
     Nanos latest_arrival() const { return latest_arrival_; }
 

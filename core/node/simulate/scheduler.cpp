@@ -13,6 +13,7 @@ void Scheduler::at(Nanos time, std::function<void()> what) {
 void Scheduler::close() {
     closed_ = true;
     events_ = {};
+    jump_ = nullptr;
 }
 
 bool Scheduler::step() {
@@ -34,6 +35,10 @@ bool Scheduler::step_now() { return !events_.empty() && events_.top().time <= no
 
 Nanos Scheduler::skip(Nanos most) {
     const Nanos passed = events_.empty() ? most : std::clamp<Nanos>(events_.top().time - now_, 0, most);
+    if (const Nanos jump = jump_ && !stepping() ? jump_(passed, most) : 0; jump > 0) {
+        jumped_ += jump;
+        return jump;
+    }
     now_ += passed;
     return passed;
 }
@@ -46,11 +51,11 @@ bool Scheduler::run_until(Nanos time, const std::function<bool()> &condition) {
     Nanos present = now_;
     uint64_t at_once = 0;
     while (!condition()) {
-        if (events_.empty() || events_.top().time > time) {
-            now_ = std::max(now_, time);
+        while (elapsed() < time && skip(time - elapsed()) > 0) {
+        }
+        if (elapsed() > time || !step_now()) {
             return condition();
         }
-        step();
         at_once = now_ == present ? at_once + 1 : 0;
         present = now_;
         if (at_once >= kMaxAtOnce) {

@@ -16,7 +16,18 @@ class Scheduler final : public Clock {
   public:
     static constexpr uint64_t kMaxAtOnce = 10'000'000;
 
-    Now now() const override { return {now_, kEpoch + now_}; }
+    Now now() const override { return {now_, start_ + elapsed()}; }
+
+    // Returns the time since the start. Unlike the monotonic clock, it includes the jumps.
+    Nanos elapsed() const { return now_ + jumped_; }
+
+    // Sets the wall clock at the start.
+    void set_start(Nanos wall) { start_ = wall; }
+
+    // Sets a function that is asked whenever time is about to pass. It returns how far the wall clock jumps instead,
+    // while the monotonic clock and the events stand still; mostly 0. pause: until the next event. most: see skip().
+    using Jump = std::function<Nanos(Nanos pause, Nanos most)>;
+    void set_jump(Jump jump) { jump_ = std::move(jump); }
 
     // Calls a function at a time, or now if that time has passed.
     void at(Nanos time, std::function<void()> what);
@@ -37,9 +48,9 @@ class Scheduler final : public Clock {
     // Drops all future events, and accepts no further ones.
     void close();
 
-    // Runs all events up to a time, which becomes the present; see kMaxAtOnce.
+    // Runs all events up to a value of elapsed(), which becomes the present; see kMaxAtOnce.
     void run_until(Nanos time);
-    void run_for(Nanos duration) { run_until(now_ + duration); }
+    void run_for(Nanos duration) { run_until(elapsed() + duration); }
 
     // Runs events until a condition holds, the time is reached, or kMaxAtOnce events have run without passing time.
     // Returns whether the condition holds.
@@ -48,8 +59,6 @@ class Scheduler final : public Clock {
     uint64_t steps() const { return steps_; }
 
   private:
-    static constexpr Nanos kEpoch = 1'700'000'000 * kSecond;
-
     struct Event {
         Nanos time;
         uint64_t sequence;
@@ -61,7 +70,10 @@ class Scheduler final : public Clock {
         }
     };
 
+    Nanos start_ = 1'700'000'000 * kSecond;
     Nanos now_ = 0;
+    Nanos jumped_ = 0;
+    Jump jump_;
     uint64_t sequence_ = 0;
     uint64_t steps_ = 0;
     int depth_ = 0;  // of nested steps

@@ -54,7 +54,7 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
         : world_(std::move(world)), clock_(world_->scheduler, clock_offset) {}
 
     bool run_until(Nanos timeout, const std::function<bool()> &condition) override {
-        return killed_ ? condition() : world_->scheduler.run_until(world_->scheduler.now().mono + timeout, condition);
+        return killed_ ? condition() : world_->scheduler.run_until(world_->scheduler.elapsed() + timeout, condition);
     }
     bool inside() const override { return !killed_ && world_->scheduler.stepping(); }
     void later(std::function<void()> what) override { world_->scheduler.after(0, std::move(what)); }
@@ -142,6 +142,16 @@ Address Simulation::address(uint8_t number, const std::string &system) {
 bool Simulation::is_running(int number) const {
     const auto found = instances_.find(static_cast<uint8_t>(number));
     return found != instances_.end() && !found->second->node()->closed();
+}
+
+std::vector<Ptr<Node>> Simulation::nodes() const {
+    std::vector<Ptr<Node>> running;
+    for (const auto &[number, instance] : instances_) {
+        if (is_running(number)) {
+            running.push_back(instance->node());
+        }
+    }
+    return running;
 }
 
 int Simulation::free_number() const {

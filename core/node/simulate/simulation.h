@@ -42,6 +42,9 @@ class Simulation {
         clock_offsets_[number] = offset;
     }
 
+    // Returns the nodes that run, in the order of their numbers.
+    std::vector<Ptr<Node>> nodes() const;
+
     // Returns the lowest number that no running node has; above 255: none is free.
     int free_number() const;
 

@@ -34,6 +34,9 @@ class SimulatedTable {
     // Begins a new era, without the changes of the last time. REQUIRES: lost is at most kLongestLoss.
     void fail_over(Nanos lost);
 
+    int failovers() const { return failovers_; }
+    bool has_faults() const { return faults_ > 0 || is_away_ || !blocked_.empty(); }
+
     const TableContent &content(const std::string &cluster) { return clusters_[cluster]; }
 
   private:

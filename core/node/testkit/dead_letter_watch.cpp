@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/local/actor/actor_timers.h"
+
 namespace motet {
 
 namespace {
@@ -57,25 +59,25 @@ size_t DeadLetterWatch::count(const Filter &filter) const {
 }
 
 Status DeadLetterWatch::expect(const Filter &filter, size_t count, Nanos within) {
-    const Nanos begin = system_->clock().now().mono;
+    const Nanos begin = waiting_clock(*system_);
     std::unique_lock lock(mutex_);
     system_->await(lock, changed_, within, [&]() MOTET_REQUIRES(mutex_) { return count_fitting(filter) >= count; });
     if (count_fitting(filter) != count) {
         return unexpected(describe(filter, count) + " within " + std::to_string(within / kMillisecond) + " ms",
-                          system_->clock().now().mono - begin);
+                          waiting_clock(*system_) - begin);
     }
     taken_ += std::erase_if(untaken_, [&](const DeadLetterBody &body) { return fits(filter, body); });
     return {};
 }
 
 Status DeadLetterWatch::expect_none(Nanos during) {
-    const Nanos begin = system_->clock().now().mono;
+    const Nanos begin = waiting_clock(*system_);
     std::unique_lock lock(mutex_);
     if (!system_->await(lock, changed_, during, [this]() MOTET_REQUIRES(mutex_) { return !untaken_.empty(); })) {
         return {};
     }
     return unexpected("no dead letter for " + std::to_string(during / kMillisecond) + " ms",
-                      system_->clock().now().mono - begin);
+                      waiting_clock(*system_) - begin);
 }
 
 Status DeadLetterWatch::unexpected(const std::string &expected, Nanos waited) const {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
 
@@ -100,15 +101,14 @@ void Probe::set_pilot(Pilot pilot) {
 // Takes the next count messages if all of them match.
 Status Probe::take(size_t count, Nanos within, const std::string &expected, const Fits &fits) {
     taken_.clear();
-    const Clock &clock = system().clock();
-    const Nanos begin = clock.now().mono;
+    const Nanos begin = waiting_clock(system());
     std::unique_lock lock(inbox_->mutex);
     const std::deque<Kept> &untaken = inbox_->untaken;
     for (size_t i = 0; i < count; ++i) {
-        const Nanos left = std::max<Nanos>(begin + within - clock.now().mono, 0);
+        const Nanos left = std::max<Nanos>(within - (waiting_clock(system()) - begin), 0);
         const bool came = system().await(lock, inbox_->changed, left,
                                          [&]() MOTET_REQUIRES(inbox_->mutex) { return untaken.size() > i; });
-        const Nanos waited = clock.now().mono - begin;
+        const Nanos waited = waiting_clock(system()) - begin;
         if (!came) {
             return unexpected("expected " + expected + " within " + in_milliseconds(within) + ", but after " +
                               in_milliseconds(waited) + " only " + std::to_string(i) + " of " + std::to_string(count) +
@@ -191,15 +191,14 @@ Status Probe::expect_terminated(const ActorRef &actor, Nanos within) {
 
 Status Probe::expect_none(Nanos during) {
     taken_.clear();
-    const Clock &clock = system().clock();
-    const Nanos begin = clock.now().mono;
+    const Nanos begin = waiting_clock(system());
     std::unique_lock lock(inbox_->mutex);
     if (!system().await(lock, inbox_->changed, during,
                         [this]() MOTET_REQUIRES(inbox_->mutex) { return !inbox_->untaken.empty(); })) {
         return {};
     }
     return unexpected("expected no message for " + in_milliseconds(during) + ", but after " +
-                      in_milliseconds(clock.now().mono - begin) + " there was " +
+                      in_milliseconds(waiting_clock(system()) - begin) + " there was " +
                       describe(system().types(), *inbox_->untaken.front()->envelope()));
 }
 

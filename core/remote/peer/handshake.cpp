@@ -73,7 +73,7 @@ std::optional<Code> Handshake::refusal(wire::RejectCode code, bool active) {
     case RejectCode::unknown:
         break;
     }
-    return active ? std::nullopt : std::optional(Code::REFUSED);
+    return active ? std::nullopt : std::optional(Code::PEER_REFUSED);
 }
 
 }  // namespace motet

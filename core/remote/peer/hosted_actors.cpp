@@ -64,8 +64,8 @@ Status HostedActors::may_create(const Peer &peer, const std::string &type) const
     }
     if (matches_any(config.list("remote.creation.deny"), type) ||
         !matches_any(config.list("remote.creation.allow"), type)) {
-        return {Code::REFUSED, "remote.creation.allow and remote.creation.deny of " + node_.text +
-                                   " do not let other nodes create actors of type \"" + type + "\""};
+        return {Code::PEER_REFUSED, "remote.creation.allow and remote.creation.deny of " + node_.text +
+                                        " do not let other nodes create actors of type \"" + type + "\""};
     }
     if (!node_.system.spawner().types().find(type)) {
         const std::string names = joined(node_.system.spawner().types().names());

@@ -186,7 +186,7 @@ void RemotingSink::link_refused(ConnectionId connection, const std::string &reas
     node_.log.warn("refusals of this node", reason);
     const Peer *const peer = node_.peers.connection(connection).peer;
     if (peer != nullptr && has_refused_.load()) {
-        refused_(peer->address, Code::REFUSED, reason);
+        refused_(peer->address, Code::PEER_REFUSED, reason);
     }
 }
 

@@ -62,7 +62,7 @@ Result<ZmqLinks::Link *> ZmqLinks::attach(ConnectionId user, const Destination &
     const auto [found, is_new] = links_.try_emplace(destination.endpoint, Link{destination});
     Link &link = found->second;
     if (link.destination.key != destination.key) {
-        return Status(Code::REFUSED, "another node is known at " + destination.endpoint + ", with another key");
+        return Status(Code::PEER_REFUSED, "another node is known at " + destination.endpoint + ", with another key");
     }
     if (Status connected = is_new ? connect(link) : Status(); !connected.ok()) {
         links_.erase(found);

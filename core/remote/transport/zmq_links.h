@@ -56,7 +56,7 @@ class ZmqLinks {
              IoLoop &loop, ProcessWatch &processes);
 
     // Returns the link to a destination, and connects it if it is new. It is valid until its last user is detached.
-    // Errors: REFUSED (the link has another key), TRANSPORT.
+    // Errors: PEER_REFUSED (the link has another key), TRANSPORT.
     Result<Link *> attach(ConnectionId user, const Destination &destination);
     void detach(ConnectionId user, Link &link);
 

@@ -8,6 +8,7 @@
 #include "core/store/keys.h"
 #include "core/store/row_rules.h"
 #include "core/store/rules.h"
+#include "core/store/sqlite/sql.h"
 #include "core/store/sqlite/sqlite_file.h"
 #include "core/store/sqlite/sqlite_store.h"
 
@@ -18,6 +19,46 @@ MemoryDatabase::MemoryDatabase(uint64_t seed)
       sql_(make_sqlite_store(file_)) {}
 
 MemoryDatabase::~MemoryDatabase() = default;
+
+// An existing store would make a test depend on its earlier runs, and it could be that of a real system.
+Status MemoryDatabase::use_file(const std::string &path) {
+    Result<std::string> absolute = sqlite_path("the file of a test kit", path);
+    if (!absolute.ok()) {
+        return std::move(absolute.status());
+    }
+    auto file = std::make_shared<SqliteFile>(absolute.value(), SqliteFile::kSimulated);
+    file->open(true);
+    if (file->number(sqlite_sql::application_id) != 0) {
+        return {Code::ALREADY_EXISTS, absolute.value() + " already has a store; give each test kit a new file"};
+    }
+    std::unique_ptr<Store> store = make_sqlite_store(file);
+    if (Result<std::string> opened = store->open("simulation"); !opened.ok()) {
+        return std::move(opened.status());
+    }
+    const std::lock_guard lock(mutex_);
+    file_ = std::move(file);
+    sql_ = std::move(store);
+    is_open_ = true;
+    return {};
+}
+
+Millis MemoryDatabase::earliest_due() {
+    const std::lock_guard lock(mutex_);
+    return is_open_ ? file_->number(sqlite_sql::earliest_due) : kParked;
+}
+
+bool MemoryDatabase::extend_leases(Millis time) {
+    const std::lock_guard lock(mutex_);
+    if (!is_open_) {
+        return true;
+    }
+    file_->begin_write();
+    file_->run(sqlite_sql::extend_heartbeats, time);
+    file_->run(sqlite_sql::extend_task_leases, time);
+    const bool is_done = file_->finish().ok();
+    file_->open(false);  // forgets the error
+    return is_done;
+}
 
 void MemoryDatabase::set_faults(double share) {
     const std::lock_guard lock(mutex_);
@@ -131,12 +172,12 @@ Store &MemoryDatabase::sql() {
     return *sql_;
 }
 
-Result<std::vector<std::shared_ptr<const State>>> MemoryDatabase::load(Load load) {
+Result<std::vector<std::shared_ptr<const State>>> MemoryDatabase::load(Load load, std::vector<LoadedExtra> *extras) {
     if (!checks_claims_) {
         load.claims.clear();
         load.last = {};
     }
-    auto states = (standby_ ? *standby_ : sql()).queries().load(load);
+    auto states = (standby_ ? *standby_ : sql()).queries().load(load, extras);
     int64_t bytes = 0;
     for (size_t at = 0; states.ok() && at < states.value().size(); ++at) {
         bytes += states.value()[at] ? std::ssize(states.value()[at]->data) : 0;
@@ -377,10 +418,11 @@ class MemoryQueries final : public StoreQueries {
   public:
     explicit MemoryQueries(MemoryLink &link) : link_(link) {}
 
-    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load,
+                                                           std::vector<LoadedExtra> *extras) override {
         return link_.request([&](Store &) {
             link_.slow_down();
-            return link_.database().load(load);
+            return link_.database().load(load, extras);
         });
     }
 
@@ -415,12 +457,20 @@ class MemoryQueries final : public StoreQueries {
         return link_.request([&](Store &sql) { return sql.queries().exchange_tasks(exchange); }, unanswered);
     }
 
+    Result<std::vector<RecordedSchema>> exchange_schemas(const SchemaExchange &request) override {
+        return link_.request([&](Store &sql) { return sql.queries().exchange_schemas(request); });
+    }
+
     Status heartbeat(const Heartbeat &heartbeat) override {
         return link_.request([&](Store &sql) { return sql.queries().heartbeat(heartbeat); });
     }
 
     Result<bool> has_node(const std::string &node, Millis now) override {
         return link_.request([&](Store &sql) { return sql.queries().has_node(node, now); });
+    }
+
+    Result<bool> has_host(const std::string &path, Millis now) override {
+        return link_.request([&](Store &sql) { return sql.queries().has_host(path, now); });
     }
 
     Status create_tables(std::span<const TableRef> tables) override {
@@ -430,6 +480,14 @@ class MemoryQueries final : public StoreQueries {
             });
         };
         return link_.request([&](Store &sql) { return sql.queries().create_tables(tables); }, unanswered);
+    }
+
+    Result<TableIndexes> list_indexes(const Table &table) override {
+        return link_.request([&](Store &sql) { return sql.queries().list_indexes(table); });
+    }
+
+    Status build_index(const Table &table, const Index &index) override {
+        return link_.request([&](Store &sql) { return sql.queries().build_index(table, index); });
     }
 
     Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
@@ -495,6 +553,22 @@ class MemoryAdmin final : public StoreAdmin {
 
     Result<int64_t> discard(const Selection &selection) override {
         return link_.request([&](Store &sql) { return sql.admin().discard(selection); });
+    }
+
+    Result<std::vector<ListedTask>> list_tasks(const TaskQuery &query) override {
+        return link_.request([&](Store &sql) { return sql.admin().list_tasks(query); });
+    }
+
+    Result<int64_t> retry_tasks(std::span<const int64_t> serials, Millis now) override {
+        return link_.request([&](Store &sql) { return sql.admin().retry_tasks(serials, now); });
+    }
+
+    Result<int64_t> fail_tasks(std::span<const int64_t> serials, const Message &failure) override {
+        return link_.request([&](Store &sql) { return sql.admin().fail_tasks(serials, failure); });
+    }
+
+    Result<bool> pause_kind(const std::string &kind, bool is_paused) override {
+        return link_.request([&](Store &sql) { return sql.admin().pause_kind(kind, is_paused); });
     }
 
     Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {

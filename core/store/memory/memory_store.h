@@ -1,5 +1,5 @@
 // MemoryDatabase is the store of a simulation. It outlives its nodes, and has faults that follow from a seed. Below the
-// faults it is the SQLite store, in memory, so that simulations run the real statements.
+// faults it is the SQLite store, in memory or in a file, so that simulations run the real statements.
 // Knows: how requests fail. Must never know: the time, nodes, the tables.
 #pragma once
 
@@ -26,6 +26,17 @@ class MemoryDatabase {
 
     explicit MemoryDatabase(uint64_t seed);
     ~MemoryDatabase();
+
+    // Keeps the rows in a file, which other drivers can read. REQUIRES: no request so far. Errors: ALREADY_EXISTS (the
+    // file has a store), BAD_VALUE, and those of Store::open().
+    Status use_file(const std::string &path);
+
+    // Returns the earliest time at which a message or task is due; kAtClaim or more if there is none.
+    Millis earliest_due();
+
+    // Keeps the heartbeats and leases of the nodes from expiring in a time that the simulation skips. Returns false
+    // if another driver has locked the file.
+    bool extend_leases(Millis time);
 
     // Sets the share of requests that have a fault, from 0 to 1. Such a request takes up to 500 ms, or fails. A claim
     // or commit that fails has no effect, has it at once, or has it after up to three later requests.
@@ -77,7 +88,7 @@ class MemoryDatabase {
     // These need the lock.
     Store &sql();
     void reopen();
-    Result<std::vector<std::shared_ptr<const State>>> load(Load load);
+    Result<std::vector<std::shared_ptr<const State>>> load(Load load, std::vector<LoadedExtra> *extras);
     Result<std::vector<Recalled>> recall(Recall recall);
     Result<std::vector<FoundRows>> scan(Scan scan);
     Result<std::vector<Due>> read(const Read &read);
@@ -89,8 +100,8 @@ class MemoryDatabase {
     Random random_;
     const std::string id_;
     std::string system_;
-    const std::shared_ptr<SqliteFile> file_;
-    const std::unique_ptr<Store> sql_;
+    std::shared_ptr<SqliteFile> file_;
+    std::unique_ptr<Store> sql_;
     std::unique_ptr<Store> standby_;
     int64_t largest_load_ = INT64_MAX;
     bool is_open_ = false;

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "core/base/random.h"
+#include "core/base/text.h"
 #include "core/store/columns.h"
 #include "core/store/keys.h"
 #include "core/store/postgres/postgres_parts.h"
@@ -112,6 +113,28 @@ class PostgresAdmin final : public StoreAdmin {
 
     Status commit_outcomes(const Batch &batch) override { return std::move(commits_.commit(batch).status()); }
 
+    Result<std::vector<ListedTask>> list_tasks(const TaskQuery &query) override {
+        return connection_.all(
+            postgres_sql::list_tasks,
+            {query.kind, query.status, query.group, query.path, query.key, query.name, query.after, query.most},
+            [](const PgRow &row) { return listed_task_in(row); });
+    }
+
+    Result<int64_t> retry_tasks(std::span<const int64_t> serials, Millis now) override {
+        return connection_.one(postgres_sql::retry_tasks, {array_text(serials), now}, changed);
+    }
+
+    Result<int64_t> fail_tasks(std::span<const int64_t> serials, const Message &failure) override {
+        return connection_.one(postgres_sql::fail_tasks,
+                               {array_text(serials), failure.type, failure.data, failure.stored, failure.nonce},
+                               changed);
+    }
+
+    Result<bool> pause_kind(const std::string &kind, bool is_paused) override {
+        return connection_.one(postgres_sql::pause_kind, {kind, is_paused},
+                               [](const PgRow &row) { return row.flag("is_known"); });
+    }
+
     Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
         return connection_.all(postgres_sql::list_paths, {query.after, query.only_unhosted, query.most},
                                [](const PgRow &row) {
@@ -138,6 +161,10 @@ class PostgresAdmin final : public StoreAdmin {
     }
 
   private:
+    static std::string array_text(std::span<const int64_t> numbers) {
+        return "{" + joined(numbers, ",", [](int64_t number) { return std::to_string(number); }) + "}";
+    }
+
     static int64_t changed(const PgRow &row) { return row.number("changed"); }
 
     PostgresConnection &connection_;

@@ -134,7 +134,8 @@ struct PgBatch {
             if (!later.contains({task.path, task.key, ""}) && later.emplace(task.path, task.key, task.name).second) {
                 task_changes.add_row(PgText{task.path}, task.key, unless_empty(task.name), pg_hash_of(task.key),
                                      task.count, PgText{null_if_empty(task.kind)}, task.serial, task.started, task.due,
-                                     task.type, task.trace, task.terms, task.data);
+                                     task.deadline, unless_empty(task.group), line_of(task), task.type, task.trace,
+                                     task.terms, unless_empty(task.on_failure), task.late, task.data);
             }
         }
     }
@@ -143,9 +144,9 @@ struct PgBatch {
         for (const MessageId &row : batch.handled) {
             handled.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id);
         }
-        for (const auto &[row, then, number, error, starts, is_alone, is_final] : batch.attempts) {
+        for (const auto &[row, then, number, error, starts, is_alone, is_final, due] : batch.attempts) {
             attempts.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id, PgText{name_of(then)},
-                             number, unless_empty(error), starts, is_alone, is_final);
+                             number, unless_empty(error), starts, is_alone, is_final, due);
         }
         for (const auto &[actor, partition, due] : batch.backlogs) {
             backlogs.add_row(backlog_of(actor.key), PgText{actor.path}, partition, due, actor.key);
@@ -287,7 +288,7 @@ class PostgresCommits final : public StoreCommits {
                                                                part(all.gathers),     purge_limit,
                                                                purge_.position()},
                                         on_row);
-        if (status.ok() || status.code() == Code::REFUSED) {
+        if (status.ok() || status.code() == Code::PEER_REFUSED) {
             return status.ok();
         }
         return status;

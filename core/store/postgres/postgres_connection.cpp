@@ -95,6 +95,12 @@ Status pg_error(std::string_view lines) {
     return {Code::IO, printable(text)};
 }
 
+// Returns whether an error is about the connection, the server or a conflict, and says nothing about its statement.
+bool pg_is_transient(std::string_view state) {
+    return state.empty() || state.starts_with("08") || state.starts_with("57P") || state.starts_with("40") ||
+           state == "25006";
+}
+
 Status pg_visit_rows(const PGresult *result, const PostgresConnection::OnRow &on_row) {
     const Libpq &pq = libpq();
     const int columns = pq.nfields(result);
@@ -436,12 +442,15 @@ Status PostgresConnection::receive(const OnRow &on_row) {
                 return visited;
             }
         } else if (const std::string_view state = pg_error_field(result.get(), PG_DIAG_SQLSTATE); state == "MT001") {
-            rejection = Status(Code::REFUSED);
+            rejection = Status(Code::PEER_REFUSED);
         } else if (state == "MT002" || state == "MT003" || state == "MT004" || state == "MT006") {
             rejection = {state == "MT002"   ? Code::REFUSAL
                          : state == "MT003" ? Code::INVALID
                          : state == "MT004" ? Code::NOT_BEGUN
                                             : Code::FAILED,
+                         pg_error(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY)).message()};
+        } else if (request_.is_unlimited && !pg_is_transient(state)) {
+            rejection = {state.starts_with("23") ? Code::REFUSAL : Code::FAILED,
                          pg_error(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY)).message()};
         } else {
             const std::string_view reason = pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY);
@@ -464,7 +473,7 @@ Status PostgresConnection::begin_request(std::string statement, size_t bytes) {
 
 Status PostgresConnection::end_request(bool is_sent, const OnRow &on_row) {
     Status status = is_sent ? receive(on_row) : last_error();
-    if (!status.ok() && status.code() != Code::REFUSED && !is_rejection(status)) {
+    if (!status.ok() && status.code() != Code::PEER_REFUSED && !is_rejection(status)) {
         close();
     }
     return status;
@@ -494,6 +503,19 @@ Status PostgresConnection::run_script(const std::string &sql) {
     if (Status status = begin_request(sql, sql.size()); !status.ok()) {
         return status;
     }
+    return end_request(libpq().sendQuery(connection_, sql.c_str()) == 1, nullptr);
+}
+
+Status PostgresConnection::run_unlimited(const std::string &sql) {
+    Status status = run(postgres_sql::lift_limits, {libpq().backendPID(connection_)});
+    if (status.ok()) {
+        status = begin_request(sql, sql.size());
+    }
+    if (!status.ok()) {
+        return status;
+    }
+    request_.is_unlimited = true;
+    deadline_ = INT64_MAX;
     return end_request(libpq().sendQuery(connection_, sql.c_str()) == 1, nullptr);
 }
 

@@ -64,8 +64,8 @@ class PostgresConnection {
     // Returns the hosts that open() would try, without the folders of Unix sockets. It closes the connection.
     std::vector<std::string> hosts();
 
-    // Five SQLSTATEs keep the connection: MT001 gives REFUSED, MT002 REFUSAL, MT003 INVALID, MT004 NOT_BEGUN, and MT006
-    // FAILED. It fails too if on_row has asked for a column that the result lacks.
+    // Five SQLSTATEs keep the connection: MT001 gives PEER_REFUSED, MT002 REFUSAL, MT003 INVALID, MT004 NOT_BEGUN, and
+    // MT006 FAILED. It fails too if on_row has asked for a column that the result lacks.
     //
     // A query must begin with SELECT. Then it runs on a server that accepts writes or fails, also behind a pooler.
     Status run(const char *sql, Parameters parameters, const OnRow &on_row = nullptr);
@@ -86,6 +86,10 @@ class PostgresConnection {
 
     // Sends several statements in one message.
     Status run_script(const std::string &sql);
+
+    // Runs a statement that may take hours, and that goes on if this process ends. The session keeps those settings. If
+    // the statement itself fails, the connection stays open: a violated constraint gives REFUSAL, and all else FAILED.
+    Status run_unlimited(const std::string &sql);
 
     void interrupt();
 
@@ -123,6 +127,7 @@ class PostgresConnection {
         Nanos allowed = 0;         // its time
         Nanos has_arrived = 0;     // by then, also over a slow link
         int32_t times_unseen = 0;  // by the server, in a row
+        bool is_unlimited = false;
     } request_;
 
     // Of a connection that only looks for another server. It gives up when the first one can go on.

@@ -67,6 +67,11 @@ Status pg_inspect(PostgresConnection &connection, std::span<const std::string> p
             found.faulty_tables[row.bytes("name")] = printable(row.view("fault"));
         });
     }
+    if (status.ok()) {
+        status = connection.run(postgres_sql::invalid_indexes, {}, [&](const PgRow &row) {
+            found.invalid_indexes.emplace(row.bytes("table_name"), printable(row.view("index_name")));
+        });
+    }
     if (!status.ok() || paths.empty()) {
         return status;
     }

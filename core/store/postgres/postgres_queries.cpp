@@ -16,8 +16,15 @@ ExchangedTasks pg_exchanged_tasks(const PgRow &all) {
     for (const std::string_view serial : all.list("canceled")) {
         result.canceled.push_back(pg_number_of(serial));
     }
-    for (const PgRow &row : all.rows("taken", postgres_sql::taken_task_fields)) {
-        result.taken.push_back(taken_task_in(row));
+    for (const auto &[name, tasks] :
+         {std::pair("orphans", &result.orphans), {"late_tasks", &result.late}, {"taken", &result.taken}}) {
+        for (const PgRow &row : all.rows(name, postgres_sql::found_task_fields)) {
+            tasks->push_back(task_in(row));
+            tasks->back().data = row.bytes("data");
+        }
+    }
+    for (const std::string_view kind : all.list("backlogged")) {
+        result.backlogged.emplace_back(kind);
     }
     result.next_due = all.number("next_due");
     for (const PgRow &row : all.rows("own", postgres_sql::task_run_fields)) {
@@ -29,20 +36,49 @@ ExchangedTasks pg_exchanged_tasks(const PgRow &all) {
     return result;
 }
 
+ListedIds pg_listed_ids(const PgRow &row) {
+    const std::vector<std::string_view> ids = row.list("listed");
+    if (row.is_null("listed") || std::ssize(ids) > Recall::kMaxListed) {
+        return std::nullopt;
+    }
+    std::vector<uint32_t> hashes(ids.size());
+    std::ranges::transform(ids, hashes.begin(), [](std::string_view id) { return hash_of_id(id); });
+    return hashes;
+}
+
+void pg_add_index(PgArray &array, const Table &table, const Index &index) {
+    array.add_row(PgText{table.name}, PgText{index.stem}, PgText{index.tag}, index.is_unique, PgText{index.columns});
+}
+
 class PostgresQueries final : public StoreQueries {
   public:
     PostgresQueries(PostgresConnection &connection, PgFloors &floors) : connection_(connection), floors_(floors) {}
 
-    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load,
+                                                           std::vector<LoadedExtra> *extras) override {
+        static const Load::Extra kNone;
         PgArray wanted;
-        for (const ActorId &actor : load.actors) {
-            wanted.add_row(PgText{actor.path}, actor.key);
+        for (size_t at = 0; at < load.actors.size(); ++at) {
+            const auto &[path, key] = load.actors[at];
+            const auto &[lists, lists_ids] = load.extras.empty() ? kNone : load.extras[at];
+            const std::string names = joined(lists, ",", [](const TableRef &list) { return list->name; });
+            wanted.add_row(PgText{path}, key, PgText{names}, lists.empty() ? "" : sql_key(key), lists_ids);
         }
-        return connection_.all(postgres_sql::load,
-                               {pg_held(load.claims), load.last.writer, load.last.number, wanted, load.most_bytes},
-                               [](const PgRow &row) {
-                                   return row.is_null("type") ? nullptr : std::make_shared<const State>(state_in(row));
-                               });
+        const auto read = [&](const PgRow &row) {
+            if (extras && !load.extras.empty()) {
+                auto &[counters, ids] = extras->emplace_back(LoadedExtra{.ids = pg_listed_ids(row)});
+                const std::vector<std::string_view> numbers = row.list("counters");
+                for (size_t at = 0; at + 2 < numbers.size(); at += 3) {
+                    counters.push_back(
+                        {pg_number_of(numbers[at]), pg_number_of(numbers[at + 1]), pg_number_of(numbers[at + 2])});
+                }
+            }
+            return row.is_null("type") ? nullptr : std::make_shared<const State>(state_in(row));
+        };
+        return connection_.all(
+            postgres_sql::load,
+            {pg_held(load.claims), load.last.writer, load.last.number, wanted, load.most_bytes, Recall::kMaxListed + 1},
+            read);
     }
 
     Result<std::vector<Recalled>> recall(const Recall &recall) override {
@@ -55,12 +91,7 @@ class PostgresQueries final : public StoreQueries {
             if (!row.is_null("expires")) {
                 found.receipt = receipt_in(row);
             }
-            if (const auto ids = row.list("listed"); !row.is_null("listed") && std::ssize(ids) <= Recall::kMaxListed) {
-                found.listed.emplace();
-                for (const std::string_view id : ids) {
-                    found.listed->push_back(hash_of_id(id));
-                }
-            }
+            found.listed = pg_listed_ids(row);
             return found;
         };
         return connection_.all(postgres_sql::recall,
@@ -166,24 +197,39 @@ class PostgresQueries final : public StoreQueries {
     Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) override {
         PgArray ends, offers, lost(PgType::text);
         for (const TaskEnd &end : request.ends) {
-            constexpr std::string_view kThen[] = {"succeeds", "fails", "waits"};
+            constexpr std::string_view kThen[] = {"succeeds", "fails", "waits", "parks"};
             ends.add_row(end.serial, end.run, PgText{kThen[static_cast<size_t>(end.then)]}, end.due, end.attempts,
                          end.crashes, PgBytes{null_if_empty(end.error)}, PgBytes{null_if_empty(end.type)}, end.data,
                          PgBytes{null_if_empty(end.origin)});
         }
-        for (const auto &[kind, room, takes_failed, is_failing] : request.offers) {
-            offers.add_row(PgText{kind}, room, takes_failed, is_failing);
+        for (const auto &[kind, room, places, cluster_limit, spacing, is_failing] : request.offers) {
+            offers.add_row(PgText{kind}, room, places, cluster_limit, spacing, is_failing);
         }
         for (const std::string &node : request.lost) {
             lost.add(node);
         }
-        constexpr std::string_view kSuspects[] = {"none", "one", "all"};
         return connection_.one(postgres_sql::exchange_tasks,
                                {request.node, request.now, request.nonce, request.lasts, ends, request.leaves,
-                                request.renews, lost, kTaskLostItsNode, offers,
-                                kSuspects[static_cast<size_t>(request.suspects)], kCrashesOfSuspect, request.most_bytes,
+                                request.renews, lost, offers, request.tends, request.failure_type, request.most_bytes,
                                 request.lists_own, request.lists_hosts},
                                pg_exchanged_tasks);
+    }
+
+    Result<std::vector<RecordedSchema>> exchange_schemas(const SchemaExchange &request) override {
+        PgArray added, classes(PgType::text);
+        for (const auto &[of_class, fingerprint, is_hosted, json] : request.added) {
+            added.add_row(PgText{of_class}, PgText{fingerprint}, is_hosted, json);
+        }
+        for (const std::string &of_class : request.classes) {
+            classes.add(of_class);
+        }
+        std::vector<RecordedSchema> found;
+        Status status = request.added.empty() ? Status() : connection_.run(postgres_sql::record_schemas, {added});
+        if (status.ok() && !request.classes.empty()) {
+            status = connection_.run(postgres_sql::schemas_of_classes, {classes, SchemaExchange::kMaxListed},
+                                     [&](const PgRow &row) { found.push_back(recorded_schema_in(row)); });
+        }
+        return result_of(std::move(status), found);
     }
 
     Status heartbeat(const Heartbeat &heartbeat) override {
@@ -194,13 +240,49 @@ class PostgresQueries final : public StoreQueries {
         return connection_.one(postgres_sql::has_node, {node}, [](const PgRow &row) { return row.flag("lasts"); });
     }
 
+    Result<bool> has_host(const std::string &path, Millis) override {
+        return connection_.one(postgres_sql::has_host, {path}, [](const PgRow &row) { return row.flag("lasts"); });
+    }
+
     Status create_tables(std::span<const TableRef> tables) override {
-        PgArray wanted;
+        PgArray wanted, indexes;
         for (const TableRef &table : tables) {
             wanted.add_row(PgText{table->name}, PgText{table->path}, PgText{table->collection},
                            PgText{name_of(table->kind)});
+            for (const Index &index : table->indexes) {
+                pg_add_index(indexes, *table, index);
+            }
         }
-        return connection_.run(postgres_sql::create_tables, {wanted});
+        return connection_.run(postgres_sql::create_tables, {wanted, indexes});
+    }
+
+    Result<TableIndexes> list_indexes(const Table &table) override {
+        return connection_.one(postgres_sql::list_indexes, {table.name}, [](const PgRow &row) {
+            const std::vector<std::string_view> valid = row.list("valid");
+            return TableIndexes{{valid.begin(), valid.end()},
+                                printable(row.view("unique_one")),
+                                row.flag("is_busy"),
+                                printable(row.view("blocker"))};
+        });
+    }
+
+    // After a failure it drops the invalid index, which would slow down each write, and could even refuse some.
+    Status build_index(const Table &table, const Index &index) override {
+        PgArray wanted;
+        pg_add_index(wanted, table, index);
+        const uint64_t builder = random_number();
+        for (Status failure;;) {
+            Result<std::string> next = connection_.one(postgres_sql::continue_build, {wanted, builder, !failure.ok()},
+                                                       [](const PgRow &row) { return row.bytes("statement"); });
+            if (!next.ok() || next.value().empty()) {
+                return std::move(failure.ok() ? next.status() : failure);
+            }
+            if (Status status = connection_.run_unlimited(next.value()); failure.ok()) {
+                failure = std::move(status);
+            } else if (!status.ok()) {
+                return failure;
+            }
+        }
     }
 
     Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
@@ -258,14 +340,13 @@ class PostgresQueries final : public StoreQueries {
                 survey.cost += row.number("outside_backlogs") + row.number("backlogs") * kSurveyCostOfBacklog;
             }
         };
-        const auto on_tasks = [&](const PgRow &row) {
-            TasksOfKind &each = survey.tasks.emplace_back(tasks_of_kind_in(row));
-            each.oldest = {row.bytes("oldest_path"), row.bytes("oldest_key")};
-            each.failed = {row.bytes("failed_path"), row.bytes("failed_key"), row.small("failed_attempts")};
-            each.error = row.bytes("failed_error");
-            survey.cost += row.number("total");
-        };
+        const auto on_tasks = [&](const PgRow &row) { survey.tasks.push_back(tasks_of_kind_in(row)); };
         Status status = connection_.run(postgres_sql::survey, {wanted, last_due(now)}, on_messages);
+        if (status.ok()) {
+            status = connection_.run(postgres_sql::count_deferred, {}, [&](const PgRow &row) {
+                survey.cost += survey.deferred.emplace_back(deferred_in(row)).count;
+            });
+        }
         return result_of(status.ok() ? connection_.run(postgres_sql::survey_tasks, {now}, on_tasks) : std::move(status),
                          survey);
     }

@@ -128,9 +128,9 @@ Result<std::unique_ptr<Store>> make_postgres_store(const std::string &setting, c
 // A file needs the types of those before it.
 std::string postgres_store_creation(const std::string &id, const std::string &system) {
     using namespace postgres_sql;
-    const std::string files = std::string(schema_script) + claims_script + states_script + rows_script + tasks_script +
-                              messages_script + commit_script + admin_script + write_lock_script +
-                              postgres_definitions();
+    const std::string files = std::string(schema_script) + claims_script + states_script + rows_script +
+                              indexes_script + task_queues_script + tasks_script + messages_script + commit_script +
+                              admin_script + write_lock_script + postgres_definitions();
     return postgres_creation("store",
                              files + "CALL motet.initialize(" + pg_literal(id) + ", " + pg_literal(system) + ");\n",
                              postgres_store_formats());

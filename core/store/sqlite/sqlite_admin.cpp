@@ -124,7 +124,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
 
     Result<int64_t> retry(const Selection &selection) override {
         begin_revision();
-        int64_t count = change_paused_tasks(sqlite_sql::resume_tasks, selection);
+        int64_t count = change_parked_tasks(sqlite_sql::resume_tasks, selection);
         for (const int64_t id : select({true, selection.id, selection.path, selection.key})) {
             count += file_.run(sqlite_sql::retry_message, id);
         }
@@ -138,10 +138,43 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
             file_.run(sqlite_sql::revoke_claim_of_message, id);
             discard_row(id);
         }
-        return file_.finish(std::ssize(ids) + change_paused_tasks(sqlite_sql::discard_tasks, selection));
+        return file_.finish(std::ssize(ids) + change_parked_tasks(sqlite_sql::discard_tasks, selection));
     }
 
     Status commit_outcomes(const Batch &batch) override { return std::move(commits_.commit(batch).status()); }
+
+    Result<std::vector<ListedTask>> list_tasks(const TaskQuery &query) override {
+        std::vector<ListedTask> page;
+        for (auto rows = file_.query(sqlite_sql::list_tasks, query.kind, query.status, query.group, query.path,
+                                     Blob{query.key}, query.name, query.after, query.most);
+             rows.next();) {
+            page.push_back(listed_task_in(rows));
+        }
+        return file_.finish(std::move(page));
+    }
+
+    Result<int64_t> retry_tasks(std::span<const int64_t> serials, Millis now) override {
+        file_.begin_write();
+        int64_t count = 0;
+        for (const int64_t serial : serials) {
+            count += file_.run(sqlite_sql::end_pause_of_task, serial, now);
+            count += file_.run(sqlite_sql::resume_task, serial);
+        }
+        return file_.finish(count);
+    }
+
+    Result<int64_t> fail_tasks(std::span<const int64_t> serials, const Message &failure) override {
+        file_.begin_write();
+        const int64_t count = std::ranges::count_if(
+            serials, [this](int64_t serial) { return file_.number(sqlite_sql::has_task, serial) != 0; });
+        tasks_.fail(serials, failure.type, failure.data, failure.stored, failure.nonce);
+        return file_.finish(count);
+    }
+
+    Result<bool> pause_kind(const std::string &kind, bool is_paused) override {
+        file_.begin_write();
+        return file_.finish(file_.run(sqlite_sql::pause_kind, kind, is_paused) > 0);
+    }
 
     Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
         std::vector<StoredPath> page;
@@ -176,7 +209,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
             forked.paused = file_.run(sqlite_sql::pause_messages, kPausedByFork);
             file_.run(sqlite_sql::delete_all_task_hosts);
             file_.run(sqlite_sql::delete_all_canceled_tasks);
-            forked.paused += file_.run(sqlite_sql::pause_tasks);
+            forked.paused += file_.run(sqlite_sql::pause_tasks, kPausedByFork);
             file_.run(sqlite_sql::forget_owners);
             file_.run(sqlite_sql::set_store_id, store_id_of(random_number()));
             file_.fail(file_.path().empty() ? Status() : forget_sqlite_members(file_.path()));
@@ -342,7 +375,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
         return ids;
     }
 
-    int64_t change_paused_tasks(const char *sql, const Selection &selection) {
+    int64_t change_parked_tasks(const char *sql, const Selection &selection) {
         return selection.id
                    ? 0
                    : file_.run(sql, selection.path, selection.key.has_value(), Blob{selection.key.value_or("")});

@@ -66,7 +66,7 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
         if (Status rejection = rows_.write(batch.rows, batch.now); !rejection.ok()) {
             return file_.reject(std::move(rejection));
         }
-        tasks_.write(batch.tasks);
+        tasks_.write(batch.tasks, batch.now);
         if (const bool repeats = messages_.write(batch); has_repeats) {
             *has_repeats = repeats;
         }

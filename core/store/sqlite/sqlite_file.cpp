@@ -160,7 +160,9 @@ void SqliteFile::disconnect() {
 void SqliteFile::open(bool creates) {
     is_writing_ = false;
     rejection_ = {};
-    if (is_in_memory() && connection_ != nullptr) {  // its rows would end with the connection
+    // Rows in memory would end with the connection. And closing a file releases the locks that another driver has on it
+    // in this process, such as that of a test.
+    if (is_simulated() && connection_ != nullptr) {
         error_ = {};
         roll_back();
         return;
@@ -201,6 +203,9 @@ void SqliteFile::configure() {
     sqlite3_wal_hook(connection_, has_committed, this);  // this replaces the automatic checkpoints
     run_script("PRAGMA synchronous = FULL; PRAGMA cache_size = -65536; PRAGMA journal_size_limit = 67108864;"
                "PRAGMA cell_size_check = ON; PRAGMA secure_delete = FAST; PRAGMA foreign_keys = ON");
+    if (is_simulated()) {
+        run_script("PRAGMA synchronous = OFF");
+    }
 }
 
 // The locks of SQLite are busy only because of a reader, another program, or a connection that opens or closes.
@@ -232,7 +237,7 @@ void SqliteFile::use_log() {
 }
 
 void SqliteFile::take_turn() {
-    if (error_.ok() && !is_in_memory()) {
+    if (error_.ok() && !is_simulated()) {
         fail(turn_.lock(patience_, is_interrupted_));
     }
 }
@@ -257,7 +262,7 @@ void SqliteFile::limit_log() {
     const int growth = pages > earlier_pages_ ? pages - earlier_pages_ : pages;
     earlier_pages_ = pages > 0 ? pages : earlier_pages_;
     if (pages >= pinned_pages_ + std::clamp(kCommits * std::min(growth, kMostPages), kFewestPages, kMostPages)) {
-        busy_limit_ = kWaitForReaders;
+        busy_limit_ = std::min(kWaitForReaders, patience_);
         const int result = sqlite3_wal_checkpoint_v2(connection_, "main", SQLITE_CHECKPOINT_RESTART, nullptr, nullptr);
         pinned_pages_ = result == SQLITE_OK ? 0 : pages;
         earlier_pages_ = pinned_pages_;
@@ -391,7 +396,7 @@ Status SqliteFile::finish() {
     if (log_.is_gone()) {
         save_deleted_log();
     }
-    if (!is_in_memory()) {
+    if (!is_simulated()) {
         disconnect();  // rolls back
     }
     return {error_.code(), error_.message()};

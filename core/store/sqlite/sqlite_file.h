@@ -76,6 +76,8 @@ class SqliteFile {
 
     // With an empty path, the database is in memory, and lasts as long as this object. patience: how long a call
     // waits for one other user of the file. The error after that time is what names a frozen process in the log.
+    // With kSimulated it never waits, not even for the disk, and no other SqliteFile may write to the file.
+    static constexpr Nanos kSimulated = 0;
     explicit SqliteFile(std::string path, Nanos patience = 5 * kSecond);
     ~SqliteFile();
 
@@ -160,6 +162,7 @@ class SqliteFile {
     };
 
     bool is_in_memory() const { return path_.empty(); }
+    bool is_simulated() const { return is_in_memory() || patience_ == kSimulated; }
     Status open_file(bool creates);
     void configure();
     void take_turn();

@@ -143,9 +143,9 @@ bool SqliteMessages::write(const Batch &batch) {
     for (const MessageId &row : batch.handled) {
         erase(row.id, row.due);
     }
-    for (const auto &[row, then, attempts, error, starts, is_alone, is_final] : batch.attempts) {
+    for (const auto &[row, then, attempts, error, starts, is_alone, is_final, due] : batch.attempts) {
         file_.run(sqlite_sql::record_attempt, row.id, row.due, name_of(then), row.backlog, attempts, error, starts,
-                  is_alone, is_final);
+                  is_alone, is_final, due);
     }
     for (const auto &[actor, partition, due] : batch.backlogs) {
         const int64_t id = backlog_of(actor.key);
@@ -170,6 +170,16 @@ bool SqliteMessages::write(const Batch &batch) {
     return has_repeats;
 }
 
+ListedIds SqliteMessages::list_ids(const ActorId &actor, int64_t &bytes) {
+    std::vector<uint32_t> hashes;
+    for (auto rows =
+             file_.query(sqlite_sql::ids_of_key, actor.path, SqliteFile::Blob{actor.key}, Recall::kMaxListed + 1);
+         rows.next(); bytes += 16) {
+        hashes.push_back(hash_of_id(rows.bytes("once")));
+    }
+    return std::ssize(hashes) > Recall::kMaxListed ? ListedIds() : std::move(hashes);
+}
+
 std::vector<Recalled> SqliteMessages::recall(const Recall &recall) {
     using Blob = SqliteFile::Blob;
     std::vector<Recalled> all;
@@ -182,12 +192,7 @@ std::vector<Recalled> SqliteMessages::recall(const Recall &recall) {
             bytes += std::ssize(receipt->data);
         }
         if (id->lists_all) {
-            listed.emplace();
-            for (auto rows = file_.query(sqlite_sql::ids_of_key, path, Blob{key}, Recall::kMaxListed + 1); rows.next();
-                 bytes += 16) {
-                listed->push_back(hash_of_id(rows.bytes("once")));
-            }
-            listed = std::ssize(*listed) > Recall::kMaxListed ? std::nullopt : std::move(listed);
+            listed = list_ids(id->actor, bytes);
         }
     }
     return all;
@@ -284,6 +289,9 @@ void SqliteMessages::gather(const Gather &gather, Millis now) {
 Survey SqliteMessages::survey(std::span<const Claim> claims, Millis now) {
     Survey survey{file_.number(sqlite_sql::count_parked)};
     survey.cost = survey.parked;
+    for (auto rows = file_.query(sqlite_sql::count_deferred); rows.next();) {
+        survey.cost += survey.deferred.emplace_back(deferred_in(rows)).count;
+    }
     for (const Claim &claim : claims) {
         Waiting &waiting = survey.partitions.emplace_back();
         if (auto row = file_.query(sqlite_sql::count_due, claim.path, claim.partition, last_due(now)); row.next()) {

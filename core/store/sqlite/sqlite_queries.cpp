@@ -13,7 +13,8 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
   public:
     using SqliteTables::SqliteTables;
 
-    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load,
+                                                           std::vector<LoadedExtra> *extras) override {
         file_.begin_read();
         std::vector<std::shared_ptr<const State>> states;
         if (!is_current(load.last, load.claims)) {
@@ -23,6 +24,14 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
         for (const ActorId &actor : load.actors) {
             states.push_back(find_state(actor));
             bytes += states.back() ? std::ssize(states.back()->data) : 0;
+            if (extras && !load.extras.empty()) {
+                const auto &[lists, lists_ids] = load.extras[states.size() - 1];
+                auto &[counters, ids] = extras->emplace_back();
+                for (const TableRef &list : lists) {
+                    counters.push_back(rows_.find_counter(*list, actor.key));
+                }
+                ids = lists_ids ? messages_.list_ids(actor, bytes) : std::nullopt;
+            }
             if (bytes >= load.most_bytes) {
                 break;
             }
@@ -57,13 +66,22 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
     }
 
     Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) override {
-        ExchangedTasks result;
-        if (tasks_.has_work(request)) {
-            file_.begin_write();
-            tasks_.change(request, result);
+        return file_.finish(tasks_.exchange(request));
+    }
+
+    Result<std::vector<RecordedSchema>> exchange_schemas(const SchemaExchange &request) override {
+        request.added.empty() ? file_.begin_read() : file_.begin_write();
+        for (const auto &[of_class, fingerprint, is_hosted, json] : request.added) {
+            file_.run(sqlite_sql::record_schema, of_class, fingerprint, is_hosted, json);
         }
-        tasks_.list(request, result);
-        return file_.finish(std::move(result));
+        std::vector<RecordedSchema> found;
+        for (const std::string &of_class : request.classes) {
+            for (auto rows = file_.query(sqlite_sql::schemas_of_class, of_class, SchemaExchange::kMaxListed);
+                 rows.next();) {
+                found.push_back(recorded_schema_in(rows));
+            }
+        }
+        return file_.finish(std::move(found));
     }
 
     Status heartbeat(const Heartbeat &heartbeat) override {
@@ -75,6 +93,11 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
 
     Result<bool> has_node(const std::string &node, Millis now) override {
         return file_.finish(file_.number(sqlite_sql::has_node, node, now) != 0);
+    }
+
+    Result<bool> has_host(const std::string &path, Millis now) override {
+        const bool is_found = file_.query(sqlite_sql::host_of, path, now).next();
+        return file_.finish(is_found);
     }
 
     Status create_tables(std::span<const TableRef> tables) override {
@@ -91,6 +114,14 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
             }
         }
         return file_.finish();
+    }
+
+    Result<TableIndexes> list_indexes(const Table &table) override { return file_.finish(rows_.list_indexes(table)); }
+
+    Status build_index(const Table &table, const Index &index) override {
+        file_.begin_write();
+        Status rejection = rows_.create_index(table, index);
+        return rejection.ok() ? file_.finish() : file_.reject(std::move(rejection));
     }
 
     Result<std::vector<FormerTable>> list_tables(const std::string &path) override {

@@ -114,8 +114,51 @@ Status SqliteRows::create_table(const Table &table) {
         file_.run(sqlite_sql::delete_marks, table.path);
     }
     file_.run(file_.keep(sqlite_definition_of(table)));
-    const Status status = blame(table.name);
-    return status.ok() ? check_table(table) : Status(Code::INVALID, status.message());
+    Status status = blame(table.name);
+    if (status.ok()) {
+        status = check_table(table);
+    }
+    return status.ok() ? index_if_empty(table) : Status(Code::INVALID, status.message());
+}
+
+Status SqliteRows::index_if_empty(const Table &table) {
+    for (const Index &index : table.indexes) {
+        const bool needs_states = index.is_unique && table.kind == Table::Kind::state;
+        if (file_.number(sql(sqlite_sql::needs_build, table.name), table.path, needs_states) != 0) {
+            continue;
+        }
+        if (const Status status = create_index(table, index); !status.ok()) {
+            return {Code::INVALID, table.name + ": " + status.message()};
+        }
+    }
+    return {};
+}
+
+TableIndexes SqliteRows::list_indexes(const Table &table) {
+    TableIndexes found;
+    for (auto rows = file_.query(sqlite_sql::indexes_of_table, table.name); rows.next();) {
+        found.valid.push_back(rows.bytes("name"));
+        if (rows.flag("is_unique") && found.unique_one.empty()) {
+            found.unique_one = printable(found.valid.back());
+        }
+    }
+    return found;
+}
+
+Status SqliteRows::create_index(const Table &table, const Index &index) {
+    if (list_indexes(table).has(index)) {
+        return {};
+    }
+    std::string name = index.stem + index.tag;
+    for (int number = 2; file_.number(sqlite_sql::is_name_taken, name) != 0; ++number) {
+        name = index.stem + std::to_string(number) + index.tag;
+    }
+    file_.run(file_.keep((index.is_unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ") + name + " ON " + table.name +
+                         " (" + index.columns + ")"));
+    const Status status = file_.take_rejection();
+    return status.ok()
+               ? Status()
+               : Status(status.message().starts_with("UNIQUE") ? Code::REFUSAL : Code::FAILED, status.message());
 }
 
 // It deletes at most `most` rows, or with -1 all, and remembers or forgets the clear. A later commit could not undo the
@@ -244,14 +287,18 @@ Status SqliteRows::write(const RowChanges &changes, Millis now) {
     return {};
 }
 
+Counter SqliteRows::find_counter(const Table &list, const std::string &key) {
+    const std::string in_sql = sql_key(key);
+    auto row = file_.query(sqlite_sql::find_counter, list.name, in_sql);
+    return row.next() ? Counter{row.number("last"), row.number("trimmed"), row.number("incarnation")} : Counter();
+}
+
 FoundRows SqliteRows::read(const RowRange &range, int64_t &bytes) {
     FoundRows found;
     const Table &table = *range.table;
     const std::string key = sql_key(range.key);
     if (table.kind == Table::Kind::list) {
-        auto row = file_.query(sqlite_sql::find_counter, table.name, key);
-        found.counter =
-            row.next() ? Counter{row.number("last"), row.number("trimmed"), row.number("incarnation")} : Counter();
+        found.counter = find_counter(table, range.key);
     }
     if (range.most <= 0 || !file_.is_ok()) {
         return found;

@@ -18,6 +18,9 @@ class SqliteRows {
     Status check_table(const Table &table);
     std::map<std::string, std::string> faulty_tables();  // see Inspection
     Status create_table(const Table &table);
+    Counter find_counter(const Table &list, const std::string &key);
+    TableIndexes list_indexes(const Table &table);
+    Status create_index(const Table &table, const Index &index);
 
     Status write(const RowChanges &changes, Millis now);
     std::vector<FoundRows> scan(const Scan &scan);
@@ -36,6 +39,7 @@ class SqliteRows {
   private:
     bool exists(const std::string &name);
     bool is_noted(const Table &table);
+    Status index_if_empty(const Table &table);
     std::vector<Table> tables_of(const std::string &path);
     const char *sql(const char *text, const std::string &table, const std::string &target = {});
     Status blame(const std::string &table);

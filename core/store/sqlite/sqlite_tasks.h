@@ -1,7 +1,9 @@
-// SqliteTasks runs the statements in sql/tasks.sql. tasks.h describes what they do. The caller begins and ends the
-// transaction.
-// Knows: the tables tasks and task_hosts. Must never know: claims, states.
+// SqliteTasks runs the statements in sql/tasks.sql. tasks.h describes what they do. The caller ends the transaction,
+// and also begins it, except for an exchange.
+// Knows: the tables tasks, task_kinds and task_hosts. Must never know: claims, states.
 #pragma once
+
+#include <map>
 
 #include "core/store/sqlite/sqlite_messages.h"
 
@@ -11,22 +13,33 @@ class SqliteTasks {
   public:
     SqliteTasks(SqliteFile &file, SqliteMessages &messages) : file_(file), messages_(messages) {}
 
-    void write(std::span<const TaskChange> changes);
+    void write(std::span<const TaskChange> changes, Millis now);
 
     // Without a name, it cancels all tasks of the actor.
     void cancel(const std::string &path, const std::string &key, const std::string &name);
 
-    // Returns whether an exchange would change anything. Most are idle, and need not wait for the turn to write.
-    bool has_work(const TaskExchange &request);
-    void change(const TaskExchange &request, ExchangedTasks &result);
-    void list(const TaskExchange &request, ExchangedTasks &result);
+    // Cancels tasks, and gives their actors a failure. Without data, that is the timeout of each.
+    void fail(std::span<const int64_t> serials, const std::string &type, const std::string &data, Millis now,
+              int64_t nonce);
+
+    // Most exchanges change nothing, and then do not wait for the turn to write.
+    ExchangedTasks exchange(const TaskExchange &request);
 
     void add_to(Survey &survey, Millis now);
 
   private:
-    void end(const TaskEnd &end, Batch &outcomes);
-    void requeue(const std::string &node, Millis now);
-    void take(const TaskExchange &request, ExchangedTasks &result);
+    using Kinds = std::map<std::string, const TaskExchange::Offer *>;  // nullptr: the node does not serve it
+    struct Queue;
+
+    void cancel(int64_t serial);
+    Task find(int64_t serial, bool with_data);
+    void add_outcome(const SqliteFile::Rows &task, Message outcome, Batch &outcomes);
+    Queue read_queue(const std::string &kind, int32_t room, Millis now);
+    bool look(const TaskExchange &request, const Kinds &kinds, ExchangedTasks &result);
+    void store_ends(const TaskExchange &request, ExchangedTasks &result);
+    void change_hosts(const TaskExchange &request, Kinds &kinds, ExchangedTasks &result);
+    void sort(const TaskExchange &request, const Queue &queue, int32_t most, ExchangedTasks &result);
+    void take(const TaskExchange &request, Queue queue, int64_t &bytes, ExchangedTasks &result);
 
     SqliteFile &file_;
     SqliteMessages &messages_;

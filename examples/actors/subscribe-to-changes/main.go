@@ -27,7 +27,7 @@ func main() {
 		if count == 2 {
 			break
 		}
-		check(visits.Add(ctx, 1, motet.Local))
+		check(visits.Add(ctx, 1, motet.ConsistencyLocal))
 	}
 }
 

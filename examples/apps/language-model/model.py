@@ -33,5 +33,5 @@ model = AutoModelForCausalLM.from_pretrained(name, dtype=torch.float32).requires
 tokenizer = AutoTokenizer.from_pretrained(name)
 torch.set_num_threads(1)  # start one process for each processor
 with motet.System() as system:
-    system.serve(Model, limit=1)
+    system.serve(Model, limit=1, rate=10)  # the rate is that of all processes together
     asyncio.run(system.run_until_terminated())

@@ -23,7 +23,8 @@ class Chat(motet.Entity, name="chats"):
         self.lines.append({"role": "user", "content": text, "status": "whole"})
         answer = motet.task(Model).generate([row.value for row in await self.lines.last(20)])
         done, failed = self.answered(motet.OUTCOME), self.stop()
-        self.context.start("answer", answer, done=done, failed=failed, attempts=3)
+        user = self.context.key.partition(".")[0]  # ada and ada.recipes are chats of one user
+        self.context.start("answer", answer, done=done, failed=failed, attempts=3, group=user)
         self.answering = True
 
     async def answered(self, outcome: list[str]) -> None:

@@ -25,9 +25,9 @@ import (
 )
 
 var (
-	Users       = motet.NewEntity[*User]("users")
+	Users       = motet.NewEntity[*User]("users", motet.Indexes("unique lower(email)"))
 	Sellers     = motet.NewEntity[*Seller]("sellers")
-	Orders      = motet.NewEntity[*Order]("orders")
+	Orders      = motet.NewEntity[*Order]("orders", motet.Indexes("buyer", "seller, product"))
 	Payments    = motet.NewEntity[*Payment]("payments")
 	ErrSoldOut  = motet.NewRefusal("SoldOut")
 	ErrDeclined = motet.NewRefusal("Declined")
@@ -212,9 +212,9 @@ func main() {
 	url := os.Getenv("MOTET_CLUSTER__URL")
 	system := must(motet.Start(context.Background(), motet.Config{}))
 	defer system.Close(context.Background())
-	check(Users.Host(system, nil, motet.DurableOptions{PublishState: true}))
+	check(Users.Host(system, nil))
 	check(Sellers.Host(system, nil))
-	check(Orders.Host(system, nil, motet.DurableOptions{PublishState: true, Followed: []string{"events"}}))
+	check(Orders.Host(system, nil, motet.DurableOptions{Followed: []string{"events"}}))
 	must(Payments.Serve(system, nil, 10))
 
 	driver, source := "postgres", url+"&search_path=motet" // The URL must have a query, such as ?sslmode=disable.
@@ -223,7 +223,6 @@ func main() {
 	}
 	db := must(sql.Open(driver, source))
 	must(none, system.Cluster().WaitUp(context.Background())) // The tables exist now.
-	must(db.Exec(`CREATE UNIQUE INDEX IF NOT EXISTS one_user_for_each_address ON rows_users ((lower(value->>'email')))`))
 
 	ending, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()

@@ -1,117 +1,74 @@
 import dev.motet.*;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** One durable entity for each customer. It keeps the documents and the bill, and enforces the quota. */
-public class Customers implements Actor {
-    static final int QUOTA = 500; // documents
-    static final int MAX_ID = 200; // characters
-    static final int MAX_TEXT = 2000; // characters
-    static final int PAGE = 16; // documents
+/** One entity for each customer. It keeps the documents and the bill, and enforces the quota. */
+@Indexes({"cents", "documents: uploaded"}) // for the queries in README.md
+public class Customers extends Entity<Signatures.Customer> implements Signatures.Customer, Signatures {
+    record Document(String text, long cents, Instant uploaded) {}
 
-    // The other programs get these messages from `make types`.
-    record Document(String id, String text) {}
-
-    /** The stored state. Documents are only appended, so their number is the version that an index must have. */
-    @MessageType("search.Account")
-    record Account(List<Document> documents, long cents) {}
-
-    @MessageType("search.Upload")
-    record Upload(String id, String text) {}
-
-    @MessageType("search.GetBill")
-    record GetBill() {}
-
-    @MessageType("search.Bill")
-    record Bill(long documents, long quota, long cents) {}
-
-    @MessageType("search.Query")
-    record Query(String text) {}
-
-    @MessageType("search.Find")
-    record Find(String text, long documents) {}
-
-    @MessageType("search.Hit")
-    record Hit(String id, String text, double score) {}
-
-    @MessageType("search.Changed")
-    record Changed() {}
-
-    @MessageType("search.Read")
-    record Read(long start) {}
-
-    @MessageType("search.Page")
-    record Page(List<Document> documents) {}
-
-    @MessageType("search.Embed")
-    record Embed(String text) {}
-
-    @MessageType("search.Vector")
-    record Vector(List<Float> values) {}
-
-    @Override
-    public void receive(Context context, Object message) {
-        Account account = context.state(Account.class).orElse(new Account(List.of(), 0));
-        if (message instanceof Upload upload) {
-            context.reply(upload(context, account, upload));
-        } else if (message instanceof GetBill) {
-            context.reply(bill(account));
-        } else if (message instanceof Query query) {
-            // The index streams its hits to the caller.
-            index(context).tell(new Find(query.text(), account.documents().size()), context.sender());
-        } else if (message instanceof Read read) {
-            context.reply(new Page(
-                    account.documents().stream().skip(read.start()).limit(PAGE).toList()));
-        } else {
-            context.unhandled();
+    static class Refused extends Refusal {
+        Refused(String reason) {
+            super(reason);
         }
     }
 
-    private Object upload(Context context, Account account, Upload upload) {
-        if (upload.id().isEmpty()
-                || upload.id().length() > MAX_ID
-                || upload.text().isEmpty()
-                || upload.text().length() > MAX_TEXT) {
-            return new Failure(Code.INVALID, "an id needs 1 to " + MAX_ID + " characters, and a text 1 to " + MAX_TEXT);
+    final RowMap<Document> documents = new RowMap<>();
+    final RowList<Vector> vectors = new RowList<>(); // numbered, so that an index can read only what it lacks
+    long count;
+    long quota = 500;
+    long cents;
+
+    public Bill upload(String id, String text) {
+        if (id.isEmpty() || id.length() > 50 || text.isEmpty() || text.length() > 2000) {
+            throw new Refused("an id needs 1 to 50 characters, and a text 1 to 2000");
         }
-        Document document = new Document(upload.id(), upload.text());
-        for (Document stored : account.documents()) {
-            if (stored.id().equals(document.id())) {
-                return stored.equals(document)
-                        ? bill(account)
-                        : new Failure(Code.ALREADY_EXISTS, "this id has another text");
-            }
+        Document stored = documents.get(id).orElse(null);
+        if (stored != null) {
+            if (!stored.text().equals(text)) throw new Refused("this id has another text");
+            return bill(); // a repeated upload is free
         }
-        if (account.documents().size() >= QUOTA) {
-            return new Failure(Code.TOO_LARGE, "the quota of " + QUOTA + " documents is used up");
-        }
-        long cents = account.cents() + (upload.text().length() + 99) / 100;
-        Account next = new Account(
-                Stream.concat(account.documents().stream(), Stream.of(document)).toList(), cents);
-        context.save(next);
-        context.tell(index(context), new Changed()); // leaves after the commit, as the reply does
-        return bill(next);
+        if (count >= quota) throw new Refused("the quota of " + quota + " documents is used up");
+
+        long price = (text.length() + 99) / 100;
+        documents.put(id, new Document(text, price, context().now()));
+        count++;
+        cents += price;
+        // The group of a task is its entity, so the customers take turns at the model.
+        Task embed = Task.of(Model.class, model -> model.embed(text)).withTimeout(Duration.ofHours(1));
+        context().start(id, embed, self -> self.embedded(id, outcome()), self -> self.refund(id, outcome()));
+        return bill();
     }
 
-    private static ActorRef index(Context context) {
-        return context.system().entity("indexes", context.self().name());
+    public void embedded(String id, List<Float> outcome) {
+        vectors.append(new Vector(
+                vectors.lastNumber() + 1, id, documents.get(id).orElseThrow().text(), outcome));
     }
 
-    private static Bill bill(Account account) {
-        return new Bill(account.documents().size(), QUOTA, account.cents());
+    public void refund(String id, Failure outcome) {
+        cents -= documents.get(id).orElseThrow().cents();
+        count--;
+        documents.delete(id);
+    }
+
+    public Bill bill() {
+        return new Bill(count, vectors.lastNumber(), quota, cents);
+    }
+
+    public List<Vector> vectors(long after) {
+        return vectors.range(after, 100).stream().map(Row::value).toList();
     }
 
     public static void main(String[] arguments) {
-        ActorSystem system = ActorSystem.start(new Config()
-                .register(Account.class, Upload.class, GetBill.class, Bill.class, Query.class, Hit.class)
-                .register(Read.class, Page.class, Find.class, Changed.class, Embed.class, Vector.class));
-        if (List.of(arguments).contains("--types")) {
-            System.out.print(system.schemas());
-            System.exit(0);
+        try (var system =
+                ActorSystem.start(new Config().register(Customer.class, Index.class, Model.class, Query.class))) {
+            if (List.of(arguments).contains("--types")) {
+                System.out.print(system.schemas());
+                return;
+            }
+            system.host(Customer.class, Customers::new);
+            system.waitClosed();
         }
-        Entities options = Entities.of().passivateAfter(Duration.ofHours(1)).openToClients("search.GetBill");
-        system.host("customers", Props.durable(Props.of(Customers::new), Durable.of()), options);
-        system.waitClosed();
     }
 }

@@ -5,23 +5,26 @@ export PKG_CONFIG_PATH = $(MOTET)/pkgconfig
 
 all: index web Customers.class python/requirements.txt
 
-index: index.cpp messages.hpp $(wildcard $(ROOT)/bindings/cpp/include/motet/* $(ROOT)/capi/include/motet/*)
+index: index.cpp signatures.hpp $(wildcard $(ROOT)/bindings/cpp/include/motet/* $(ROOT)/capi/include/motet/*)
 	$(CXX) -std=c++20 -Wall $(CXXFLAGS) $< -o $@ $$(pkg-config --cflags --libs motet) -Wl,-rpath,$(MOTET)/capi
 
-web: web.go messages.go page.html $(wildcard $(ROOT)/bindings/go/*.go)
+web: web.go signatures.go page.html $(wildcard $(ROOT)/bindings/go/*.go)
 	printf 'go 1.19\n\nuse $(ROOT)/bindings/go\n' >go.work
-	GOWORK=$(CURDIR)/go.work CGO_LDFLAGS="-g -O2 -Wl,-rpath,$(MOTET)/capi" go build -o $@ $< $(VPATH)/messages.go
+	GOWORK=$(CURDIR)/go.work CGO_LDFLAGS="-g -O2 -Wl,-rpath,$(MOTET)/capi" go build -o $@ $< $(VPATH)/signatures.go
 
-Customers.class: Customers.java $(wildcard $(MOTET)/java/lib/*)
-	javac -cp "$(MOTET)/java/lib/*" -d . $<
+Customers.class: Customers.java Signatures.java CustomersTest.java $(wildcard $(MOTET)/java/lib/*)
+	javac -parameters -cp "$(MOTET)/java/lib/*" -d . $(filter %.java,$^)
 
-# Writes the messages of Customers.java in the other languages. TYPES is their folder.
+test: Customers.class
+	java -cp "$(MOTET)/java/lib/*:." CustomersTest
+
+# Writes Signatures.java in the other languages. TYPES is their folder.
 TYPES = $(VPATH)
 types: Customers.class
 	MOTET_REMOTE__ENABLED=off java -cp "$(MOTET)/java/lib/*:." Customers --types >types.json
-	$(MOTET)/cli/motet types --generate cpp types.json >$(TYPES)/messages.hpp
-	$(MOTET)/cli/motet types --generate go types.json --name main >$(TYPES)/messages.go
-	$(MOTET)/cli/motet types --generate python types.json >$(TYPES)/messages.py
+	$(MOTET)/cli/motet types --generate cpp types.json --name search --tasks models >$(TYPES)/signatures.hpp
+	$(MOTET)/cli/motet types --generate go types.json --name main >$(TYPES)/signatures.go
+	$(MOTET)/cli/motet types --generate python types.json --tasks models >$(TYPES)/signatures.py
 
 python/requirements.txt: requirements.txt
 	rm -rf python

@@ -1,67 +1,45 @@
-"""A pool of worker processes that turn texts into vectors. The node starts this file again for each
-worker, with the files of the model."""
+"""Turns texts into vectors: those of documents in tasks, and those of queries in calls."""
 
 import asyncio
-import sys
 
 import numpy
 import onnxruntime
+import signatures
 import tokenizers
 from huggingface_hub import hf_hub_download
-from messages import Embed, Vector
 
 import motet
 
-
-class Model(motet.Actor):
-    def __init__(self, tokenizer, weights):
-        self.tokenizer = tokenizers.Tokenizer.from_file(tokenizer).compile()
-        options = onnxruntime.SessionOptions()
-        options.intra_op_num_threads = 1  # the pool uses the other processors
-        options.enable_cpu_mem_arena = False  # it would keep the memory of the largest batch
-        self.session = onnxruntime.InferenceSession(weights, options)
-
-    @motet.handles(Embed, batch=16)
-    def embed(self, context, jobs):
-        texts = self.tokenizer.encode_batch(
-            [job.text for job in jobs],
-            padding=tokenizers.Padding(),
-            truncation=tokenizers.Truncation(256),
-        )
-        ids, mask = (
-            numpy.array([text.ids for text in texts]),
-            numpy.array([text.attention_mask for text in texts]),
-        )
-        tokens = self.session.run(
-            None,
-            {"input_ids": ids, "attention_mask": mask, "token_type_ids": numpy.zeros_like(ids)},
-        )[0]
-        return [
-            Vector((total / numpy.linalg.norm(total)).tolist())
-            for total in (tokens * mask[:, :, None]).sum(axis=1)
-        ]
+NAME = "Xenova/all-MiniLM-L6-v2"
+tokenizer = tokenizers.Tokenizer.from_file(hf_hub_download(NAME, "tokenizer.json")).compile()
+options = onnxruntime.SessionOptions()
+options.intra_op_num_threads = 1  # the other processors are for other calls
+session = onnxruntime.InferenceSession(hf_hub_download(NAME, "onnx/model.onnx"), options)
 
 
-async def run_worker(files):
-    async with motet.System() as system:
-        system.register_actor("search.Model", motet.Props(Model, *files))
-        await system.run_until_terminated()
+def vector_of(text):
+    [tokens] = tokenizer.encode_batch(
+        [text], padding=tokenizers.Padding(), truncation=tokenizers.Truncation(256)
+    )
+    ids, mask = numpy.array([tokens.ids]), numpy.array([tokens.attention_mask])
+    inputs = {"input_ids": ids, "attention_mask": mask, "token_type_ids": numpy.zeros_like(ids)}
+    total = (session.run(None, inputs)[0] * mask[:, :, None]).sum(axis=(0, 1))
+    return (total / numpy.linalg.norm(total)).tolist()
 
 
-async def run_pool():
-    files = [
-        hf_hub_download("Xenova/all-MiniLM-L6-v2", name)
-        for name in ("tokenizer.json", "onnx/model.onnx")
-    ]
-    async with motet.System() as system:
-        worker = motet.worker_process(
-            motet.Props.of_type("search.Model"), [sys.executable, __file__, *files]
-        )
-        await system.cluster.wait_up(300)
-        await system.service("models").add(
-            system.spawn(motet.pool(worker, motet.routing.Balancing(), 2), "models")
-        )
-        await system.run_until_terminated()
+class Model(signatures.Model):
+    @motet.blocking
+    def embed(self, text: str) -> list[motet.Float32]:
+        return vector_of(text)
 
 
-asyncio.run(run_worker(sys.argv[1:]) if sys.argv[1:] else run_pool())
+class Query(signatures.Query):
+    @motet.blocking
+    def embed(self, text: str) -> list[motet.Float32]:
+        return vector_of(text)
+
+
+with motet.System() as system:
+    system.serve(Model, limit=2)
+    system.host(Query, durable=False, passivate_after=60)
+    asyncio.run(system.run_until_terminated())

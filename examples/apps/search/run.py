@@ -24,61 +24,33 @@ def build(motet):
     """Builds the programs with this build folder of Motet. Returns their commands."""
     out = motet / "search"
     out.mkdir(exist_ok=True)
-    subprocess.run(
-        [
-            "make",
-            "--silent",
-            "-j2",
-            "-C",
-            out,
-            "-f",
-            HERE / "Makefile",
-            f"ROOT={ROOT}",
-            f"MOTET={motet}",
-        ],
-        check=True,
-    )
+    make = ["make", "--silent", "-j2", "-C", out, "-f", HERE / "Makefile"]
+    subprocess.run([*make, f"ROOT={ROOT}", f"MOTET={motet}"], check=True)
+    java = ["java", "--enable-native-access=ALL-UNNAMED", "-Xmx128m"]
+    python = ["env", f"PYTHONPATH={motet}/python:{out}/python", sys.executable]
     return {
-        "customers": [
-            "java",
-            "--enable-native-access=ALL-UNNAMED",
-            "-Xmx128m",
-            "-cp",
-            f"{motet}/java/lib/*:{out}",
-            "Customers",
-        ],
+        "customers": [*java, "-cp", f"{motet}/java/lib/*:{out}", "Customers"],
         "index": [out / "index"],
-        "model": [
-            "env",
-            f"PYTHONPATH={motet}/python:{out}/python",
-            sys.executable,
-            HERE / "model.py",
-        ],
+        "model": [*python, HERE / "model.py"],
         "web": [out / "web"],
     }
 
 
 class Application:
-    """The processes. The web page has the given port, the console the next one, and the nodes the
-    six after that."""
+    """The processes. The web page has the given port, and the console the next one."""
 
     def __init__(self, commands, folder, store, port):
-        for number in range(port, port + 8):
-            socket.create_server(
-                ("127.0.0.1", number)
-            ).close()  # fails with the number of a port that is in use
+        for number in port, port + 1:
+            socket.create_server(("127.0.0.1", number)).close()  # fails if the port is in use
         self.commands = commands | {"web": [*commands["web"], f"127.0.0.1:{port}"]}
         self.folder, self.store, self.port, self.processes = folder, store, port, {}
-        names = ["web", "model", "customers-1", "index-1"] + (
-            [] if store.startswith("sqlite:") else ["customers-2", "index-2"]
-        )
-        self.ports = {name: port + 2 + number for number, name in enumerate(names)}
+        copies = [1] if store.startswith("sqlite:") else [1, 2]
+        self.names = ["web", *(f"{kind}-{n}" for kind in commands if kind != "web" for n in copies)]
 
     def start(self, name):
         kind = name.partition("-")[0]
         settings = {
             "MOTET_SYSTEM__NAME": "search",
-            "MOTET_REMOTE__PORT": str(self.ports[name]),
             "MOTET_CLUSTER__ROLES": kind,
             "MOTET_CLUSTER__URL": self.store,
             "MOTET_TRACE__EXPORT": os.environ.get("MOTET_TRACE__EXPORT", "file"),
@@ -96,7 +68,7 @@ class Application:
         print(f"{name} is process {self.processes[name].pid}", flush=True)
 
     def start_missing(self):
-        for name in self.ports:
+        for name in self.names:
             if name not in self.processes or self.processes[name].poll() is not None:
                 self.start(name)
 
@@ -107,18 +79,16 @@ class Application:
             process.wait()
 
     def request(self, method, path, **fields):
-        """Returns the status and the lines of the response. Repeats the request for up to five
-        minutes while it fails."""
+        """Returns the status and the JSON. Repeats a request that fails, for up to five minutes."""
         deadline = time.monotonic() + 300
         while time.monotonic() < deadline:
+            connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=20)
             try:
-                with contextlib.closing(
-                    http.client.HTTPConnection("127.0.0.1", self.port, timeout=20)
-                ) as connection:
+                with contextlib.closing(connection):
                     connection.request(method, f"{path}?{urllib.parse.urlencode(fields)}")
                     response = connection.getresponse()
-                    result = [json.loads(line) for line in response.read().splitlines()]
-                if response.status // 100 == 4 or not any("Error" in line for line in result):
+                    result = json.load(response)
+                if response.status != 503:
                     return response.status, result
             except (OSError, http.client.HTTPException) as error:
                 result = error
@@ -127,26 +97,12 @@ class Application:
 
 
 def main():
-    parser = argparse.ArgumentParser(
-        description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter
-    )
-    parser.add_argument(
-        "--store",
-        default="sqlite:search.db",
-        help="with postgresql://..., two nodes each run customers and indexes",
-    )
-    parser.add_argument(
-        "--port", type=int, default=8080, help="of the web page; the next seven are used too"
-    )
-    parser.add_argument(
-        "--folder",
-        type=pathlib.Path,
-        default=ROOT / "build/search",
-        help="for logs, traces and the SQLite file",
-    )
-    parser.add_argument(
-        "--build", type=pathlib.Path, help="a finished build of Motet, instead of that of the demo"
-    )
+    parser = argparse.ArgumentParser(description=__doc__)
+    add = parser.add_argument
+    add("--store", default="sqlite:search.db", help="with postgresql://..., each node runs twice")
+    add("--port", type=int, default=8080, help="of the web page; the console has the next one")
+    add("--folder", type=pathlib.Path, default=ROOT / "build/search", help="for logs and data")
+    add("--build", type=pathlib.Path, help="a finished build of Motet, instead of that of the demo")
     options = parser.parse_args()
     if not options.build:
         subprocess.run([ROOT / "scripts/lib/setup", "search"], check=True)
@@ -163,21 +119,19 @@ def main():
         application.start_missing()
         for page in sorted((ROOT / "docs").glob("*.md")):
             text = ". ".join(page.read_text().lstrip("# ").split("\n\n")[:2])[:2000]
-            application.request(
-                "POST",
-                "/account",
-                customer="motet",
-                id=f"{page.name} {zlib.crc32(text.encode()):08x}",
-                text=text,
-            )
+            name = f"{page.name} {zlib.crc32(text.encode()):08x}"
+            application.request("POST", "/account", customer="motet", id=name, text=text)
+        while True:
+            bill = application.request("GET", "/account", customer="motet")[1]
+            if bill["Searchable"] == bill["Documents"]:
+                break
+            time.sleep(0.5)
+            application.start_missing()
         query = "Can the state of an actor survive a reboot?"
         for hit in application.request("GET", "/search", customer="motet", text=query)[1]:
             print(f"{query}  {hit['Score']:.2f}  {hit['ID']}")
-        print(
-            f"Search at http://127.0.0.1:{options.port}, console at "
-            f"http://127.0.0.1:{options.port + 1}",
-            flush=True,
-        )
+        host, port = "http://127.0.0.1", options.port
+        print(f"Search at {host}:{port}, console at {host}:{port + 1}", flush=True)
         while True:
             time.sleep(1)
             application.start_missing()

@@ -19,40 +19,27 @@ import (
 //go:embed page.html
 var page []byte
 
-// After each other error, the client can repeat its request.
-var refusals = map[motet.Code]int{
-	motet.CodeInvalid:       http.StatusBadRequest,
-	motet.CodeBadName:       http.StatusBadRequest,
-	motet.CodeAlreadyExists: http.StatusConflict,
-	motet.CodeTooLarge:      http.StatusForbidden,
-}
-
-// handle gives each request a deadline, a span and its customer. The response has a line of JSON for each value that is sent.
-func handle(system *motet.System, path string, serve func(context.Context, *motet.Ref, *http.Request, func(any) error) error) {
+// handle gives each request a deadline, a span and its customer, and sends the result as JSON.
+func handle(system *motet.System, path string, serve func(context.Context, string, *http.Request) (any, error)) {
 	http.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), time.Minute)
 		defer cancel()
-		w.Header().Set("Content-Type", "application/x-ndjson")
-		send := func(value any) error {
-			defer w.(http.Flusher).Flush()
-			return json.NewEncoder(w).Encode(value)
-		}
+		var result any
 		ctx, span, err := system.StartSpan(ctx, path)
 		if err == nil {
-			var customer *motet.Ref
-			if customer, err = system.Entity("customers", r.FormValue("customer")); err == nil {
-				err = serve(ctx, customer, r, send)
-			}
+			result, err = serve(ctx, r.FormValue("customer"), r)
 			span.End(err)
 		}
+		w.Header().Set("Content-Type", "application/json")
 		if err != nil {
-			status := http.StatusServiceUnavailable
-			if failure := (*motet.Error)(nil); errors.As(err, &failure) && refusals[failure.Code] != 0 {
-				status = refusals[failure.Code]
+			status := http.StatusServiceUnavailable // The client can repeat its request.
+			if errors.Is(err, motet.ErrRefusal) || errors.Is(err, motet.ErrBadName) {
+				status = http.StatusBadRequest
 			}
 			w.WriteHeader(status)
-			_ = send(map[string]string{"Error": err.Error()}) // fails only if the client has left
+			result = map[string]string{"Error": err.Error()}
 		}
+		_ = json.NewEncoder(w).Encode(result) // fails only if the client has left
 	})
 }
 
@@ -67,29 +54,15 @@ func main() {
 	check(err)
 
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write(page) })
-	handle(system, "/account", func(ctx context.Context, customer *motet.Ref, r *http.Request, send func(any) error) error {
-		var request any = GetBill{}
+	handle(system, "/account", func(ctx context.Context, customer string, r *http.Request) (any, error) {
 		if r.Method == http.MethodPost {
-			request = Upload{ID: r.FormValue("id"), Text: r.FormValue("text")}
+			return GetCustomer(system, customer).Upload(ctx, r.FormValue("id"), r.FormValue("text"))
 		}
-		bill, err := motet.Ask[Bill](ctx, customer, request)
-		if err != nil {
-			return err
-		}
-		return send(bill)
+		return GetCustomer(system, customer).Bill(ctx)
 	})
-	handle(system, "/search", func(ctx context.Context, customer *motet.Ref, r *http.Request, send func(any) error) error {
-		hits, err := motet.Stream[Hit](ctx, customer, Query{Text: r.FormValue("text")}, motet.StreamOptions{})
-		if err != nil {
-			return err
-		}
-		defer hits.Close()
-		for hits.Next() {
-			if err := send(hits.Value()); err != nil {
-				return err
-			}
-		}
-		return hits.Err()
+	handle(system, "/search", func(ctx context.Context, customer string, r *http.Request) (any, error) {
+		hits, err := GetIndex(system, customer).Find(ctx, r.FormValue("text"))
+		return append([]Hit{}, hits...), err // An empty list must not become null.
 	})
 
 	ending, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)

@@ -7,7 +7,7 @@ public class Visit {
     }
 
     public static void main(String[] names) {
-        try (var system = ActorSystem.start(new Config().set("log.level", "error"))) {
+        try (var system = ActorSystem.start(new Config())) {
             Customer customer = system.entity(Customer.class, names[0]);
             System.out.println("visit " + customer.visit());
         }

@@ -11,6 +11,6 @@ class Customer(motet.Entity, name="customers"):
         return self.visits  # sent only after the new count is committed
 
 
-with motet.System({"log.level": "error"}) as system:
+with motet.System() as system:
     system.host(motet.durable(Customer, publish_state=True))  # with a table for SQL
     asyncio.run(system.run_until_terminated())

@@ -18,7 +18,7 @@ spec:
   selector:
     matchLabels: {app: backend}
   strategy:
-    rollingUpdate: {maxSurge: 1, maxUnavailable: 0} # A new member joins before an old one leaves.
+    rollingUpdate: {maxSurge: 100%, maxUnavailable: 0} # All new members start first, so few calls have to wait for one.
   template:
     metadata:
       labels: {app: backend}

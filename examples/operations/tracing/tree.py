@@ -3,8 +3,9 @@
 It prints
 
     sell
-        process shop.Order user/clerk
-            process shop.Order user/shelf
+        call shop.Order user/clerk
+            process shop.Order user/clerk
+                process shop.Order user/shelf
 """
 
 import asyncio
@@ -35,7 +36,7 @@ def show(spans, parent=None, depth=0):
             where = [
                 a["value"]["stringValue"].split("/", 3)[3]
                 for a in span["attributes"]
-                if a["key"] == "actor.path"
+                if a["key"] == "motet.actor"
             ]
             print("    " * depth + span["name"], *where)
             show(spans, span["spanId"], depth + 1)

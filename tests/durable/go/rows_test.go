@@ -17,7 +17,7 @@ import (
 	"motet.dev/motet"
 )
 
-var chats = motet.NewEntity[*Chat]("chats")
+var chats = motet.NewEntity[*Chat]("chats", motet.Indexes("LastAuthor", "Lines: unique MessageID"))
 
 type Chat struct {
 	LastAuthor string
@@ -57,7 +57,7 @@ func TestQueryAfterAReplySeesTheStepAndAnIndexRefusesOne(t *testing.T) {
 	defer cancel()
 	system := must(motet.Start(ctx, motet.Config{Settings: map[string]string{"store.url": store, "log.level": "error"}}))
 	defer system.Close(ctx)
-	must(0, chats.Host(system, nil, motet.DurableOptions{PublishState: true}))
+	must(0, chats.Host(system, nil))
 	say := func(key, author, id string) (int64, error) {
 		return motet.Call(chats.Get(system, key), (*Chat).Say, Line{author, id}).Ask(ctx)
 	}
@@ -85,7 +85,6 @@ func TestQueryAfterAReplySeesTheStepAndAnIndexRefusesOne(t *testing.T) {
 	}
 	expect("lobby", "bob", "second")
 
-	must(owner.Exec(`CREATE UNIQUE INDEX one_message ON ` + schema + `rows_chats_lines ((value->>'message_id'))`))
 	if _, err := say("garden", "eve", "second"); !errors.Is(err, motet.ErrConstraintViolation) {
 		t.Fatal("a second line with the same id has ended with", err)
 	}

@@ -134,7 +134,7 @@ func serve(ctx context.Context) error {
 	if err := board.Put(limited, "languages/go", written{"go"}); err != nil {
 		return err
 	}
-	if err := board.Counter("sum").Add(limited, 300, motet.Local); err != nil {
+	if err := board.Counter("sum").Add(limited, 300, motet.ConsistencyLocal); err != nil {
 		return err
 	}
 	fmt.Println("ready", system.Address())

@@ -143,7 +143,7 @@ def expect(what: str, got: Any, wanted: Any) -> None:
 
 
 async def main(arguments: list[str]) -> None:
-    async with motet.System(motet.settings_of(arguments), environment=True) as system:
+    async with motet.System(motet.parse_arguments(arguments), environment=True) as system:
         peer = system.spawn(Peer, "peer")
         system.register_actor("peer.Peer", Peer)
         board = system.replicated_map("board")

@@ -32,7 +32,7 @@ TEST_F(CConfig, SetsAndGets) {
 }
 
 TEST_F(CConfig, ErrorsNameKeyValueAndWhatIsAccepted) {
-    EXPECT_EQ(outcome(motet_config_set(config_, "remote.prot", "1")).code, MOTET_E_UNKNOWN_KEY);
+    EXPECT_EQ(outcome(motet_config_set(config_, "remote.prot", "1")).code, MOTET_E_UNKNOWN_SETTING);
     Outcome bad = outcome(motet_config_set(config_, "remote.port", "x"));
     EXPECT_EQ(bad.code, MOTET_E_BAD_VALUE);
     EXPECT_EQ(bad.message, "remote.port: \"x\" is not accepted; expected an integer from 0 to 65535");

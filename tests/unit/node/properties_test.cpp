@@ -70,8 +70,8 @@ TEST(PropertyTables, ErrorsAreThoseOfSettings) {
     EXPECT_EQ(set_property(changed, "partitions.strategy", "best").message(),
               "partitions.strategy: \"best\" is not accepted; expected balanced or stable");
     EXPECT_EQ(set_property(changed, "singleton.role", "a b").code(), Code::BAD_VALUE);
-    EXPECT_EQ(set_property(changed, "process.environment.", "a").code(), Code::UNKNOWN_KEY);
-    EXPECT_EQ(set_property(changed, "process.environment.A=B", "a").code(), Code::UNKNOWN_KEY);
+    EXPECT_EQ(set_property(changed, "process.environment.", "a").code(), Code::UNKNOWN_SETTING);
+    EXPECT_EQ(set_property(changed, "process.environment.A=B", "a").code(), Code::UNKNOWN_SETTING);
 }
 
 TEST(PropertyTables, AnErrorChangesNothing) {

@@ -48,8 +48,8 @@ Ptr<Cell> spawn(Node &node, Receive receive) {
 void note_phases(Node &node, Journal &journal) {
     for (const char *phase :
          {"actor-system-terminate", "before-actor-system-terminate", "cluster-shutdown", "cluster-exiting-done",
-          "calls-done", "cluster-exiting", "cluster-leave", "partitions-shutdown", "before-cluster-shutdown",
-          "service-stop", "service-requests-done", "service-unbind", "before-service-unbind"}) {
+          "calls-done", "cluster-exiting", "cluster-leave", "tasks-done", "before-cluster-shutdown", "service-stop",
+          "service-requests-done", "service-unbind", "before-service-unbind"}) {
         ASSERT_TRUE(node.shutdown()
                         .add(phase, "note",
                              [&node, &journal, phase](TaskNumber task) {
@@ -62,7 +62,7 @@ void note_phases(Node &node, Journal &journal) {
 
 const std::vector<std::string> kPhases = {
     "before-service-unbind", "service-unbind",          "service-requests-done",
-    "service-stop",          "before-cluster-shutdown", "partitions-shutdown",
+    "service-stop",          "before-cluster-shutdown", "tasks-done",
     "cluster-leave",         "cluster-exiting",         "calls-done",
     "cluster-exiting-done",  "cluster-shutdown",        "before-actor-system-terminate",
     "actor-system-terminate"};

@@ -38,7 +38,7 @@ std::string of_message(const Message &m) {
 
 std::string of_task(const Task &t) {
     return words(t.path, t.key, t.count, t.name, t.kind, t.serial, t.started, t.due, t.type, t.data, t.trace, t.terms,
-                 t.runs, t.attempts, t.crashes, t.error);
+                 t.deadline, t.on_failure, t.node, t.run, t.runs, t.attempts, t.crashes, t.failures, t.error);
 }
 
 // Plays one writer, some servers of tasks and an operator, and notes each answer.
@@ -167,28 +167,29 @@ class Sequence {
     // A task can have the name of a reminder.
     void add_tasks(Batch &batch) {
         for (int left = below(3); left > 0; --left) {
-            Message timeout = any_message(any_actor());
-            timeout.name = one_in(12) ? "" : pick({"first", "third"});
-            timeout.is_of_task = true;
-            timeout.due = any_time();
-            timeout.origin = "of the timeout";
-            const bool starts = !timeout.name.empty() && !one_in(5);
+            Message outcome = any_message(any_actor());
+            outcome.name = one_in(12) ? "" : pick({"first", "third"});
+            outcome.is_of_task = true;
+            const bool starts = !outcome.name.empty() && !one_in(5);
             batch.tasks.push_back(std::make_shared<const Task>(Task{
-                timeout.actor.path, timeout.actor.key, timeout.count, timeout.name, starts ? pick({"mail", "pay"}) : "",
-                ++last_number_, now_, any_time(), "Send", fresh(), "trace", "terms"}));
-            batch.reminders.push_back(
-                {starts && one_in(2) ? Reminder::Change::replace : Reminder::Change::cancel, timeout});
+                outcome.actor.path, outcome.actor.key, outcome.count, outcome.name, starts ? pick({"mail", "pay"}) : "",
+                ++last_number_, now_, any_time(), "Send", fresh(), "trace", "terms", pick({"", "tenant"}),
+                one_in(4) ? any_time() : 0, pick({"", "of the failure"}), fresh()}));
+            batch.reminders.push_back({Reminder::Change::cancel, outcome});
         }
     }
 
     void add_fates(Batch &batch) {
         for (const auto &[row, message] : messages()) {
-            if (const int fate = below(14); message.due > last_due(now_) || fate > 5) {
+            if (const int fate = below(14); message.due > last_due(now_) || fate > 6) {
                 continue;
-            } else if (fate < 3) {
+            } else if (fate < 4) {
                 const auto then = static_cast<Attempt::Then>(fate);
                 batch.attempts.push_back({row_of(message), then, below(2), pick({"", "no"}), below(2), one_in(2),
-                                          then == Attempt::Then::parks && one_in(3)});
+                                          then == Attempt::Then::parks && one_in(3), now_ + below(20)});
+                if (Attempt &last = batch.attempts.back(); !message.name.empty() && last.due % 2 == 0) {
+                    last.due = kAtClaim;
+                }
             } else {
                 batch.handled.push_back(row_of(message));
             }
@@ -280,7 +281,7 @@ class Sequence {
         std::erase_if(runs_, [&](const ExchangedTasks::Own &own) {
             const bool ends = one_in(2);
             if (ends) {
-                request.ends.push_back({static_cast<TaskEnd::Then>(below(3)), own.serial, own.run + one_in(8),
+                request.ends.push_back({static_cast<TaskEnd::Then>(below(4)), own.serial, own.run + one_in(8),
                                         one_in(2) ? 0 : any_time(), below(2), below(2), pick({"", "no luck"}),
                                         pick({"Sent", "Sent", ""}), fresh(), "of the outcome"});
             }
@@ -292,10 +293,12 @@ class Sequence {
             one_in(2) ? std::vector<std::string>{request.node == "x" ? "y" : "x"} : std::vector<std::string>();
         for (const char *kind : {"mail", "pay"}) {
             if (!one_in(4)) {
-                request.offers.push_back({kind, below(4), !one_in(4), one_in(4)});
+                request.offers.push_back(
+                    {kind, below(4), below(2), one_in(4) ? 3 : 0, one_in(6) ? 40'000 : 0, one_in(4)});
             }
         }
-        request.suspects = static_cast<TaskExchange::Suspects>(below(3));
+        request.tends = one_in(2);
+        request.failure_type = "Failure";
         request.most_bytes = one_in(6) ? 4 : 1 << 20;
         request.lists_own = request.lists_hosts = true;
         ExchangedTasks result = must(store_.queries().exchange_tasks(request));
@@ -305,7 +308,8 @@ class Sequence {
         std::ranges::sort(result.canceled);
         std::ranges::sort(result.own, {}, &ExchangedTasks::Own::serial);
         note("exchange", list(result.canceled, [](int64_t serial) { return words(serial); }),
-             list(result.taken, of_task), result.next_due,
+             list(result.taken, of_task), list(result.orphans, of_task), list(result.late, of_task),
+             list(result.backlogged, [](auto &kind) { return kind; }), result.next_due,
              list(result.own, [](auto &each) { return words(each.serial, each.run); }),
              list(result.hosts, [](auto &each) { return words(each.node, each.kind, each.lasts, each.is_failing); }));
     }
@@ -341,8 +345,18 @@ class Sequence {
              list(survey.partitions, [](auto &each) { return words(each.count, each.size, each.since); }),
              list(survey.tasks, [](const TasksOfKind &k) {
                  return words(k.kind, k.waiting, k.running, k.since, k.failing, k.failing_since, k.error, k.has_host,
-                              k.oldest.path, k.oldest.key, k.failed.path, k.failed.key, k.failed.attempts);
+                              k.oldest.path, k.oldest.key, k.failed.path, k.failed.key, k.failed.attempts, k.delayed,
+                              k.parked);
              }));
+        note("deferred", list(survey.deferred, [](const Deferred &each) {
+                 return words(each.actor.path, each.actor.key, each.error, each.count);
+             }));
+        const RecordedSchema schema{actor.path, std::to_string(actor.key.size()), now_ % 2 == 0, "{}"};
+        std::vector<std::string> schemas;
+        for (const RecordedSchema &each : must(queries.exchange_schemas({{schema}, {kPaths[0], kPaths[1]}}))) {
+            schemas.push_back(words(each.of_class, each.fingerprint, each.is_hosted, each.json));
+        }
+        note("schemas", sorted(schemas));
         const std::vector<std::string> paths(std::begin(kPaths), std::end(kPaths));
         note("inspect",
              list(must(queries.inspect(paths, now_)).paths, [](auto &each) { return words(each.count, each.since); }));
@@ -360,7 +374,7 @@ class Sequence {
         note("view", actor.path, actor.key, of_state(view.state), of_list(view.named), of_list(view.waiting),
              of_list(view.sent),
              list(view.collections, [&](auto &each) { return words(each.name, list(each.rows, of_row)); }),
-             list(view.tasks, [](auto &each) { return words(of_task(each.task), each.node, each.is_paused); }));
+             list(view.tasks, [](auto &each) { return words(of_task(each.task), each.node, each.is_parked); }));
     }
 
     void edit() {
@@ -408,7 +422,7 @@ class Sequence {
         must(store_.commits().change_cluster(std::span(claims_).first(random_.below(3)), 7 + below(2)));
         must(store_.queries().heartbeat({"host", now_, one_in(3) ? kHour : -1}));
         note(
-            "rivals", must(store_.queries().has_node("host", now_)),
+            "rivals", must(store_.queries().has_node("host", now_)), must(store_.queries().has_host(kPaths[0], now_)),
             joined(must(store_.commits().find_rivals({now_, kPaths[0], 7 + below(2)})), " ", std::mem_fn(&Rival::node)),
             list(must(store_.admin().list_paths({now_, "", one_in(2)})),
                  [](auto &each) { return words(each.path, each.host); }));
@@ -441,7 +455,9 @@ INSTANTIATE_TEST_SUITE_P(More, PostgresAgreement, testing::Range(3, 40));
 TEST_P(PostgresAgreement, AnswersAsSqliteDoes) {
     const auto transcript = [&](const char *kind) {
         create(kind);
-        return Sequence(*store, static_cast<uint64_t>(GetParam())).run(400);
+        Sequence sequence(*store, static_cast<uint64_t>(GetParam()));
+        stop_clock_of_server();
+        return sequence.run(400);
     };
     const std::vector<std::string> of_sqlite = transcript("Sqlite"), of_postgres = transcript("Postgres");
     for (size_t at = 0; at < std::min(of_sqlite.size(), of_postgres.size()); ++at) {

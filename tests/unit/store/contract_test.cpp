@@ -484,6 +484,17 @@ TEST_P(StoreContract, RowKeepsItsNonceAndItsRecordedStarts) {
     }
 }
 
+TEST_P(StoreContract, MessageThatYieldsLeavesItsBacklogAndIsDueLater) {
+    start();
+    commit({.posts = {post("a", "1"), post("a", "2")}});
+    const Message first = due().at(0);
+    commit({.attempts = {failure(first, "no", Attempt::Then::waits)}});
+    commit({.attempts = {{.message = row_of(first), .then = Attempt::Then::yields, .attempts = 2, .due = 200}}});
+    EXPECT_EQ(data_of(due()), "2");
+    EXPECT_EQ(data_of(due({.now = 200})), "12");
+    EXPECT_EQ(due({.now = 200}).at(0).attempts, 2);
+}
+
 TEST_P(StoreContract, BacklogHidesItsKeyUntilItIsDue) {
     start();
     commit({.posts = {post("a", "1"), post("b", "x"), post("a", "2"), post("a", "3")}});

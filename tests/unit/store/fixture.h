@@ -75,6 +75,13 @@ class StoreFixture : public testing::Test {
         store = another();
     }
 
+    // Lets the times of tasks follow those of the requests, as in SQLite. The store must be open.
+    void stop_clock_of_server() const {
+        if (url.starts_with("postgres")) {
+            psql("CREATE OR REPLACE FUNCTION motet.clock_lead(now bigint) RETURNS bigint RETURN 0");
+        }
+    }
+
     std::unique_ptr<Store> another() { return url.empty() ? connect(memory) : must(make_store(url, 300 * kSecond)); }
 
     std::string reopen() {

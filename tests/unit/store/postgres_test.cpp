@@ -188,6 +188,27 @@ TEST_F(PostgresFaults, CheckWaitsForAnInterruptedCommit) {
     EXPECT_EQ(must(checking.get()).number, 1);
 }
 
+// The commit holds only the row of its node, whichever of its partitions another node claims.
+TEST_F(PostgresFaults, ClaimWaitsForACommitThatHasPassedItsFence) {
+    start(3);
+    psql("CREATE FUNCTION motet.hold() RETURNS trigger LANGUAGE plpgsql SET lock_timeout = 0 AS "
+         "'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';"
+         "CREATE TRIGGER hold AFTER INSERT ON motet.states EXECUTE FUNCTION motet.hold()");
+    Session blocker = session("SELECT pg_advisory_lock(1)");
+    auto writing = in_background(
+        [&](Store &old) { return old.commits().commit({.claims = claims, .saves = {save("a", "1")}, .last = last}); });
+    EXPECT_TRUE(soon_waiting(1, "Lock"));
+    const Claim taken{kPath, 2, 3, 77, "other"};
+    auto claiming = in_background([&](Store &other) { return other.commits().claim({&taken, 1}, 78); });
+    EXPECT_TRUE(soon_waiting(2, "Lock"));
+    blocker.reset();
+    EXPECT_TRUE(must(writing.get()));
+    must(claiming.get());
+    ++last.number;
+    EXPECT_FALSE(must(store->commits().commit({.claims = claims, .last = last})));
+    EXPECT_TRUE(must(store->commits().commit({.claims = {claims[0], claims[1]}, .last = last})));
+}
+
 // The client stops before the message Sync, which would end the transaction of an ordinary statement.
 TEST_F(PostgresFaults, StoppedClientHoldsNoLock) {
     start();
@@ -306,7 +327,7 @@ TEST_F(PostgresFaults, AnswerWithoutAColumnIsAnError) {
 TEST_F(PostgresFaults, NoRoutineWaitsForALockThatEachLoginMayTake) {
     start();
     EXPECT_EQ(psql(R"(SELECT proname FROM pg_proc WHERE pronamespace = 'motet'::regnamespace
-                      AND prosrc ~ 'pg_advisory|\mLOCK (?!motet_private\.)')"),
+                      AND prosrc ~ 'pg_advisory|\mLOCK (?!motet_private\.|[^;]* MODE NOWAIT)')"),
               "");
     psql("DROP ROLE IF EXISTS reports; CREATE ROLE reports; GRANT USAGE ON SCHEMA motet TO reports;"
          "GRANT SELECT ON ALL TABLES IN SCHEMA motet TO reports");

@@ -265,6 +265,29 @@ TEST_P(StoreRows, RowsMoveWithTheirStates) {
     must(store->queries().create_tables({&moved, 1}));
 }
 
+TEST_P(StoreRows, DeclaredIndexIsBuiltWithoutDuplicatesAndFollowsItsTable) {
+    const Index index{"unique mail", true, "rows_accounts_mail", "_motet_1", "(value->>'mail')"};
+    const auto indexed = std::make_shared<Table>(*state);
+    indexed->indexes = {index};
+    const auto has_index = [&](const TableRef &of) { return must(store->queries().list_indexes(*of)).has(index); };
+    write({.rows = {publish("a", "same"), publish("b", "same")}});
+    must(store->queries().create_tables(std::vector<TableRef>{indexed}));
+    EXPECT_EQ(store->queries().build_index(*state, index).code(), Code::REFUSAL);
+    EXPECT_FALSE(has_index(state));
+    EXPECT_EQ(must(store->queries().list_indexes(*state)).unique_one, "");
+    EXPECT_TRUE(must(store->queries().inspect({}, 0)).invalid_indexes.empty());
+
+    write({.rows = {publish("b", "other")}});
+    must(store->queries().build_index(*state, index));
+    EXPECT_EQ(must(store->queries().list_indexes(*state)).unique_one, "rows_accounts_mail_motet_1");
+    EXPECT_NE(rejection({.rows = {publish("c", "same")}}).find(index.tag), std::string::npos);
+
+    must(store->admin().move_path({0, kPath, kTarget}));
+    EXPECT_TRUE(has_index(table("", Table::Kind::state, kTarget)));
+    must(store->queries().create_tables(std::vector<TableRef>{indexed}));
+    EXPECT_TRUE(has_index(state)) << "a new table has it at once, although its name is taken";
+}
+
 TEST_P(StoreRows, PathThatChangesOnlyItsSpellingKeepsItsTables) {
     fill("a", 1);
     must(store->admin().move_path({0, kPath, "/user/Accounts"}));

@@ -7,11 +7,11 @@ namespace motet::store {
 class StoreTasks : public StoreFixture, public testing::WithParamInterface<const char *> {
   protected:
     using Then = TaskEnd::Then;
-    using Suspects = TaskExchange::Suspects;
 
     void SetUp() override {
         create(GetParam());
         start(3);
+        stop_clock_of_server();
     }
 
     // Its serial is its data. Without one, it cancels.
@@ -20,8 +20,30 @@ class StoreTasks : public StoreFixture, public testing::WithParamInterface<const
                                                  std::to_string(serial), "trace", std::string("\0\xff", 2)});
     }
 
+    static TaskChange with_deadline(const TaskChange &plain, Millis deadline) {
+        Task task = *plain;
+        task.deadline = deadline;
+        task.on_failure = "of the failure";
+        task.late = "late" + task.data;
+        return std::make_shared<const Task>(task);
+    }
+
+    // Returns the numbers of those that wait, are delayed, run, fail and are parked.
+    std::string counts() {
+        return joined(must(store->queries().survey({}, 100)).tasks, "; ", [](const TasksOfKind &kind) {
+            return joined(std::vector{kind.waiting, kind.delayed, kind.running, kind.failing, kind.parked}, " ",
+                          [](int64_t count) { return std::to_string(count); });
+        });
+    }
+
     TaskExchange request(const std::string &node, int32_t room = 0, std::vector<TaskEnd> ends = {}) {
-        return {.node = node, .now = 100, .nonce = ++nonce, .lasts = 60'000, .ends = ends, .offers = {{"mail", room}}};
+        return {.node = node,
+                .now = now,
+                .nonce = ++nonce,
+                .lasts = 60'000,
+                .ends = ends,
+                .offers = {{"mail", room}},
+                .failure_type = "Failure"};
     }
     ExchangedTasks exchange(const TaskExchange &with) { return must(store->queries().exchange_tasks(with)); }
     std::string taken(const TaskExchange &with) { return joined(exchange(with).taken, " ", std::mem_fn(&Task::data)); }
@@ -31,6 +53,7 @@ class StoreTasks : public StoreFixture, public testing::WithParamInterface<const
     }
 
     int64_t nonce = 0;
+    Millis now = 100;
 };
 
 INSTANTIATE_TEST_SUITE_P(, StoreTasks, testing::Values("Memory", "Sqlite", "Postgres"),
@@ -54,15 +77,11 @@ TEST_P(StoreTasks, GivesEachDueOneToOneNode) {
               "xmail ymail");
 }
 
-TEST_P(StoreTasks, OutcomeReplacesTheTimeoutOnce) {
-    Reminder timeout = reminder("a", 50, "late");
-    timeout.message.origin = "of the timeout";
-    timeout.message.is_of_task = true;
-    commit({.tasks = {task("a", 1)}, .reminders = {timeout}});
-    EXPECT_EQ(due().at(0).origin, "of the timeout");
+TEST_P(StoreTasks, HasOneOutcomeWhichACancelRemoves) {
+    commit({.tasks = {task("a", 1)}});
     (void)taken(request("x", 1));
     (void)taken(request("y", 0, {outcome(Then::fails, 1, 77, "of another run")}));
-    EXPECT_EQ(data_of(due()), "late");
+    EXPECT_EQ(data_of(due()), "");
     (void)taken(request("y", 0, {outcome(Then::succeeds, 1, 77, "first"), outcome(Then::succeeds, 1, 1, "second")}));
     ASSERT_EQ(data_of(due()), "first");
     const Message message = due()[0];
@@ -70,7 +89,7 @@ TEST_P(StoreTasks, OutcomeReplacesTheTimeoutOnce) {
               std::tuple(kPost, "a", "origin", "trace"));
     commit({.reminders = {reminder("a", 0, "", Reminder::Change::cancel)}});
     EXPECT_EQ(data_of(due()), "first") << "a reminder can have the name of a task";
-    commit({.tasks = {task("a")}, .reminders = {{Reminder::Change::cancel, timeout.message}}});
+    commit({.tasks = {task("a")}, .reminders = {{Reminder::Change::cancel, message}}});
     EXPECT_EQ(data_of(due()), "");
 }
 
@@ -94,44 +113,107 @@ TEST_P(StoreTasks, CanceledOneIsReportedAndHasNoOutcome) {
     EXPECT_EQ(exchange(request("x")).canceled, std::vector<int64_t>{3});
 }
 
+TEST_P(StoreTasks, OperatorEndsOnlyThePausesAfterErrorsAndFailsATaskOnce) {
+    const auto listed = [&](const TaskQuery &query) {
+        return joined(must(store->admin().list_tasks(query)), " ",
+                      [](auto &each) { return each.task.name + ":" + each.status; });
+    };
+    commit({.tasks = {with_deadline(task("a", 1), 9000), task("b", 2), task("c", 3, 5000, "other")}});
+    (void)taken(request("x", 2));
+    (void)taken(request("x", 0, {{Then::waits, 1, nonce, 5000, 1, 0, "no luck"}, {Then::waits, 2, nonce, 5000}}));
+    EXPECT_EQ(listed({.status = "failing"}), "a:delayed");
+    EXPECT_EQ(listed({.path = kPath, .key = "other"}), "c:delayed");
+    EXPECT_EQ(listed({.after = 1, .most = 1}), "b:delayed");
+    EXPECT_EQ(listed({.path = "/user/none"}) + listed({.group = "none"}) + listed({.name = "none"}), "");
+    const int64_t serials[] = {1, 2, 3, 4};
+    EXPECT_EQ(must(store->admin().retry_tasks(serials, now)), 1);
+    EXPECT_EQ(taken(request("x", 9)), "1");
+    const Message failure{.type = "Failure", .data = "canceled"};
+    EXPECT_EQ(must(store->admin().fail_tasks(serials, failure)), 3);
+    EXPECT_EQ(must(store->admin().fail_tasks(serials, failure)), 0);
+    EXPECT_EQ(listed({}), "");
+    (void)taken(request("x", 0, {outcome(Then::succeeds, 1, nonce, "too late")}));
+    EXPECT_EQ(data_of(due()), "canceled");
+    EXPECT_EQ(counts(), "0 0 0 0 0");
+}
+
 TEST_P(StoreTasks, FailureCountsOnceAndIsSurveyed) {
     commit({.tasks = {task("a", 1), task("b", 2), task("c", 3, 20)}});
     EXPECT_FALSE(must(store->queries().survey({}, 100)).tasks.at(0).has_host);
     (void)taken(request("x", 2));
-    const TaskEnd failure{Then::waits, 1, nonce, 60, 1, 0, "no luck"};
+    const TaskEnd failure{Then::waits, 1, nonce, 100, 1, 0, "no luck"};
     (void)taken(request("x", 0, {failure, failure}));
     const TasksOfKind kind = must(store->queries().survey({}, 100)).tasks.at(0);
     EXPECT_EQ(std::tie(kind.kind, kind.waiting, kind.running, kind.since, kind.has_host),
               std::tuple("mail", 2, 1, 20, true));
     EXPECT_EQ(std::tie(kind.failing, kind.failing_since, kind.error), std::tuple(1, 5, "no luck"));
-    TaskExchange careful = request("y", 9);
-    careful.offers[0].takes_failed = false;
-    EXPECT_EQ(taken(careful), "3");
+    EXPECT_EQ(taken(request("y", 1)), "3");
     const Task again = exchange(request("x", 9)).taken.at(0);
     EXPECT_EQ(std::tie(again.runs, again.attempts, again.error), std::tuple(2, 1, "no luck"));
 }
 
-TEST_P(StoreTasks, ThoseOfALostNodeBecomeSuspects) {
+TEST_P(StoreTasks, ThoseOfALostNodeAreOrphansUntilTheyGetTheirEnds) {
     commit({.tasks = {task("a", 1), task("b", 2)}});
-    const auto take_and_crash = [&](Suspects suspects) {
-        TaskExchange next = request("x", 9);
-        next.lasts = -1;
-        next.lost = {"x"};
-        next.suspects = suspects;
-        return joined(exchange(next).taken, " ", [](const Task &each) {
-            return each.data + ":" + std::to_string(each.crashes) + std::to_string(each.attempts);
-        });
+    (void)taken(request("x", 1));
+    const auto report_loss = [&](std::vector<TaskEnd> ends = {}) {
+        return exchange({.node = "y", .now = now, .ends = ends, .lost = {"x"}, .lists_hosts = true});
     };
-    EXPECT_EQ(take_and_crash(Suspects::none), "1:00 2:00");
-    EXPECT_EQ(take_and_crash(Suspects::none), "1:10 2:10");
-    EXPECT_EQ(take_and_crash(Suspects::none), "");
-    EXPECT_EQ(take_and_crash(Suspects::one), "1:20");
-    EXPECT_EQ(take_and_crash(Suspects::one), "1:31");
-    EXPECT_EQ(take_and_crash(Suspects::all), "1:41 2:20");  // it has ended the solitude before the crash
-    TaskExchange renewal = request("x");
-    renewal.renews = true;
-    (void)taken(renewal);
-    EXPECT_EQ(take_and_crash(Suspects::all), "");
+    EXPECT_TRUE(report_loss().orphans.empty());
+    now += 60'000;
+    EXPECT_EQ(report_loss().hosts.size(), 1u);
+    const Task orphan = report_loss().orphans.at(0);
+    EXPECT_TRUE(report_loss({{.serial = orphan.serial, .run = orphan.run, .crashes = 1}}).hosts.empty());
+    EXPECT_EQ(exchange(request("y", 2)).taken.at(1).crashes, 1);
+}
+
+TEST_P(StoreTasks, DeadlineEndsOnlyThoseThatNoNodeHas) {
+    commit({.tasks = {with_deadline(task("a", 1), 200), with_deadline(task("b", 2), 200),
+                      with_deadline(task("c", 3, 900), 200)}});
+    EXPECT_EQ(exchange(request("x", 1)).next_due, 200);
+    now = 200;
+    EXPECT_EQ(exchange(request("y", 9)).late.size(), 2u);
+    (void)taken(request("x", 0, {outcome(Then::succeeds, 1, 1, "done")}));
+    EXPECT_EQ(data_of(due()), "late2late3done");
+    EXPECT_EQ(due().at(0).origin, "of the failure");
+    EXPECT_EQ(counts(), "0 0 0 0 0");
+}
+
+TEST_P(StoreTasks, GroupsTakeTurnsAndAnInterruptedTaskGetsTheNext) {
+    Batch many;
+    for (int serial = 1; serial <= 300; ++serial) {
+        many.tasks.push_back(task(std::to_string(serial), serial));
+    }
+    commit(many);
+    EXPECT_EQ(exchange(request("x", 2)).next_due, now) << "some have no turn yet";
+    commit({.tasks = {task("a", 401, 20, "other"), task("b", 402, 20, "other")}});
+    EXPECT_EQ(taken(request("x", 2)), "3 401");
+    EXPECT_EQ(taken(request("x", 3, {{.serial = 1, .run = 1}})), "4 402 1");
+    commit({.tasks = {task("")}});
+    EXPECT_EQ(counts(), "0 0 2 0 0");
+}
+
+TEST_P(StoreTasks, LimitAndRateOfOneNodeHoldForAll) {
+    commit({.tasks = {task("a", 1), task("b", 2), task("c", 3), task("d", 4)}});
+    TaskExchange strict = request("x", 9);
+    strict.offers[0].cluster_limit = 2;
+    EXPECT_EQ(taken(strict), "1 2");
+    EXPECT_EQ(taken(request("y", 9)), "");
+    strict.offers[0] = {.kind = "mail", .spacing = 500'000};
+    (void)taken(strict);
+    now = exchange(request("y", 9)).next_due;
+    EXPECT_EQ(now, 600 - kRateSlack / 1000);
+    EXPECT_EQ(taken(request("y", 9)), "3");
+}
+
+TEST_P(StoreTasks, ParkedOneWaitsForARetry) {
+    commit({.tasks = {task("a", 1)}});
+    (void)taken(request("x", 1));
+    EXPECT_EQ(taken(request("x", 1, {{Then::parks, 1, 1, 0, 5, 0, "no luck"}})), "");
+    now = 5000;
+    EXPECT_EQ(taken(request("x", 1)), "");
+    EXPECT_EQ(counts(), "0 0 0 0 1");
+    EXPECT_EQ(must(store->admin().retry({})), 1);
+    EXPECT_EQ(exchange(request("x", 1)).taken.at(0).attempts, 0);
 }
 
 TEST_P(StoreTasks, NodeThatLeavesReturnsItsOwn) {
@@ -172,6 +254,22 @@ TEST_P(StoreTasks, ThatAForkHasPausedAreDiscardedWithTheParkedMessages) {
     EXPECT_EQ(must(store->admin().fork(100)).paused, 1);
     EXPECT_EQ(must(store->admin().discard({.only_parked = true})), 1);
     EXPECT_EQ(must(store->admin().retry({})), 0);
+}
+
+class PostgresTasks : public StoreTasks {
+    void SetUp() override {
+        create("Postgres");
+        start();
+    }
+};
+
+TEST_F(PostgresTasks, NodesWithWrongClocksAgreeOnTheTimeThatIsLeft) {
+    constexpr Millis kHour = 3'600'000;
+    commit({.tasks = {with_deadline(task("a", 1, 0), kHour), task("b", 2, kHour)}});
+    now = 1'000'000 * kHour;
+    const ExchangedTasks result = exchange(request("x", 9));
+    ASSERT_EQ(result.taken.size(), 1u);
+    EXPECT_NEAR(result.taken[0].deadline - now, kHour, kHour / 2);
 }
 
 }  // namespace motet::store

@@ -127,6 +127,13 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
         if constexpr (has_rows<Class>) {
             RowsOf<Class>::describe(props);
         }
+        if constexpr (requires { Class::motet_indexes; }) {
+            std::string indexes;
+            for (const std::string_view index : Class::motet_indexes) {
+                indexes.append(index) += ';';
+            }
+            props.set("durable.indexes", indexes);
+        }
         return props;
     } else {
         return Props::none();
@@ -209,7 +216,7 @@ template <class Class> Ref SystemView::host(const HostOptions &options) const {
     }
 }
 
-template <class Class> Ref SystemView::serve(int limit, const TasksOptions &options) const {
+template <class Class> Ref SystemView::serve(int limit, const TaskServerOptions &options) const {
     if constexpr (detail::check_methods<Class, true>()) {
         return serve(actor<Class>(), limit, options);
     } else {

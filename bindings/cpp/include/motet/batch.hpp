@@ -15,7 +15,7 @@
 // - A message that does not fit its struct, or whose caller has given up, is left out.
 // - If the handler throws, the actor fails once, and so do all asks without a reply. But if the actor resumes, as it
 //   does in a worker process, each of these asks is handled again, alone.
-// - Skip a member whose caller gives up later: use Call::given_up() instead of Call::check(), which ends the batch.
+// - Skip a member whose caller gives up later: use Call::canceled() instead of Call::check(), which ends the batch.
 // - Asks of the handler inherit no call; see motet::within().
 // - The current message of the context is the first member. So use the call of each member to reply.
 #pragma once

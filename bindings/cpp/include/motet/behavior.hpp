@@ -163,7 +163,7 @@ template <class Run> auto run_method(motet_context_t *context, Run run) {
     } catch (const Error &error) {
         const Code code = error.code();
         if (code == Code::refusal || code == Code::failed ||
-            ((code == Code::canceled || code == Code::timeout) && Call(context).given_up())) {
+            ((code == Code::canceled || code == Code::timeout) && Call(context).canceled())) {
             throw;
         }
         throw Error(Code::failed, std::string(error.name()) + ": " + error.what());
@@ -294,8 +294,8 @@ template <class T> T read_entry([[maybe_unused]] motet_context_t *context, const
     }
 }
 
-// Two classes of one program can have the same name, as the releases in a test do. The engine then takes the methods of
-// both for those of each.
+// A system can host one class and call through another with the same name. The engine then takes the methods of both
+// for those of each.
 template <class Class> bool is_call_of_namesake([[maybe_unused]] std::string_view type) {
     if constexpr (is_entity<Class>) {
         return type.substr(0, type.rfind('.')) == Class::motet_name && type != Class::motet_name;
@@ -444,7 +444,8 @@ std::int32_t receive(ThisInstance &instance, motet_context_t *raw, const motet_m
         Message view(motet_context_system(raw), message);
         return instance.receive(context, view, keep) ? MOTET_OK : MOTET_E_UNHANDLED;
     } catch (const Unreadable &unreadable) {
-        return motet_context_fail(raw, MOTET_E_TYPE_MISMATCH, unreadable.reason.c_str());
+        return unreadable.is_state ? MOTET_OK
+                                   : motet_context_fail(raw, MOTET_E_TYPE_MISMATCH, unreadable.reason.c_str());
     } catch (...) {
         return fail_with_current_exception(raw);
     }

@@ -66,7 +66,7 @@ class Call {
     [[nodiscard]] Code status() const { return static_cast<Code>(motet_call_status(sender_.get())); }
 
     // Whether the call was canceled or has timed out.
-    [[nodiscard]] bool given_up() const {
+    [[nodiscard]] bool canceled() const {
         const Code now = status();
         return now == Code::canceled || now == Code::timeout;
     }
@@ -74,7 +74,7 @@ class Call {
     // Throws Code::canceled or Code::timeout if the caller has given up. This ends a handler without a failure of its
     // actor.
     void check() const {
-        if (given_up()) {
+        if (canceled()) {
             throw Error(status(), "the caller no longer waits for the reply");
         }
     }

@@ -126,7 +126,7 @@ class Cluster {
     template <class = void> [[nodiscard]] std::vector<Suspicion> suspicions() const { return report().suspicions; }
 
     // The present state as JSON. See motet_cluster_snapshot().
-    [[nodiscard]] std::string state_json() const {
+    [[nodiscard]] std::string snapshot() const {
         return detail::made_text([&](motet_bytes_t **out) { return motet_cluster_snapshot(system_, out); });
     }
 

@@ -9,7 +9,7 @@ namespace motet {
 enum class Code : std::int32_t {
     ok = 0,                  // success
     invalid = -1,            // an argument is not valid
-    unknown_key = -2,        // no such configuration key
+    unknown_setting = -2,    // no such configuration key
     bad_value = -3,          // the value is not accepted by its configuration key
     bad_name = -4,           // not a valid actor name or path
     already_exists = -5,     // the name is already in use
@@ -25,7 +25,7 @@ enum class Code : std::int32_t {
     bad_address = -15,       // the address is malformed or does not resolve
     address_in_use = -16,    // the address is in use by another process
     transport = -17,         // the transport failed
-    refused = -18,           // the peer refused the handshake
+    peer_refused = -18,      // the peer refused the handshake or the request
     version_mismatch = -19,  // protocol versions do not overlap
     quarantined = -20,       // the peer is quarantined
     gated = -21,             // the peer cannot be reached for now

@@ -24,9 +24,19 @@ class Config {
   public:
     // Also declares every type that has a MOTET_MESSAGE in the program, so that the node compares them with those of a
     // cluster before it joins. Throws Code::already_exists if two different structs have the same name.
+    // The methods of classes are declared too. But if several classes have one name, as two releases in a test do, each
+    // system gets those of the class that it hosts, serves or calls.
     Config() : Config(motet_config_new()) {
         for (const detail::Declaration *type = nullptr; (type = detail::Declaration::after(type)) != nullptr;) {
             declare(type->value());
+        }
+        for (const detail::ClassDeclaration *each = nullptr;
+             (each = detail::ClassDeclaration::after(each)) != nullptr;) {
+            if (!detail::has_namesake(*each)) {
+                for (const detail::MakeSchema *schema = each->value.schemas; *schema != nullptr; ++schema) {
+                    declare((*schema)());
+                }
+            }
         }
     }
 

@@ -295,7 +295,7 @@ class Context {
     // Starts a task when this step is committed (motet/task_call.hpp), and returns its id. It replaces a task with the
     // same name, of 1 to 256 bytes. Throws Code::invalid if done or failed is a call of another actor.
     template <class = void>
-    std::string start(const std::string &name, const TaskCall &task, const StartOptions &options = {}) {
+    std::string start(const std::string &name, const TaskCall &task, const TaskOptions &options = {}) {
         const detail::PostedCall &done = options.done, &failed = options.failed;
         expect_own(done, "done");
         expect_own(failed, "failed");
@@ -303,6 +303,7 @@ class Context {
             motet_system_t *own = motet_context_system(context_);
             const char *method = motet_system_type_name(own, detail::check_number(task.type_(own), name.c_str()));
             const char *text = detail::to_text(name), *retry_of = detail::to_text(options.retry_of);
+            const char *group = detail::to_text(options.group);
             const std::string attempts = std::to_string(options.attempts);
             const std::string delay = std::to_string(options.delay.milliseconds()) + "ms";
             const std::string timeout = std::to_string(options.timeout.milliseconds()) + "ms";
@@ -311,6 +312,7 @@ class Context {
             motet_request_set(request, "delay", delay.c_str());
             motet_request_set(request, "timeout", timeout.c_str());
             motet_request_set(request, "retry-of", retry_of);
+            motet_request_set(request, "group", group);
             check_added(motet_context_start(context_, text, request));
         });
         return motet_step_task_id(motet_context_self(context_), MOTET_STEP_CURRENT, name.c_str());
@@ -362,6 +364,13 @@ class Context {
     void cancel_reminder(const std::string &name) {
         detail::check(
             motet_step_cancel_reminder(motet_context_self(context_), MOTET_STEP_CURRENT, detail::to_text(name)));
+    }
+
+    // The time on the clock that reminders use, in whole milliseconds. It is fixed within a step, and delays count from
+    // it. In an actor that is not durable, it keeps moving.
+    [[nodiscard]] std::chrono::system_clock::time_point now() const {
+        return detail::to_time(
+            detail::check_number(motet_step_now(motet_context_self(context_), MOTET_STEP_CURRENT), "now"));
     }
 
     // The id of the current post or reminder; empty for any other message. It is the same in each attempt, and no other

@@ -77,7 +77,13 @@ template <class Reply> class Answer {
   public:
     Answer(Future<Reply> future, Handling &handling) : future_(std::move(future)), handling_(handling) {}
 
-    [[nodiscard]] bool await_ready() const noexcept { return false; }
+    [[nodiscard]] bool await_ready() {
+        const motet_message_t *item = future_.needs_no_turn_ ? motet_future_reply(future_.future_.get()) : nullptr;
+        if (item != nullptr) {
+            outcome_.emplace(Future<Reply>::outcome(future_.system_, future_.read_, MOTET_OK, nullptr, item));
+        }
+        return item != nullptr;
+    }
 
     void await_suspend(std::coroutine_handle<> point) {
         point_ = point;

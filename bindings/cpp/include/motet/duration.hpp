@@ -43,4 +43,11 @@ class Duration {
     std::int64_t nanoseconds_;
 };
 
+namespace detail {
+inline std::chrono::system_clock::time_point to_time(std::int64_t nanoseconds_since_1970) {
+    using Clock = std::chrono::system_clock;
+    return Clock::time_point(std::chrono::floor<Clock::duration>(std::chrono::nanoseconds(nanoseconds_since_1970)));
+}
+}  // namespace detail
+
 }  // namespace motet

@@ -64,6 +64,10 @@
 // under a former name of its entities. Use it inside the class: MOTET_STATE_WAS("bank.Balance").
 #define MOTET_STATE_WAS(...) static constexpr ::motet::detail::FormerNames motet_state_was{__VA_ARGS__};
 
+// Declares the indexes of hosted entities, on their fields or on those of their rows (docs/rows.md). Use it in the
+// public part of the class: MOTET_INDEXES("unique lower(email)", "plan, created_at", "logins: device").
+#define MOTET_INDEXES(...) [[maybe_unused]] static constexpr std::string_view motet_indexes[] = {__VA_ARGS__};
+
 #define MOTET_DETAIL_PARAMETER(method, parameter)                                                                      \
     ::motet::detail::Position<::motet::detail::find_parameter(motet_signatures, #method, #parameter)>
 #define MOTET_DETAIL_CHECK_PARAMETER(method, parameter)                                                                \

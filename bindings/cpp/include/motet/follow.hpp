@@ -35,6 +35,12 @@ template <class Fields> std::optional<Fields> followed_state(const Message &item
     return fields;
 }
 
+// Returns the schema with which the engine sees a renamed field.
+template <class Item> std::string reader_of() {
+    static const std::string schema = Schema::of_reader<Item>();
+    return schema;
+}
+
 template <class Item>
 Stream<Item> follow(const Ref &entity, const store::Follow &wanted, typename Stream<Item>::Read read) {
     const Trace within = trace_or_current({});
@@ -53,7 +59,8 @@ Stream<Item> follow(const Ref &entity, const store::Follow &wanted, typename Str
 // after: the number of the last row that the caller has. 0: all that exist; -20: the last 20 numbers, and all later
 // ones. The stream fails with Code::not_found at a gap: if rows that the caller lacks were trimmed or deleted.
 template <class Value> Stream<Row<Value>> follow(const Ref &entity, const std::string &list, std::int64_t after = 0) {
-    return detail::follow<Row<Value>>(entity, {list, after, ""}, &detail::followed_item<Row<Value>>);
+    return detail::follow<Row<Value>>(entity, {list, after, "", detail::reader_of<Row<Value>>()},
+                                      &detail::followed_item<Row<Value>>);
 }
 
 // Does the same for a RowList that the class declares, so that the compiler checks it: follow<&Chat::lines>(chat).
@@ -70,7 +77,8 @@ template <auto list, class Class> auto follow(const RefTo<Class> &entity, std::i
 // Fields: the class of the entity, or a struct with some of its fields. It needs a constructor without arguments, whose
 // values stay in the fields that the state lacks.
 template <class Fields> Stream<Fields> follow_state(const Ref &entity) {
-    return detail::follow<Fields>(entity, {"state", 0, ""}, &detail::followed_state<Fields>);
+    return detail::follow<Fields>(entity, {"state", 0, "", detail::reader_of<detail::State<Fields>>()},
+                                  &detail::followed_state<Fields>);
 }
 
 enum class ProgressKind {
@@ -90,7 +98,8 @@ template <class Item> struct ProgressEvent {
 // Follows the items that the task with this name yields: first those so far, and then each new one.
 template <class Item> Stream<ProgressEvent<Item>> follow_progress(const Ref &entity, const std::string &task) {
     using Event = ProgressEvent<Item>;
-    return detail::follow<Event>(entity, {"progress", 0, task}, &detail::followed_item<Event>);
+    return detail::follow<Event>(entity, {"progress", 0, task, detail::reader_of<Event>()},
+                                 &detail::followed_item<Event>);
 }
 
 }  // namespace motet

@@ -123,6 +123,7 @@ template <class Reply> class Future {
 
   private:
     friend class detail::Answer<Reply>;
+    template <class Item> friend class Stream;
 
     static Reply decode(const Message &reply) { return reply.as<Reply>(); }
 
@@ -151,6 +152,7 @@ template <class Reply> class Future {
     motet_system_t *system_;
     detail::Owned<motet_future_t, motet_future_free> future_;
     Read read_;
+    bool needs_no_turn_ = false;  // a coroutine goes on at once if its reply is there
 };
 
 namespace detail {

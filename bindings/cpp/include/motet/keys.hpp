@@ -16,12 +16,4 @@ inline void create_keys(const std::string &secret_file) {
     detail::check(motet_keys_create(detail::to_text(secret_file)));
 }
 
-// Reads remote.curve.key-file and remote.curve.authorized-keys-file of a running system again. A node whose key was
-// removed from the authorized keys file is ignored from then on. A node whose key was added can connect.
-//
-// Throws an Error that names an invalid file. A valid authorized keys file is applied even if the key file is invalid.
-// With Code::invalid_state, the system has no keys, or the key file has a new key that it cannot use yet. See
-// motet_system_reload_keys().
-inline void reload_keys(motet_system_t *system) { detail::check(motet_system_reload_keys(system)); }
-
 }  // namespace motet

@@ -266,7 +266,13 @@ template <class M> struct ReplyTo : Returned<typename InReply<typename M::Parts:
 template <class Class> struct State {
     Class *object = nullptr;
 
-    static constexpr std::string_view motet_record = Class::motet_signatures[0];
+    static constexpr std::string_view motet_record = []() -> std::string_view {
+        if constexpr (requires { Class::motet_signatures; }) {
+            return Class::motet_signatures[0];
+        } else {
+            return "state";  // a follower's struct with some of the fields
+        }
+    }();
     static constexpr std::string_view motet_field_names{};
     static constexpr bool motet_computes_defaults = true;  // the constructor must not run only to make a schema
     template <class Use> auto motet_use_fields(Use &&use) const {
@@ -316,22 +322,31 @@ template <class Class>
 requires requires { Class::motet_state_was; }
 inline constexpr FormerNames former_states<Class> = Class::motet_state_was;
 
-template <class Class, std::size_t index> void declare_method() {
+template <class Class, std::size_t index> void check_parameter_names() {
     using M = Arguments<Class, index>;
     static_assert(names_differ(fields_of<M>), "two names of parameters differ only in case, _ or -; rename one");
     static_assert(outcome_at<M> < 0 || outcome_at<M> + 1 == static_cast<int>(M::size),
                   "Motet fills a parameter named outcome, so it must be the last one");
-    static const Declaration call(&schema_of<M>), reply(&schema_of<ReplyTo<M>>);
 }
 
-template <class Class, std::size_t... index> void declare_each(std::index_sequence<index...>) {
-    (declare_method<Class, index>(), ...);
+template <class Class, std::size_t... index> const MakeSchema *method_schemas(std::index_sequence<index...>) {
+    (check_parameter_names<Class, index>(), ...);
+    static constexpr MakeSchema all[] = {&schema_of<Arguments<Class, index>>...,
+                                         &schema_of<ReplyTo<Arguments<Class, index>>>..., nullptr};
+    return all;
+}
+
+// Declares the methods of a class to a system that runs it, whose Config may have left them out.
+template <class Class> void declare_class(motet_system_t *system) {
+    for (const MakeSchema *schema = method_schemas<Class>(Indices<Class>()); *schema != nullptr; ++schema) {
+        check(motet_system_declare(system, (*schema)().c_str()));
+    }
 }
 
 // MOTET_METHODS calls this before main() begins. The compiler instantiates it after the class is complete.
 template <class Class> bool declare_methods() {
     if constexpr (check_methods<Class, !is_entity<Class>>()) {
-        declare_each<Class>(Indices<Class>());
+        static const ClassDeclaration declaration({Class::motet_name, method_schemas<Class>(Indices<Class>())});
     }
     return true;
 }

@@ -120,13 +120,13 @@ template <std::derived_from<Props> P>
 
 // The options of durable(). An empty one leaves its property unchanged.
 struct DurableOptions {
-    // The version of its state. It refuses a state that was saved with a higher one. Raise it for a change that an
-    // older program cannot save, such as a new nested field, so that a rolling update moves no state back. Accepted: 0
-    // to 1000000. Default: 0.
+    // The version of its state. It refuses a state that was saved with a higher one, and keys do not move back to a
+    // lower one. Raise it when stored values change their meaning, which their names and types do not show
+    // (docs/changes.md). Accepted: 0 to 1000000. Default: 0.
     std::optional<int> version = {};
-    // Fields of stored states that a save may erase, such as bonus or address.fax, and collections of rows that were
-    // removed. A save keeps any other unknown field at the top of the state, and is refused if it would erase a nested
-    // one.
+    // What this release has removed, and may drop: fields such as bonus or address.fax, collections of rows, parameters
+    // such as pay(note), and methods such as nudge(). Otherwise work that would lose such a value waits for another
+    // release (docs/changes.md).
     std::vector<std::string> retired_fields = {};
     // How often the handler of a post or reminder may fail or end its process, before that message is parked. Accepted:
     // 1 to 1000000. Default: 20.
@@ -166,19 +166,34 @@ template <std::derived_from<Props> P>
 }
 
 // The options of tasks(). An empty one leaves its property unchanged.
-struct TasksOptions {
-    // The time after which an attempt without a result has failed. The loss of a node or worker is noticed without it.
-    // Default: 1h.
+struct TaskServerOptions {
+    // The time after which an attempt without a result or an item has failed. By default that is an hour, unless the
+    // task has a timeout.
     std::optional<Duration> attempt_timeout = {};
+    // How many of these tasks run at once on all nodes together. Without it, only the limit of each node applies.
+    // Accepted: 1 to 1000000.
+    std::optional<int> cluster_limit = {};
+    // How many attempts begin in a second on all nodes together, at even gaps, such as 0.5. Repetitions count too.
+    // Accepted: 0.00001 to 1000000.
+    std::optional<double> rate = {};
+    // Parameters and methods that were removed, such as send(note) and fax(). A stored task runs without such a
+    // parameter, and one of such a method is refused (docs/changes.md).
+    std::vector<std::string> retired = {};
+    // Former names, whose stored tasks it runs too. A class sets this from its own.
+    std::vector<std::string> was = {};
 };
 
 // Makes actors of these props serve the tasks whose kind is the name under which they are spawned (docs/tasks.md).
 //
 //   limit  how many tasks run at once on this node. Accepted: 1 to 1000000
 template <std::derived_from<Props> P>
-[[nodiscard]] P tasks(P props, int limit, const TasksOptions &options = {}) {
+[[nodiscard]] P tasks(P props, int limit, const TaskServerOptions &options = {}) {
     props.set("tasks", detail::property_text(limit));
     detail::set_if_given(props, "tasks.attempt-timeout", options.attempt_timeout);
+    detail::set_if_given(props, "tasks.cluster-limit", options.cluster_limit);
+    detail::set_if_given(props, "tasks.rate", options.rate);
+    detail::set_if_given(props, "tasks.retired", options.retired);
+    detail::set_if_given(props, "tasks.was", options.was);
     return props;
 }
 

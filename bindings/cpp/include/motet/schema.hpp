@@ -40,6 +40,13 @@ class Schema {
         return schema.finish();
     }
 
+    // For the items of a follower, which need no name of their own.
+    template <class Item> MOTET_DETAIL_RARELY static std::string of_reader() {
+        Schema schema(MessageOptions{"followed"});
+        schema.add(R"(,"type":)").type<Item>();
+        return schema.finish();
+    }
+
   private:
     using Describe = void (Schema::*)();
 
@@ -268,6 +275,9 @@ class Schema {
             try {
                 Buffer buffer;
                 write(buffer, position);
+                if (buffer.size() == 2 && buffer.bytes()[0] == 0xc4) {
+                    return R"("")";  // JSON has no bytes, so this stands for empty ones
+                }
                 return made_text([&](motet_bytes_t **out) {
                     return motet_json_from_msgpack(buffer.bytes().data(), buffer.size(), out);
                 });
@@ -278,7 +288,9 @@ class Schema {
             }
         };
         const std::string value = json();
-        add(value.empty() || value != json() ? R"(,"computed-default":true)" : R"(,"default":)" + value);
+        const bool varies = value != json();
+        add(value.empty() || varies ? R"(,"computed-default":true)" : R"(,"default":)" + value);
+        add(varies ? R"(,"varies":true)" : "");
     }
 
     std::string text_;
@@ -287,8 +299,23 @@ class Schema {
 
 using MakeSchema = std::string (*)();
 
-// A message type of this program. MOTET_MESSAGE and MOTET_METHODS create them before main() begins.
+// A message type of this program. MOTET_MESSAGE creates them before main() begins.
 using Declaration = Registered<MakeSchema>;
+
+// The same for MOTET_METHODS.
+struct ClassSchemas {
+    std::string_view name;
+    const MakeSchema *schemas;  // of its calls and replies, up to a nullptr
+};
+using ClassDeclaration = Registered<ClassSchemas>;
+
+inline bool has_namesake(const ClassDeclaration &one) {
+    const ClassDeclaration *other = nullptr;
+    while ((other = ClassDeclaration::after(other)) != nullptr &&
+           (other == &one || other->value.name != one.value.name)) {
+    }
+    return other != nullptr;
+}
 
 // The last systems to which one type was declared. Handles of systems are never reused.
 class DeclaredSystems {

@@ -841,16 +841,19 @@ struct KeyPage {
 // Follows a durable entity. Open a stream with it, which has the appended rows, the latest state, or the progress of a
 // task. The stream continues when the entity moves.
 //
-//   what   the name of a list of rows, or state, or progress. The host must list it in durable.followed
-//   after  for rows, the number of the last one that the caller has. 0: all that exist; -20: the last 20 numbers, and
-//          all later ones
-//   task   for progress, the name of the task
+//   what    the name of a list of rows, or state, or progress. The host must list it in durable.followed
+//   after   for rows, the number of the last one that the caller has. 0: all that exist; -20: the last 20 numbers, and
+//           all later ones
+//   task    for progress, the name of the task
+//   reader  the schema with which the program reads an item, so that the stream fails at a renamed field. Empty: the
+//           declared one, if there is any
 struct Follow {
     std::string what;
     std::int64_t after = 0;
     std::string task;
-    MOTET_FIELDS(what, after, task)
-    MOTET_DEFAULTS(what, after, task)
+    std::string reader;
+    MOTET_FIELDS(what, after, task, reader)
+    MOTET_DEFAULTS(what, after, task, reader)
 };
 
 }  // namespace motet::store

@@ -14,6 +14,7 @@ namespace motet::detail {
 // actor does not fail.
 struct Unreadable {
     std::string reason;
+    bool is_state = false;  // the engine has then dropped the step, and decides whether the call waits
 };
 
 // Keeps the fields of an object equal to its last committed state.
@@ -66,7 +67,7 @@ class StoredFields {
     }
 
     // Whether the next instance could begin with other values, so that those of this one must be stored.
-    [[nodiscard]] bool has_computed_defaults() const { return usual_ != nullptr; }
+    [[nodiscard]] bool has_computed_defaults() const { return usual_ != nullptr || has_varying_parts_; }
 
     // Gives the fields their initial values, and deletes the stored state.
     void erase(motet_context_t *context) {
@@ -89,7 +90,8 @@ class StoredFields {
           type_(is_durable_ ? check_number(type_of_state(motet_context_system(context)), name) : 0) {}
     ~StoredFields() = default;
 
-    void keep_initial_values(const std::string &usual) {
+    void keep_initial_values(const std::string &usual, bool (*has_varying_parts)()) {
+        has_varying_parts_ = is_durable_ && has_varying_parts();
         encode(initial_);
         kept_ = initial_;
         usual_ = is_durable_ && usual != initial_ ? &usual : nullptr;
@@ -115,17 +117,21 @@ class StoredFields {
     void reload(motet_context_t *context) {
         is_loaded_ = false;
         std::string expected;  // the fields if the state has each computed one
+        const bool has_sample = usual_ != nullptr && !usual_->empty() && !has_varying_parts_;
         try {
-            if (has_computed_defaults() && !usual_->empty()) {
+            if (has_sample) {
                 restore(context, *usual_);
                 load(context, nullptr);
                 encode(expected);
             }
             restore(context, initial_);
-            load(context, has_computed_defaults() && usual_->empty() ? &expected : nullptr);
+            if (has_varying_parts_ && usual_ == nullptr) {
+                encode(expected);  // without a state, no default is missing
+            }
+            load(context, has_computed_defaults() && !has_sample ? &expected : nullptr);
         } catch (const Error &error) {
             if (error.code() == Code::type_mismatch) {
-                throw Unreadable{error.what()};
+                throw Unreadable{error.what(), true};
             }
             throw;
         }
@@ -151,10 +157,11 @@ class StoredFields {
     const std::string *usual_ = nullptr;  // see sample_fields(); nullptr if this object has the same values
     bool is_durable_;
     motet_type_t type_;
-    bool is_open_ = false;        // the fields may differ from kept_
-    bool was_erased_ = false;     // even a const method can do that
-    bool is_loaded_ = false;      // kept_ has what the engine has
-    bool lacks_default_ = false;  // the state lacks a computed one
+    bool is_open_ = false;            // the fields may differ from kept_
+    bool was_erased_ = false;         // even a const method can do that
+    bool is_loaded_ = false;          // kept_ has what the engine has
+    bool lacks_default_ = false;      // the state lacks a computed one
+    bool has_varying_parts_ = false;  // a struct inside the state has one, which no sample shows in an empty container
 };
 
 // Returns the encoded fields of a new object. An instance that begins with other ones has computed defaults. The result
@@ -174,7 +181,10 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
     StoredFieldsOf(Class &object, motet_context_t *context, const std::string &usual)
         : StoredFields(context, &type_of<State<Class>>, name) {
         state_.object = &object;
-        keep_initial_values(usual);
+        keep_initial_values(usual, [] {
+            static const bool varies = schema_of<State<Class>>().find(R"("varies":true)") != std::string::npos;
+            return varies;
+        });
         if constexpr (has_rows<Class>) {
             RowsOf<Class>::bind(object, motet_context_system(context));
         }

@@ -28,14 +28,17 @@ template <class Item> class [[nodiscard]] Stream {
         : system_(system), stream_(owned), read_(read) {}
 
     // Returns a future of the next item. Its value is empty after the last item. If the stream has failed, the items
-    // that have arrived come first, and then the future fails as that of an ask does.
+    // that have arrived come first, and then the future fails as that of an ask does. With co_await, an item that is
+    // already there mostly gives no other message a turn.
     //
     // Destroying the future before it is complete cancels the stream. Throws Code::invalid_state if the previous future
     // is not complete.
     [[nodiscard]] Future<std::optional<Item>> next() {
         motet_future_t *future = nullptr;
         detail::check(motet_stream_next(stream_.get(), &future));
-        return {system_, future, read_};
+        Future<std::optional<Item>> item(system_, future, read_);
+        item.needs_no_turn_ = ++reads_ % 16 != 0;  // so that a fast stream cannot keep its reader's actor to itself
+        return item;
     }
 
   private:
@@ -44,6 +47,7 @@ template <class Item> class [[nodiscard]] Stream {
     motet_system_t *system_;
     detail::Owned<motet_stream_t, motet_stream_free> stream_;
     Read read_;
+    unsigned reads_ = 0;
 };
 
 }  // namespace motet

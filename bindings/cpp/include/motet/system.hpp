@@ -15,8 +15,11 @@
 #include <motet/events.hpp>
 #include <motet/future.hpp>
 #include <motet/invocation.hpp>
+#include <motet/keys.h>
 #include <motet/options.hpp>
 #include <motet/props.hpp>
+#include <motet/remoting.h>
+#include <motet/remoting.hpp>
 #include <motet/send.hpp>
 #include <motet/shutdown.hpp>
 #include <motet/signals.hpp>
@@ -28,6 +31,7 @@
 #include <concepts>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace motet {
 
@@ -66,6 +70,11 @@ class SystemView {
     // The uid of this instance of the node; 0 if the system is closed.
     [[nodiscard]] std::uint64_t uid() const { return motet_system_uid(system_); }
 
+    // The time on the clock that reminders use: that of the machine, or of a test kit. A method uses Context::now().
+    [[nodiscard]] std::chrono::system_clock::time_point now() const {
+        return detail::to_time(detail::check_number(motet_system_now(system_), "now"));
+    }
+
     // The stall time of a dispatcher: how long it has had work, but has finished none. See motet_system_stall_time().
     [[nodiscard]] std::chrono::nanoseconds stall_time(const std::string &dispatcher = "default") const {
         return std::chrono::nanoseconds(
@@ -103,6 +112,19 @@ class SystemView {
         detail::check(motet_system_report_health(system_, detail::to_text(part), detail::to_text(problem)));
     }
 
+    // All other nodes with which the system has exchanged data, or tried to.
+    template <class = void> [[nodiscard]] std::vector<Peer> peers() const {
+        return detail::read_report<std::vector<Peer>>(system_, motet_system_peers);
+    }
+
+    // Reads remote.curve.key-file and remote.curve.authorized-keys-file again. A node whose key was removed from the
+    // authorized keys file is ignored from then on. A node whose key was added can connect.
+    //
+    // Throws an Error that names an invalid file. A valid authorized keys file is applied even if the key file is
+    // invalid. With Code::invalid_state, the system has no keys, or the key file has a new key that it cannot use yet.
+    // See motet_system_reload_keys().
+    void reload_keys() const { detail::check(motet_system_reload_keys(system_)); }
+
     // Registers a type of actors by name. Then Props::of_type() can create such actors, on this node and from other
     // nodes.
     void register_actor(const std::string &type, const Props &props) const {
@@ -132,8 +154,8 @@ class SystemView {
     }
 
     // Makes this node a host of the entities of a class (motet/entity.hpp), under the name from its MOTET_METHODS. Each
-    // key has an object of its own, which its first call creates on one of the hosts. The result is rarely needed.
-    // Needs motet/actor.hpp.
+    // key has an object and a thread of its own, which its first call creates on one of the hosts. The result is rarely
+    // needed. Needs motet/actor.hpp.
     template <class Class> Ref host(const HostOptions &options = {}) const;
 
     // Does the same with props, which can have arguments for the constructor and further options:
@@ -145,6 +167,7 @@ class SystemView {
             for (const std::string &entry : options.entities.open_to_clients) {
                 detail::check_open(Class::motet_signatures, entry);
             }
+            detail::declare_class<Class>(system_);
             detail::check(motet_system_declare(system_, detail::schema_of<detail::State<Class>>().c_str()));
             if constexpr (detail::has_rows<Class>) {
                 detail::RowsOf<Class>::declare(system_);
@@ -167,19 +190,22 @@ class SystemView {
     // Makes this node run the tasks (motet/task_call.hpp) that call the methods of a plain struct. limit: how many run
     // at once. Each of these has an object of its own, which later tasks use again. The result is rarely needed. Needs
     // motet/actor.hpp.
-    template <class Class> Ref serve(int limit, const TasksOptions &options = {}) const;
+    template <class Class> Ref serve(int limit, const TaskServerOptions &options = {}) const;
 
     // Does the same with props, which can have arguments for the constructor: serve(motet::actor<Mailer>(url), 10).
-    template <class Class> Ref serve(PropsOf<Class> props, int limit, const TasksOptions &options = {}) const {
+    template <class Class> Ref serve(PropsOf<Class> props, int limit, const TaskServerOptions &options = {}) const {
         if constexpr (detail::check_methods<Class, true>()) {
-            return serve(std::string(Class::motet_name), std::move(props), limit, options);
+            detail::declare_class<Class>(system_);
+            TaskServerOptions all = options;
+            all.was.insert(all.was.end(), detail::former_states<Class>.begin(), detail::former_states<Class>.end());
+            return serve(std::string(Class::motet_name), std::move(props), limit, all);
         } else {
             return {};
         }
     }
 
     // Does the same with any props, such as those of a pool of worker processes. kind: the name of the class.
-    Ref serve(const std::string &kind, Props props, int limit, const TasksOptions &options = {}) const {
+    Ref serve(const std::string &kind, Props props, int limit, const TaskServerOptions &options = {}) const {
         return spawn(motet::tasks(std::move(props), limit, options), kind);
     }
 
@@ -252,6 +278,22 @@ class SystemView {
     // Starts a span. Without a parent, it starts a new trace.
     [[nodiscard]] Span span(const std::string &name, const Trace &parent = {}) const {
         return Span(system_, name, parent);
+    }
+
+    // Returns the trace of a request from the values of its headers (W3C). It leaves out what is malformed.
+    [[nodiscard]] Trace import_trace(const std::string &traceparent, const std::string &tracestate,
+                                     const std::string &baggage = {}) const {
+        const std::string bytes = detail::made_text([&](motet_bytes_t **out) {
+            return motet_trace_import(system_, detail::to_text(traceparent), detail::to_text(tracestate),
+                                      detail::to_text(baggage), out);
+        });
+        return bytes.empty() ? Trace() : Trace(reinterpret_cast<const std::uint8_t *>(bytes.data()));
+    }
+
+    // Returns the value for the tracestate header of a trace; empty if there is none.
+    [[nodiscard]] std::string tracestate(const Trace &trace) const {
+        return detail::made_text(
+            [&](motet_bytes_t **out) { return motet_trace_state(system_, trace.data(), trace.size(), out); });
     }
 
     // Read the baggage of a trace: the value of one key, or all of it as the value of a header. Empty if there is none.

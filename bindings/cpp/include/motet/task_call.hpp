@@ -32,14 +32,22 @@ namespace motet {
 // The options of Context::start(). done and failed are calls of the starter's own methods. Exactly one of the two runs,
 // if it is given, with its outcome as for PostOptions, and can read Context::task_id(). The outcome of a task that
 // yields is a std::vector of its items.
-struct StartOptions {
+struct TaskOptions {
     detail::PostedCall done = {};    // after the method has succeeded
     detail::PostedCall failed = {};  // after a refusal, the last attempt, or the timeout
     // From now until the task fails with Code::timeout, also if it has not begun. 0: no limit.
     Duration timeout = std::chrono::seconds(0);
-    int attempts = 0;                          // how often its method may fail; 0: DurableOptions::attempts
+    int attempts = 0;                          // how often its method may fail; 0: 50 times, in about 21 hours
     Duration delay = std::chrono::seconds(0);  // before the first attempt
     std::string retry_of = {};                 // the id of a task that has failed, which this one keeps
+    std::string group = {};                    // such as a tenant; the groups of a kind take turns. Empty: its entity
+};
+
+// The method of a task throws this to run again after a time, as a provider's Retry-After asks. That costs no attempt,
+// so only the timeout of the task limits it. Anywhere else, it is an ordinary refusal.
+class RetryAfter : public Refusal {
+  public:
+    explicit RetryAfter(Duration delay) : Refusal("RetryAfter", std::to_string(delay.milliseconds()) + "ms") {}
 };
 
 // One run of a task. A copy of it can be used in any thread.

@@ -69,6 +69,18 @@ class TestKit {
         }
     }
 
+    // Sets the date, before the first system starts. The default is 2023-11-14 22:13:20 UTC.
+    void start_at(std::chrono::system_clock::time_point time) {
+        const auto since_1970 = std::chrono::floor<std::chrono::milliseconds>(time.time_since_epoch());
+        detail::check(motet_testkit_start_at(kit_.get(), since_1970.count()));
+    }
+
+    // Keeps the store in a new SQLite file, which the test can query. Call it before the first system starts.
+    void store_in(const std::string &file) { detail::check(motet_testkit_store_in(kit_.get(), detail::to_text(file))); }
+
+    // With false, the kit also simulates the heartbeats of a long idle time, instead of jumping over it.
+    void skip_idle(bool skips) { motet_testkit_skip_idle(kit_.get(), skips ? 1 : 0); }
+
     // Starts a system. node: a number from 1 to 255, which determines its address.
     [[nodiscard]] System start(const Config &config, int node = 1) {
         motet_system_t *system = nullptr;

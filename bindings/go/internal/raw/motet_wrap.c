@@ -531,6 +531,19 @@ long long _wrap_system_uid_raw(motet_system_t *_swig_go_0) {
 }
 
 
+long long _wrap_system_now_raw(motet_system_t *_swig_go_0) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_system_now((struct motet_system const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 intgo _wrap_system_type_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_system_t *arg1 = (motet_system_t *) 0 ;
   char *arg2 = (char *) 0 ;
@@ -1977,6 +1990,21 @@ motet_error_t *_wrap_step_cancel_reminder_raw(motet_ref_t *_swig_go_0, long long
   result = (motet_error_t *)motet_step_cancel_reminder((struct motet_ref const *)arg1,arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   free(arg3);
+  return _swig_go_result;
+}
+
+
+long long _wrap_step_now_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  result = (int64_t)motet_step_now((struct motet_ref const *)arg1,arg2);
+  _swig_go_result = result; 
   return _swig_go_result;
 }
 
@@ -3831,6 +3859,21 @@ intgo _wrap_log_admit_stack_trace_raw(motet_system_t *_swig_go_0, _gostring_ _sw
 }
 
 
+motet_error_t *_wrap_log_failed_actor_raw(motet_ref_t *_swig_go_0, motet_bytes_t **_swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_bytes_t **arg2 = (motet_bytes_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_bytes_t ***)&_swig_go_1; 
+  
+  result = (motet_error_t *)motet_log_failed_actor((struct motet_ref const *)arg1,arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
 long long _wrap_public_path_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
   char *arg1 = (char *) 0 ;
   char *arg2 = (char *) 0 ;
@@ -4538,11 +4581,33 @@ long long _wrap_trace_parse_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
 }
 
 
-motet_error_t *_wrap_trace_import_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, _gostring_ _swig_go_2, motet_bytes_t **_swig_go_3) {
+motet_error_t *_wrap_trace_state_raw(motet_system_t *_swig_go_0, _goslice_ _swig_go_1, motet_bytes_t **_swig_go_2) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  uint8_t *arg2 = (uint8_t *) 0 ;
+  size_t arg3 ;
+  motet_bytes_t **arg4 = (motet_bytes_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  arg2 = (uint8_t *)_swig_go_1.array;
+  arg3 = (size_t)_swig_go_1.len;
+  
+  arg4 = *(motet_bytes_t ***)&_swig_go_2; 
+  
+  result = (motet_error_t *)motet_trace_state(arg1,(unsigned char const *)arg2,arg3,arg4);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_trace_import_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, motet_bytes_t **_swig_go_4) {
   motet_system_t *arg1 = (motet_system_t *) 0 ;
   char *arg2 = (char *) 0 ;
   char *arg3 = (char *) 0 ;
-  motet_bytes_t **arg4 = (motet_bytes_t **) 0 ;
+  char *arg4 = (char *) 0 ;
+  motet_bytes_t **arg5 = (motet_bytes_t **) 0 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
@@ -4557,12 +4622,18 @@ motet_error_t *_wrap_trace_import_raw(motet_system_t *_swig_go_0, _gostring_ _sw
   memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
   arg3[_swig_go_2.n] = '\0';
   
-  arg4 = *(motet_bytes_t ***)&_swig_go_3; 
   
-  result = (motet_error_t *)motet_trace_import(arg1,(char const *)arg2,(char const *)arg3,arg4);
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  arg5 = *(motet_bytes_t ***)&_swig_go_4; 
+  
+  result = (motet_error_t *)motet_trace_import(arg1,(char const *)arg2,(char const *)arg3,(char const *)arg4,arg5);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   free(arg2); 
   free(arg3); 
+  free(arg4); 
   return _swig_go_result;
 }
 
@@ -4587,6 +4658,66 @@ void _wrap_testkit_free_raw(motet_testkit_t *_swig_go_0) {
   
   motet_testkit_free(arg1);
   
+}
+
+
+motet_error_t *_wrap_testkit_start_at_raw(motet_testkit_t *_swig_go_0, long long _swig_go_1) {
+  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
+  int64_t arg2 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_testkit_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  result = (motet_error_t *)motet_testkit_start_at(arg1,arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_testkit_store_in_raw(motet_testkit_t *_swig_go_0, _gostring_ _swig_go_1) {
+  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_testkit_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  
+  result = (motet_error_t *)motet_testkit_store_in(arg1,(char const *)arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2); 
+  return _swig_go_result;
+}
+
+
+void _wrap_testkit_skip_idle_raw(motet_testkit_t *_swig_go_0, intgo _swig_go_1) {
+  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
+  int32_t arg2 ;
+  
+  arg1 = *(motet_testkit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  motet_testkit_skip_idle(arg1,arg2);
+  
+}
+
+
+_gostring_ _wrap_testkit_activity_raw(motet_testkit_t *_swig_go_0) {
+  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  arg1 = *(motet_testkit_t **)&_swig_go_0; 
+  
+  result = (char *)motet_testkit_activity(arg1);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  return _swig_go_result;
 }
 
 

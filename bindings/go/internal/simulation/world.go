@@ -19,7 +19,7 @@ const Forever = time.Duration(math.MaxInt64)
 // mostAtOnce is how much may happen without time passing.
 const mostAtOnce = 1_000_000
 
-// longestSkip is how far time goes on at once. A wait never lasts so long: the engine has something due before.
+// longestSkip is how far time goes on at once while no wait has an end.
 const longestSkip = time.Hour
 
 // World is a test kit of the engine with the goroutines that live in it. One of them runs at a time: it has the turn until it
@@ -192,11 +192,14 @@ func (w *World) work() bool {
 
 // skip lets time pass until something is due; false when something is due now.
 func (w *World) skip() bool {
-	most := w.Now() + longestSkip
+	most := Forever
 	for _, each := range w.waiting {
 		if each.end < most {
 			most = each.end
 		}
+	}
+	if most == Forever {
+		most = w.Now() + longestSkip
 	}
 	return raw.Testkit_skip(w.kit, int64(most-w.Now())) > 0
 }

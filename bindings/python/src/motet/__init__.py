@@ -32,12 +32,12 @@ from motet._actors.context import Context
 from motet._actors.kinds import durable, partitions, singleton, worker_process
 from motet._actors.options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
 from motet._base.codes import Code
-from motet._base.config import settings_of
+from motet._base.config import parse_arguments
 from motet._base.errors import ClosedError, ConstraintViolation, Error, FailedError, InvalidError, Refusal, TimeoutError
 from motet._entities.entity import Entity, blocking
 from motet._entities.follow import ProgressEvent, follow, follow_progress, follow_state
 from motet._entities.rows import RowList, RowMap
-from motet._entities.tasks import Attempt, Tasks, attempt, task
+from motet._entities.tasks import Attempt, RetryAfter, Tasks, attempt, task
 from motet._features.discovery import Discovery
 from motet._features.events import Events
 from motet._features.keys import create_keys
@@ -109,6 +109,7 @@ __all__ = [
     "Props",
     "QuorumLease",
     "Refusal",
+    "RetryAfter",
     "Row",
     "RowList",
     "RowMap",
@@ -146,6 +147,7 @@ __all__ = [
     "handles",
     "load",
     "message",
+    "parse_arguments",
     "partition",
     "partitions",
     "pool",
@@ -155,7 +157,6 @@ __all__ = [
     "remoting",
     "router",
     "routing",
-    "settings_of",
     "singleton",
     "store",
     "stream",

@@ -101,3 +101,6 @@ class Follow(Signal):
     after: int = 0
     #: For progress, the name of the task.
     task: str = ""
+    #: The schema with which the program reads an item, so that the stream fails at a renamed field. Empty: the declared
+    #: one, if there is any.
+    reader: str = ""

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import os
 import shlex
 from collections.abc import Callable, Coroutine, Iterable
+from datetime import datetime
 from typing import Any, TypeVar, overload
 
 from motet import _native
 from motet._actors.context import Context
 from motet._base.codes import Code
 from motet._base.errors import make_error
+from motet._entities.step import milliseconds
 from motet._refs.refs import ActorRef, refusal
 from motet._runtime.simulated import SimulatedLoop
 from motet._system.system import System
@@ -46,18 +49,62 @@ class TestKit:
     The seed determines the order of actors and the losses of the network. So a test with the same seed always runs in
     the same way, unless the program itself uses other random numbers. The kit does not wait for events from outside,
     such as those of a real socket. `asyncio.to_thread` runs its function immediately, and no time passes meanwhile.
+
+    start: the date at which the kit starts, with a time zone. The default is 2023-11-14 22:13:20 UTC.
+    file: keeps the store in this new SQLite file instead of in memory, so that the test can query it.
+    skip_idle: in a wait of over a minute, jumps over the time in which the nodes would only exchange heartbeats.
     """
 
     __test__ = False  # for pytest, which takes it for a test by its name
 
-    def __init__(self, seed: int = 1) -> None:
+    def __init__(
+        self,
+        seed: int = 1,
+        *,
+        start: datetime | None = None,
+        file: str | os.PathLike[str] | None = None,
+        skip_idle: bool = True,
+    ) -> None:
         self._kit = _native.testkit_new(seed)
         self._seed = seed
+        _native.testkit_skip_idle(self._kit, int(skip_idle))
+        if start is not None:
+            if start.utcoffset() is None:
+                raise make_error(Code.BAD_VALUE, f"start: {start} has no time zone; give it a tzinfo")
+            _native.testkit_start_at(self._kit, milliseconds(start.timestamp()))
+        if file is not None:
+            _native.testkit_store_in(self._kit, os.fspath(file))
 
-    def run(self, story: Coroutine[Any, Any, _T], within: float = 3600.0) -> _T:
-        """Runs a coroutine, and returns its result. Raises asyncio.TimeoutError after `within` simulated seconds."""
-        with asyncio.Runner(loop_factory=lambda: SimulatedLoop(self._kit, self._seed)) as runner:
-            return runner.run(asyncio.wait_for(story, within))
+    def run(self, story: Coroutine[Any, Any, _T], within: float = 6 * 3600.0) -> _T:
+        """Runs a coroutine, and returns its result.
+
+        Raises TimeoutError after `within` simulated seconds that were not skipped, so that a test which hangs ends.
+        """
+        loop = SimulatedLoop(self._kit, self._seed)
+        with asyncio.Runner(loop_factory=lambda: loop) as runner:
+            return runner.run(self._limited(story, within, loop))
+
+    async def _limited(self, story: Coroutine[Any, Any, _T], within: float, loop: SimulatedLoop) -> _T:
+        activity = ""
+
+        def expire() -> None:
+            nonlocal activity
+            activity = _native.testkit_activity(self._kit)
+            limit.reschedule(0)
+
+        loop.budget, loop.on_spent = within * 1e9, expire
+        try:
+            async with asyncio.timeout(None) as limit:
+                return await asyncio.create_task(story)
+        except TimeoutError as error:
+            if limit.expired():
+                raise TimeoutError(
+                    f"the test has met the limit within={within:g} of TestKit.run, which counts the simulated seconds "
+                    f"that are not skipped. At that time, {activity}"
+                ) from error.__cause__
+            raise
+        finally:
+            loop.on_spent = lambda: None
 
     @property
     def now(self) -> float:

@@ -37,7 +37,7 @@ motet_step_post_call(const motet_ref_t *actor, int64_t step, const motet_ref_t *
  *   name       1 to 256 bytes
  *   kind       the name of the actors that serve it
  *   is_stream  1 if its handler replies with a stream, and otherwise 0
- *   options    those of motet_request_set() for a task, each on a line of the form OPTION=VALUE
+ *   options    those of motet_request_set() for a task, each on a line of the form OPTION=VALUE; group comes last
  *
  * Further error: BAD_VALUE (an option). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *

@@ -5,7 +5,7 @@ import { clock, host } from "./format.js";
 import { Key, readView } from "./key.js";
 import { extended, summarize } from "./model.js";
 import { html } from "./parts.js";
-import { Busiest, Charts, Events, Groups, History, Keys, Lost, Nodes, Problems, Stores } from "./views.js";
+import { Busiest, Charts, Events, Groups, History, Keys, Lost, Nodes, Problems, Stores, Tasks } from "./views.js";
 
 const INTERVAL_MS = 1000;
 const TIMEOUT_MS = 5000;
@@ -96,6 +96,7 @@ const Cluster = ({ cluster, history }) => html`
     <${History} cluster=${cluster} />
     <${Nodes} cluster=${cluster} />
     <${Stores} cluster=${cluster} />
+    <${Tasks} cluster=${cluster} />
     <${Groups} cluster=${cluster} history=${history} />
     <div class="pair"><${Busiest} cluster=${cluster} /><${Keys} cluster=${cluster} onKey=${findKey} /></div>
     <${Lost} cluster=${cluster} />

@@ -22,6 +22,8 @@ const SNAPSHOT = {
     handlers: [{ ...ACTOR, type: "", age: 0, waits: false }],
     partitions: [{ group: "", count: 0, here: [0] }],
     stores: [{ name: "", status: "", steps: 0, commit_time: 0, wait: 0, lag: 0, parked: 0, waiting: 0, oldest_age: 0, oldest: "", followers: 0 }],
+    tasks_ms: 0,
+    tasks: [{ kind: "", status: "", waiting: 0, delayed: 0, running: 0, failing: 0, parked: 0, wait: 0, error: "" }],
     lost: [{ cause: "", target: "", type: "", count: 0, first_ms: 0, last_ms: 0 }],
     events: [{ time_ms: 0, level: "", text: "" }],
   }],
@@ -122,6 +124,7 @@ export function summarize(json, earlier) {
     actors: actorsOf(answering),
     partitions: partitionsOf(answering),
     stores: gathered(answering, "stores").sort((a, b) => b.wait - a.wait),
+    tasks: [...answering].sort((a, b) => b.tasks_ms - a.tasks_ms)[0]?.tasks ?? [], // each node counts those of the whole store
     lost: gathered(nodes, "lost").sort((a, b) => b.last_ms - a.last_ms),
     events: gathered(nodes, "events").sort((a, b) => b.time_ms - a.time_ms),
   };

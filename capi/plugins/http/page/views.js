@@ -133,6 +133,24 @@ export function Stores({ cluster }) {
     <//>`;
 }
 
+export function Tasks({ cluster }) {
+  const columns = [
+    { title: "Kind", cell: (each) => html`<code>${each.kind}</code>${each.error && html`<small>${each.error}</small>`}` },
+    { title: "Status", cell: ({ status }) => html`<span class="status ${status === "served" ? "good" : "warning"}">${status}</span>` },
+    { title: "Waiting", field: "waiting" },
+    { title: "Wait", extra: true, field: "wait", cell: (each) => html`<${Unusual} value=${each.wait} format=${duration} />` },
+    { title: "Delayed", extra: true, field: "delayed" },
+    { title: "Running", extra: true, field: "running" },
+    { title: "Failing", field: "failing", cell: (each) => html`<${Unusual} value=${each.failing} />` },
+    { title: "Parked", extra: true, field: "parked", cell: (each) => html`<${Unusual} value=${each.parked} tone="danger" />` },
+  ];
+  const urgent = (each) => each.failing + each.parked > 0 || each.status !== "served";
+  return cluster.tasks.length > 0 && html`
+    <${Section} id="kinds" title="Tasks" note="by kind, at the last count">
+      <${Table} label="Kinds of tasks" columns=${columns} rows=${[...cluster.tasks].sort((a, b) => urgent(b) - urgent(a))} />
+    <//>`;
+}
+
 export function Groups({ cluster, history }) {
   const rates = (group) => history.map((sample) => sample.groups?.get(group.name) ?? 0);
   const columns = [

@@ -3,14 +3,18 @@
 #include <algorithm>
 
 #include "core/local/actor/ask/ask_watch.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
+#include "core/local/actor/method_rules.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/proxy.h"
+#include "core/local/actor/run_span.h"
 #include "core/local/message/post.h"
 #include "core/local/message/signals.h"
+#include "core/local/message/wrapper.h"
 
 namespace motet {
 
@@ -21,6 +25,18 @@ static void change_watch(ActorRef &target, Ask &watcher, SystemKind change, cons
 
 static bool is_of_program(TypeId type) {
     return type >= types::first_user || type == types::consistent_hashable_envelope || type == types::child_envelope;
+}
+
+// A post whose caller waits for the reply is a call with an idempotency key.
+static std::unique_ptr<Span> start_call_span(System &system, const ActorRef &target, Envelope &question) {
+    const char *name = system.types().name(question.type());
+    const auto inner = contains_message(question.type()) ? content_of_wrapper(question.payload()) : std::nullopt;
+    const auto post = question.type() == types::post ? decode<PostFields>(question.payload()) : std::nullopt;
+    std::unique_ptr<Span> span = start_send(system, post && !post->wants_reply ? SpanKind::producer : SpanKind::client,
+                                            inner ? inner->type : std::string_view(name ? name : "unknown"),
+                                            target.public_path(), question.trace());
+    question.set_trace(span->context);
+    return span;
 }
 
 Ask::Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, AskDone done,
@@ -50,7 +66,10 @@ Ptr<Ask> Ask::make(System &system, Kind kind, const ActorRef &target, TypeId typ
     auto ask = Ptr<Ask>::adopt(new Ask(system, kind, target, type, now - elapsed, now + std::min(own, inherited),
                                        std::move(done), std::move(reader), hold(follows ? options.within : nullptr)));
     ask->inherits_deadline_ = inherited < own;
-    ask->is_counted_ = kind == Kind::question && options.has_caller;
+    if (!options.last_attempt_of.empty()) {
+        ask->last_attempt_of = std::make_unique<const std::string>(options.last_attempt_of);
+    }
+    ask->has_caller = kind == Kind::question && options.has_caller;
     return ask;
 }
 
@@ -178,6 +197,10 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
         return Status(Code::NO_MEMORY, "memory for an ask of " + ask->target_->public_path());
     }
     std::unique_ptr<Envelope, void (*)(Envelope *)> held(question, [](Envelope *left) { left->destroy(); });
+    if (ask->system_->recorder().records(question->trace()) && ask->has_caller &&
+        (is_of_program(ask->type_) || ask->type_ == types::post)) [[unlikely]] {
+        ask->span_ = start_call_span(*ask->system_, *ask->target_, *question);
+    }
     if (question->type() == types::post && ask->kind_ == Kind::question && !ask->is_stream()) [[unlikely]] {
         ask->repeater_ = PostRepeater::of(*ask->target_, *question, ask->deadline() - ask->start());
     }
@@ -222,7 +245,7 @@ bool Ask::ended() {
 }
 
 // state: of the call from now on.
-AskDone Ask::take_done(Code state) {
+AskDone Ask::take_done(Code state, std::string_view error) {
     std::unique_lock lock(mutex_);
     AskDone done = std::exchange(done_, nullptr);
     if (!done) {
@@ -240,6 +263,9 @@ AskDone Ask::take_done(Code state) {
     if (repeater_) [[unlikely]] {
         repeater_->stop();
     }
+    if (span_) [[unlikely]] {
+        finish_with_outcome(*system_, std::move(span_), result(), error);
+    }
     if (is_given_up(state) && !holders.empty()) {
         system_->asks().note_given_up(incarnation_, is_stream(), system_->clock().mono());
         for (const Sent &holder : holders) {
@@ -252,8 +278,8 @@ AskDone Ask::take_done(Code state) {
             holder.node->update_call(wire::call_ended(incarnation_, result()));
         }
     }
-    const bool is_charted = is_counted_ && !is_stream() && (is_of_program(type_) || type_ == types::post);
-    system_->asks().remove(*this, is_counted_ ? type_ : 0, is_charted ? system_->clock().mono() - start() : -1,
+    const bool is_charted = has_caller && !is_stream() && (is_of_program(type_) || type_ == types::post);
+    system_->asks().remove(*this, has_caller ? type_ : 0, is_charted ? system_->clock().mono() - start() : -1,
                            is_charted ? result() : Code::OK);
     if (outer) {
         outer->call()->forget(incarnation_);
@@ -264,12 +290,12 @@ AskDone Ask::take_done(Code state) {
 
 void Ask::close(Code state, Status status, Envelope *envelope) noexcept {
     note_error(status.code());
-    AskDone done = take_done(state);
+    AskDone done = take_done(state, status.message());
     if (done) {
         if (kind_ == Kind::stop && !envelope) {
             change_watch(*target_, *this, SystemKind::unwatch);
         }
-        if (is_counted_ && state == Code::TIMEOUT) {
+        if (has_caller && state == Code::TIMEOUT) {
             system_->asks().count_timeout();
         }
         if (!status.ok()) {
@@ -359,17 +385,45 @@ void Ask::drop() { (void)take_done(kReplied); }
 
 static Status closed() { return Status(Code::CLOSED, "the system was closed before an answer came"); }
 
+// A deferred call is last sent so early that its failure arrives in time. A timeout could not say that it has not run.
+static bool repeats_after(const Envelope &failure, Ask &ask, TypeId type, PostRepeater *repeater) {
+    constexpr Nanos kForAnswer = 250 * kMillisecond, kShortest = 50 * kMillisecond;
+    if (!repeater && !ask.has_caller) {
+        return false;
+    }
+    const Status error = decode_failure(failure.payload());
+    if (!is_deferral(error)) {
+        return repeater && !is_stored_failure(failure.payload()) && repeater->overcomes(error);
+    }
+    const Nanos pause = std::min(std::clamp((ask.system().clock().mono() - ask.start()) / 4, kShortest, kSecond),
+                                 ask.time_left() - kForAnswer);
+    if (pause < kShortest || ask.system().guardians().closing()) {
+        return false;
+    }
+    if (repeater) {
+        return repeater->postpone(error, pause);
+    }
+    ask.came_back();
+    return repeat_deferred(failure, ask, ask.target(), type, pause);
+}
+
+static Status check_result(const Ask &ask, const Envelope &reply) {
+    const MethodRules *rules =
+        reply.type() >= types::first_user && ask.has_caller ? ask.system().extensions().methods() : nullptr;
+    return rules ? rules->check_result(reply) : Status();
+}
+
 Code Ask::deliver(Envelope *envelope) noexcept {
     if (is_stream() && envelope->type() != types::failure) {
         return end_stream(envelope);
     }
-    if (repeater_ && envelope->type() == types::failure && !is_stored_failure(envelope->payload()) &&
-        repeater_->overcomes(decode_failure(envelope->payload()))) {
+    if (envelope->type() == types::failure && repeats_after(*envelope, *this, type_, repeater_.get())) {
         envelope->destroy();
         return Code::OK;
     }
-    const bool has_failed = envelope->type() == types::failure;
-    Status failure = has_failed ? decode_failure(envelope->payload()) : Status();
+    Status failure =
+        envelope->type() == types::failure ? decode_failure(envelope->payload()) : check_result(*this, *envelope);
+    const bool has_failed = !failure.ok();
     note_error(failure.code());
     // If a later actor has skipped the message, it was too late for those that have passed it on.
     const bool is_late = has_failed && was_too_late(failure);
@@ -384,7 +438,7 @@ Code Ask::deliver(Envelope *envelope) noexcept {
             outer->call()->end(Code::TIMEOUT).notify();
         }
     }
-    AskDone done = kind_ == Kind::question ? take_done(is_late ? Code::TIMEOUT : kReplied) : nullptr;
+    AskDone done = kind_ == Kind::question ? take_done(is_late ? Code::TIMEOUT : kReplied, failure.message()) : nullptr;
     if (!done) {
         return system_->dead_letters().take(envelope, Code::STOPPED, *this);
     }
@@ -393,6 +447,8 @@ Code Ask::deliver(Envelope *envelope) noexcept {
             failure = closed();
         } else if (failure.code() == Code::TIMEOUT) {
             system_->asks().count_timeout();
+        } else if (envelope->type() != types::failure || (has_caller && is_deferral(failure))) {
+            failure = {failure.code(), "ask to " + target_->public_path() + ": " + failure.message()};
         }
         envelope->destroy();
         system_->monitor().asks().note_error(*this, failure);
@@ -442,6 +498,12 @@ std::string Ask::path() const { return system_->address().text() + ask_path(inca
 
 // An item that comes after the reader has left is not a lost message.
 Code Ask::deliver_item(Envelope *item) {
+    if (const Status unread = check_result(*this, *item); !unread.ok()) {
+        item->destroy();
+        close(Code::CANCELED, {unread.code(), "stream from " + target_->public_path() + ": " + unread.message()},
+              nullptr);
+        return status();
+    }
     const Nanos now = system_->clock().mono();
     std::unique_lock lock(mutex_);
     const bool is_open = reader_ != nullptr;

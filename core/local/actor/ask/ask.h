@@ -42,6 +42,9 @@ struct AskOptions {
         return std::move(*this);
     }
 
+    // Names the task whose last attempt this is, for the log of its handler; mostly empty.
+    std::string_view last_attempt_of = {};
+
     // For a stream; see motet_ref_stream(). on_item takes each item, on any thread, and rarely one after the end.
     std::function<void(Envelope *)> on_item;
     int64_t window = 0;
@@ -96,6 +99,10 @@ class Ask final : public ActorRef, public Call, public Pooled {
     }
 
     ActorRef &target() const { return *target_; }
+
+    // See AskOptions. Both are constant once the ask is open.
+    bool has_caller = false;
+    std::unique_ptr<const std::string> last_attempt_of;
 
     // Notes that the message goes to another node. node: an object that stands for it. time: how often it was lost
     // before. input: on which its answer arrives, valid as long as node; may be nullptr.
@@ -187,7 +194,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
     void follow(Until until);
     void close(Code state, Status status, Envelope *envelope) noexcept MOTET_OUTWARD;
     bool ended();
-    AskDone take_done(Code state) MOTET_OUTWARD;
+    AskDone take_done(Code state, std::string_view error = {}) MOTET_OUTWARD;
 
     // For timeouts.
     void set_timer(Nanos now) MOTET_REQUIRES(mutex_);
@@ -203,10 +210,10 @@ class Ask final : public ActorRef, public Call, public Pooled {
     const uint64_t incarnation_;
     const Kind kind_;
     bool inherits_deadline_ = false;
-    bool is_counted_ = false;  // see AskOptions::has_caller
     const TypeId type_;
     const Ref target_;
     Ptr<PostRepeater> repeater_;  // of a post that wants a reply; constant once the ask is open
+    std::unique_ptr<Span> span_;  // of the caller. The thread that ends the ask takes it
     mutable std::mutex mutex_;
     AskDone done_ MOTET_GUARDED_BY(mutex_);  // empty once it has ended
     Ref within_ MOTET_GUARDED_BY(mutex_);    // the call that it follows, until then

@@ -74,7 +74,7 @@ AskWatch::AskWatch(System &system)
       slow_after_(std::max(2 * kSecond, stuck_after_ / 5)) {}
 
 // The lookup of an actor is expected to fail.
-bool AskWatch::is_watched(const Ask &ask) { return ask.is_counted_ && ask.type_ != types::identify; }
+bool AskWatch::is_watched(const Ask &ask) { return ask.has_caller && ask.type_ != types::identify; }
 
 AskWatch::Target &AskWatch::target_of(const Key &key, Nanos now) {
     const bool has_room = targets_.size() < kMaxAskTargets || targets_.contains(key);

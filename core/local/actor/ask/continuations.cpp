@@ -7,6 +7,7 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/run_span.h"
 
 namespace motet {
 
@@ -60,6 +61,7 @@ Code Continuations::add(const Ptr<Future> &future, const Context &context, std::
     };
     entry->future = future;
     entry->batch = owner_.state().cold().batch.asks;
+    entry->span = span;
     Entry &waiting = *entries_.emplace(number, std::move(entry)).first->second;
     waiting.continuation = std::move(continuation);
     if (is_exclusive) {
@@ -95,11 +97,14 @@ void Continuations::cancel_all() {
         owner_.inbox().set_awaits(false);
     }
     const std::map<uint64_t, std::unique_ptr<Entry>> ended = std::exchange(entries_, {});
-    std::set<const Message *> abandoned;  // a message can have several continuations
+    std::set<const Message *> given_up;  // a message can have several continuations
     for (const auto &[number, entry] : ended) {
         entry->future->cancel();
+        if (entry->span) {
+            entry->span->note_outcome(Code::STOPPED, "its actor was stopped or restarted while it waited");
+        }
         const Message *message = &entry->message->message();
-        if (abandoned.insert(message).second) {
+        if (given_up.insert(message).second) {
             abandon_handling(owner_, *entry->message);
         }
         const Envelope *unseen = entry->future->done() ? entry->future->reply() : nullptr;

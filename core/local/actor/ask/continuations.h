@@ -19,6 +19,7 @@
 namespace motet {
 
 class Context;
+class RunSpan;
 
 // Its destructor frees all that it holds, whether it has run or not.
 class Continuation {
@@ -39,12 +40,15 @@ class Continuations {
         Envelope *message = nullptr;  // the original one
         std::unique_ptr<Continuation> continuation;
         std::shared_ptr<BatchAsks> batch;  // that its handler has taken; mostly nullptr
+        std::shared_ptr<RunSpan> span;     // of its handler; mostly nullptr
         Envelope *tick = nullptr;          // of an exclusive one, until it is taken
 
         ~Entry();
     };
 
     explicit Continuations(Cell &owner) : owner_(owner) {}
+
+    std::shared_ptr<RunSpan> span;  // of the running handler, which its continuations share; mostly nullptr
 
     bool empty() const { return entries_.empty(); }
 

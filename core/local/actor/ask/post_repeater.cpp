@@ -75,6 +75,16 @@ bool PostRepeater::overcomes(const Status &error) {
     return true;
 }
 
+bool PostRepeater::postpone(const Status &error, Nanos pause) {
+    const std::lock_guard lock(mutex_);
+    if (ask_) {
+        has_failed_ = true;
+        last_error_ = error.message();
+        schedule(pause);
+    }
+    return static_cast<bool>(ask_);
+}
+
 std::string PostRepeater::type() const { return printable(decode<PostFields>(post_).value().type); }
 
 std::string PostRepeater::explain() const {

@@ -28,6 +28,9 @@ class PostRepeater final : public RefCounted {
     // Returns true if it will send the post again after this error, which the caller then does not see.
     bool overcomes(const Status &error);
 
+    // Does the same after this pause, for a post that waits for a host of another release.
+    bool postpone(const Status &error, Nanos pause);
+
     // Returns whether an error only means that the receiver cannot be reached now.
     static bool can_pass(Code code, bool is_first_try);
 

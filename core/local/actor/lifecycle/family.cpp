@@ -152,6 +152,11 @@ bool Family::count_restart(const Cell &child, const Supervisor &supervisor, Nano
     return supervisor.count_restart((*restarts_)[&child], now);
 }
 
+bool Family::is_closed() const {
+    std::lock_guard lock(lock_);
+    return closed_;
+}
+
 void Family::close(bool closed) {
     std::lock_guard lock(lock_);
     closed_ = closed;

@@ -53,6 +53,7 @@ class Family {
 
     // A closed family refuses new children.
     void close(bool closed);
+    bool is_closed() const;
 
   private:
     constexpr explicit Family(bool closed) : closed_(closed) {}

@@ -42,8 +42,10 @@ bool is_under_way(const OpenCall &call, const Cell *actor) {
         return std::ranges::any_of(actor->children().all(),
                                    [&](const Ptr<Cell> &routee) { return can_begin(*routee, call); });
     }
-    return can_begin(*actor, call) &&
-           (!MailboxLoad(*actor).is_idle() || (actor->input_gate() && actor->input_gate()->opens_soon()));
+    // An actor that moves leaves to its successor what waits behind its gate.
+    const bool opens_soon =
+        actor->input_gate() && !actor->inbox().skips_messages() && actor->input_gate()->opens_soon();
+    return can_begin(*actor, call) && (!MailboxLoad(*actor).is_idle() || opens_soon);
 }
 
 // oldest: has a key for each actor that matters, and nullptr for the node.

@@ -7,6 +7,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/lifecycle/failure_log.h"
 #include "core/local/actor/lifecycle/handover.h"
+#include "core/local/actor/run_span.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
@@ -266,6 +267,8 @@ void LifecycleDriver::notify_supervisor(const Failure &failure) {
     const Envelope *failed = state_.cold().failed_message;
     auto *message = SystemMessage::certain({SystemKind::failed, hold(&cell_), failure.code});
     message->text = failure.text;
+    message->is_logged =
+        failed && (cell_.output_gate() ? cell_.output_gate()->repeats_failure() : is_task_attempt(*failed));
     message->at = lifecycle_.failed_at();
     message->delay = count_failure();
     message->props = Ptr<const Props>(&cell_.props());

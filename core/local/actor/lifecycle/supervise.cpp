@@ -91,7 +91,9 @@ bool supervise(Cell &parent, const SystemMessage &failure) {
         !count_restarts(parent, children, supervisor)) {
         decision.directive = Directive::stop;
     }
-    log_directive(parent.system(), decision.directive, children.size() > 1, failure);
+    if (!failure.is_logged || decision.directive == Directive::stop || children.size() > 1) {
+        log_directive(parent.system(), decision.directive, children.size() > 1, failure);
+    }
     for (const Ptr<Cell> &each : children) {
         send_directive(*each, decision.directive, failure);
     }

@@ -6,7 +6,7 @@
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
-#include "core/local/actor/process_span.h"
+#include "core/local/actor/run_span.h"
 
 namespace motet {
 
@@ -53,10 +53,10 @@ Delivery &Batch::add(DeliveryKind kind, const Envelope &envelope) {
     return delivery;
 }
 
-std::vector<std::unique_ptr<Span>> Batch::add_checkout(Cell &cell) {
+std::vector<std::shared_ptr<RunSpan>> Batch::add_checkout(Cell &cell) {
     const uint64_t number = cell.polled()->number();
     const Checkout *checkout = cell.polled()->checkout();
-    std::vector<std::unique_ptr<Span>> spans;
+    std::vector<std::shared_ptr<RunSpan>> spans;
     for (size_t i = 0; i < std::max<size_t>(checkout->messages().size(), 1); ++i) {
         const Envelope *message = checkout->at(i);
         Delivery &delivery = message ? add(DeliveryKind::message, *message) : add(DeliveryKind::turn, 0, {});
@@ -68,9 +68,12 @@ std::vector<std::unique_ptr<Span>> Batch::add_checkout(Cell &cell) {
             delivery.flags = Delivery::kIsAsk | (call->is_stream() ? Delivery::kIsStream : 0);
         }
         delivery.flags |= cell.output_gate() ? Delivery::kHasGate : 0;
-        if (std::unique_ptr<Span> span = message ? process_span(cell.system(), *message, cell) : nullptr) {
-            span->context.to_bytes(delivery.trace);
-            spans.push_back(std::move(span));
+        if (message && cell.system().recorder().records(message->trace())) {
+            std::shared_ptr<RunSpan> span;
+            begin_traced_handler(cell, *message, span).to_bytes(delivery.trace);
+            if (span) {
+                spans.push_back(std::move(span));
+            }
         }
     }
     refs_.push_back(hold(&cell));

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "core/base/status.h"
-#include "core/base/trace/span.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
@@ -56,6 +55,7 @@ struct PolledReply {
 
 class Cell;
 class PolledDispatcher;
+class RunSpan;
 
 class Batch {
   public:
@@ -78,7 +78,7 @@ class Batch {
     void add(PolledReply &reply);
 
     // Returns the spans of its messages that are recorded: at most that of the last one, unless they are a batch.
-    std::vector<std::unique_ptr<Span>> add_checkout(Cell &cell);
+    std::vector<std::shared_ptr<RunSpan>> add_checkout(Cell &cell);
 
     std::vector<Delivery> records_;
     std::vector<uint8_t> arena_;

@@ -11,6 +11,7 @@
 #include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/polled/polled_turn.h"
+#include "core/local/actor/run_span.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/local/actor/turn.h"
@@ -212,11 +213,12 @@ void PolledDispatcher::add_turn(Batch &batch, Cell &cell, size_t most) {
         return;
     }
     const size_t before = batch.records_.size();
-    std::vector<std::unique_ptr<Span>> spans = batch.add_checkout(cell);
+    std::vector<std::shared_ptr<RunSpan>> spans = batch.add_checkout(cell);
     if (std::lock_guard lock(mutex_); !closed_) {
         turns_[number] = {std::move(held), std::move(spans)};
         return;
     }
+    std::ranges::for_each(spans, &RunSpan::discard);
     batch.records_.resize(before);  // close() has missed this turn, and the language may never complete it
     complete_checkout(cell, 0, Code::OK, {});
     end_turn(cell);
@@ -233,10 +235,9 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
     }
     OpenTurn &turn = found.mapped();
     const size_t count = handled < 0 ? 0 : static_cast<size_t>(handled);
-    if (!turn.spans.empty() && !turn.cell->polled()->checkout()->at(code == Code::OK ? count : count + 1)) {
-        for (std::unique_ptr<Span> &span : turn.spans) {
-            system_->recorder().finish(std::move(span), system_->clock().now(), code, text);
-        }
+    for (const std::shared_ptr<RunSpan> &span : std::exchange(turn.spans, {})) {
+        const bool has_run = !turn.cell->polled()->checkout()->at(code == Code::OK ? count : count + 1);
+        has_run ? span->note_outcome(code, text) : span->discard();
     }
     if (turn.cancelled && turn.cell->output_gate()) {
         turn.cell->output_gate()->abort(Code::NOT_STORED, turn.cell->allows_handlers()
@@ -259,14 +260,24 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
     return false;
 }
 
+// The node of a task knows its entity, but a worker process does not, nor whether the attempt is the last one.
+std::string PolledDispatcher::name_for_stack_trace(const Cell &cell) {
+    bool is_attempt = cell.output_gate() && cell.output_gate()->repeats_failure();
+    if (const std::lock_guard lock(mutex_); turns_.find(cell.polled()->number()) != turns_.end()) {
+        const Envelope *message = cell.polled()->checkout()->at(0);
+        if (message && is_task_attempt(*message)) {
+            if (const Ask *ask = Ask::from(message->sender()); ask && ask->last_attempt_of) {
+                return *ask->last_attempt_of;
+            }
+            is_attempt = true;
+        }
+    }
+    return is_attempt && !system_->log().enabled(LogLevel::debug) ? "" : cell.public_path();
+}
+
 Cell *PolledDispatcher::running(uint64_t actor) const {
     const auto turn = turns_.find(actor);
     return closed_ ? nullptr : turn != turns_.end() ? turn->second.cell.get() : delegated(actor);
-}
-
-ActorTimers *PolledDispatcher::timers_of(uint64_t actor) const {
-    Cell *cell = running(actor);
-    return cell ? &cell->timers() : nullptr;
 }
 
 // Lifecycle hooks are not cancelled, because an actor that ends may still clean up.

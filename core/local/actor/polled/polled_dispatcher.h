@@ -10,7 +10,7 @@
 
 #include "core/base/lock_check.h"
 #include "core/base/pool_allocator.h"
-#include "core/base/trace/span.h"
+#include "core/local/actor/cell.h"
 #include "core/local/actor/polled/batch.h"
 #include "core/local/actor/polled/polled_cells.h"
 #include "core/local/actor/polled/polled_replies.h"
@@ -67,9 +67,9 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // the actor meanwhile, and must call nothing else. Errors: NOT_FOUND (no handler runs), and those of change.
     template <typename Change> Status change_timers(uint64_t actor, Change &&change) {
         std::lock_guard lock(mutex_);
-        ActorTimers *timers = timers_of(actor);
-        return timers
-                   ? change(*timers)
+        Cell *cell = running(actor);
+        return cell
+                   ? change(cell->timers())
                    : Status(Code::NOT_FOUND, "timers are set and cancelled by a handler of their actor, while it runs");
     }
 
@@ -90,6 +90,9 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // Ends the open turn of an actor without its handler, whose later calls then fail. Returns false if there is none.
     bool abandon_turn(const Cell &cell);
 
+    // See motet_log_failed_actor().
+    std::string name_for_stack_trace(const Cell &cell);
+
     PolledReplies &replies() { return replies_; }
     void wake() { queue_.wake(); }
     Result<int> descriptor() { return queue_.descriptor(); }
@@ -99,14 +102,13 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // An actor whose taken messages are with the language.
     struct OpenTurn {
         Ptr<Cell> cell;
-        std::vector<std::unique_ptr<Span>> spans;  // see Batch::add_checkout()
+        std::vector<std::shared_ptr<RunSpan>> spans;  // see Batch::add_checkout()
         bool cancelled = false;
     };
 
     // Return nullptr unless the language has the turn of the actor: as a delegation, or in any way.
     Cell *delegated(uint64_t actor) const MOTET_REQUIRES(mutex_);
     Cell *running(uint64_t actor) const MOTET_REQUIRES(mutex_);
-    ActorTimers *timers_of(uint64_t actor) const MOTET_REQUIRES(mutex_);
 
     bool delegate(Cell &cell);
     bool revoke(Cell &cell);

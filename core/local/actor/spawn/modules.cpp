@@ -20,7 +20,7 @@ static Result<const Property *> find_property(Modules modules, const std::string
             keys += (keys.empty() ? "" : ", ") + std::string(property.setting.key);
         }
     }
-    return Status(Code::UNKNOWN_KEY, "props have no key \"" + key + "\"; there are " + keys);
+    return Status(Code::UNKNOWN_SETTING, "props have no key \"" + key + "\"; there are " + keys);
 }
 
 Status set_property(Modules modules, Props &props, const std::string &key, const std::string &value) {

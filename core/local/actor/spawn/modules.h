@@ -43,7 +43,7 @@ template <typename Strategy> Strategy &own_strategy(Props &props, SpawnStage sta
 
 using Modules = std::span<const Module *const>;
 
-// Sets one property. Errors: UNKNOWN_KEY, BAD_VALUE, with the accepted values. An error changes nothing.
+// Sets one property. Errors: UNKNOWN_SETTING, BAD_VALUE, with the accepted values. An error changes nothing.
 Status set_property(Modules modules, Props &props, const std::string &key, const std::string &value);
 
 // Sets the properties of a deployment. Three kinds of properties may then have no effect: those of a deployment for

@@ -31,7 +31,7 @@ Status set_directive_for_code(Props &props, const PropertyValue &value) {
     const std::string name(value.name());
     const std::optional<Code> code = code_named(name);
     if (!code || *code == Code::OK) {
-        return {Code::UNKNOWN_KEY,
+        return {Code::UNKNOWN_SETTING,
                 std::string(value.key()) + ": \"" + name + "\" is not a code, such as FAILED or TIMEOUT"};
     }
     return value.store(props, props.supervision.by_code[*code]);

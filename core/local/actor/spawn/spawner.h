@@ -19,7 +19,7 @@ class Spawner {
   public:
     Spawner(System &system, Modules modules) : system_(system), modules_(modules) {}
 
-    // Reads the deployments of the configuration, and rejects those that can never work. Errors: UNKNOWN_KEY,
+    // Reads the deployments of the configuration, and rejects those that can never work. Errors: UNKNOWN_SETTING,
     // BAD_VALUE.
     Status read_deployments();
 

@@ -297,11 +297,11 @@ BEGIN
         AND (its_part IS NULL OR part = its_part) AND (its_key IS NULL OR key = its_key));
 END $$;
 
-CREATE FUNCTION motet.paused_tasks(its_path text, its_key bytea) RETURNS bigint[]
+CREATE FUNCTION motet.select_parked_tasks(its_path text, its_key bytea) RETURNS bigint[]
 LANGUAGE plpgsql STABLE SET enable_seqscan = on AS $$
 BEGIN
     RETURN ARRAY(SELECT serial FROM motet.tasks
-        WHERE state = 'paused' AND (its_path IS NULL OR path = its_path) AND (its_key IS NULL OR key = its_key));
+        WHERE state = 'parked' AND (its_path IS NULL OR path = its_path) AND (its_key IS NULL OR key = its_key));
 END $$;
 
 CREATE PROCEDURE motet.retry(its_id bigint, its_nonce bigint, its_path text, its_key bytea, OUT changed bigint)
@@ -317,11 +317,51 @@ BEGIN
         WHERE ctid = ANY (places) AND NOT is_final AND NOT is_discarded;
     GET DIAGNOSTICS changed = ROW_COUNT;
     IF its_id IS NULL THEN
-        serials := motet.paused_tasks(its_path, its_key);
-        UPDATE motet.tasks SET state = 'waiting' WHERE serial = ANY (serials);
+        serials := motet.select_parked_tasks(its_path, its_key);
+        UPDATE motet.tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL WHERE serial = ANY (serials);
         changed := changed + cardinality(serials);
     END IF;
     UPDATE motet.store SET revision = revision + 1;
+    COMMIT;
+END $$;
+
+-- This and the next lock only their own tasks, as an exchange does. So the commits go on beside them.
+CREATE PROCEDURE motet.retry_tasks(serials bigint[], now bigint, OUT changed bigint) LANGUAGE plpgsql AS $$
+DECLARE
+    resumed bigint;
+BEGIN
+    CALL motet.enter();
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
+    PERFORM motet.lock_tasks(serials);
+    UPDATE motet.tasks SET state = 'new', due = now + motet.clock_lead(now)
+        WHERE serial = ANY (serials) AND state = 'delayed' AND failures > 0;
+    GET DIAGNOSTICS changed = ROW_COUNT;
+    UPDATE motet.tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL
+        WHERE serial = ANY (serials) AND state = 'parked';
+    GET DIAGNOSTICS resumed = ROW_COUNT;
+    changed := changed + resumed;
+    COMMIT;
+END $$;
+
+CREATE PROCEDURE motet.abort_tasks(serials bigint[], its_type bytea, its_data bytea, now bigint, its_nonce bigint,
+    OUT changed bigint) LANGUAGE plpgsql AS $$
+BEGIN
+    CALL motet.enter();
+    IF motet.has_moved() THEN
+        PERFORM motet.catch_up();
+    END IF;
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
+    PERFORM motet.lock_tasks(serials);
+    SELECT count(*) INTO changed FROM motet.tasks WHERE serial = ANY (serials) AND state <> 'canceled';
+    PERFORM motet.fail_tasks(serials, its_type, its_data, now, its_nonce);
+    COMMIT;
+END $$;
+
+CREATE PROCEDURE motet.pause_kind(its_kind text, pauses bool, OUT is_known bool) LANGUAGE plpgsql AS $$
+BEGIN
+    CALL motet.enter();
+    UPDATE motet.task_kinds SET is_paused = pauses WHERE kind = its_kind;
+    is_known := FOUND;
     COMMIT;
 END $$;
 
@@ -340,7 +380,7 @@ BEGIN
     PERFORM motet.discard_messages(places);
     changed := cardinality(places);
     IF its_id IS NULL THEN
-        serials := motet.paused_tasks(its_path, its_key);
+        serials := motet.select_parked_tasks(its_path, its_key);
         DELETE FROM motet.tasks WHERE serial = ANY (serials);
         changed := changed + cardinality(serials);
     END IF;
@@ -359,9 +399,9 @@ BEGIN
         UPDATE motet.messages SET backlog = 0, resumes = due, due = motet.parked(), error = reason, starts = 0,
             is_alone = false WHERE due <> motet.parked();
         GET DIAGNOSTICS paused = ROW_COUNT;
-        DELETE FROM motet.task_hosts;
+        UPDATE motet.task_queues SET hosts = '{}';
         DELETE FROM motet.tasks WHERE state = 'canceled';
-        UPDATE motet.tasks SET state = 'paused', node = NULL, run = NULL, is_alone = false WHERE state <> 'paused';
+        UPDATE motet.tasks SET state = 'parked', node = NULL, run = NULL, turn = NULL, error = reason WHERE state <> 'parked';
         GET DIAGNOSTICS paused_tasks = ROW_COUNT;
         paused := paused + paused_tasks;
         UPDATE motet.claims SET owner = 0, node = NULL;

@@ -23,6 +23,22 @@ BEGIN
 END $$;
 CREATE TRIGGER changes AFTER UPDATE OR DELETE ON motet.claims EXECUTE FUNCTION motet.note_claim_change();
 
+-- Waits for the commit of a node that has passed its fence, and keeps the next one there until this transaction ends.
+-- The lock is shared, so that two nodes which take claims from the same others cannot deadlock.
+CREATE FUNCTION motet.hold_fence(its_node text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM FROM motet.fences WHERE node = its_node FOR SHARE;
+END $$;
+
+CREATE FUNCTION motet.end_claim() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM motet.hold_fence(OLD.node);
+    RETURN NULL;
+END $$;
+CREATE TRIGGER ends AFTER UPDATE ON motet.claims FOR EACH ROW
+    WHEN (OLD.owner <> 0 AND NOT OLD.is_suspended AND (NEW.owner <> OLD.owner OR NEW.is_suspended))
+    EXECUTE FUNCTION motet.end_claim();
+
 -- postgres_floors.h explains eras and horizons.
 CREATE FUNCTION motet.era() RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -54,8 +70,12 @@ BEGIN
                 UNION SELECT node FROM motet.nodes)) IS NOT TRUE
             FOR UPDATE SKIP LOCKED));
         INSERT INTO motet.commits (writer, number, node, made) VALUES (new_writer, 0, wanted[1].node, now());
+        DELETE FROM motet.fences WHERE ctid = ANY (ARRAY(SELECT ctid FROM motet.fences
+            WHERE (node IN (SELECT node COLLATE "C" FROM motet.commits UNION SELECT node FROM motet.claims)) IS NOT TRUE
+            FOR UPDATE SKIP LOCKED));
         PERFORM motet.forget_uploads();
     END IF;
+    INSERT INTO motet.fences SELECT DISTINCT node FROM unnest(wanted) ON CONFLICT DO NOTHING;
     FOREACH c IN ARRAY wanted LOOP
         IF motet.count_of(c.path) IS DISTINCT FROM c.count THEN
             LOCK motet_private.write_lock IN EXCLUSIVE MODE;
@@ -87,7 +107,7 @@ EXCEPTION WHEN insufficient_privilege THEN
     RETURN true;
 END $$;
 
--- It locks the claims, so that it waits for running commits and for the standby. The fields of a missing one are NULL.
+-- It locks the claims and their fences, so that it waits for running commits and for the standby. The fields of a missing one are NULL.
 -- With a new writer, it is a seal.
 CREATE PROCEDURE motet.check(wanted motet.held[], its_writer bigint, its_number bigint, new_writer bigint,
     OUT claims motet.found_claim[], OUT last_number bigint) LANGUAGE plpgsql AS $$
@@ -101,6 +121,7 @@ BEGIN
         SELECT count, owner, is_suspended, cluster, node INTO c FROM motet.claims
             WHERE (path, part) = (w.path, w.part) FOR NO KEY UPDATE;
         claims[w.ordinality] := c;
+        PERFORM motet.hold_fence(c.node);
     END LOOP;
     UPDATE motet.commits SET writer = new_writer WHERE (writer, number) = (its_writer, its_number) AND new_writer <> 0;
     IF FOUND THEN

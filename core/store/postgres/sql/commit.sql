@@ -24,7 +24,7 @@ CREATE PROCEDURE motet.commit(
     OUT has_repeats bool, OUT era text, OUT last_id bigint, OUT xid xid8)
 LANGUAGE plpgsql AS $$
 DECLARE
-    c motet.held;
+    its_node text;
     a motet.actor;
     g motet.part;
 BEGIN
@@ -43,16 +43,18 @@ BEGIN
         PERFORM motet.try_rows(its_writer, 50, row_writes, counters);
     END IF;
 
-    -- The fence. It only locks the claims, because an update would make a version of each row, over which later commits
-    -- would pass while a snapshot is open. A shared lock would let the commits of an old owner overtake a new one. The
+    -- The fence. Whatever ends a claim holds the row of its node, so after this lock the claims need only be read, which
+    -- costs far less than a lock on each. A shared lock would let the commits of an old owner overtake a new one. The
     -- fence also gives the transaction its id before any post gets one.
-    FOREACH c IN ARRAY held LOOP
-        PERFORM FROM motet.claims WHERE (path, part, owner) = (c.path, c.part, c.owner) AND NOT is_suspended
-            FOR NO KEY UPDATE;
-        IF NOT FOUND THEN
+    IF cardinality(held) > 0 THEN
+        SELECT node INTO its_node FROM motet.fences
+            WHERE node = (SELECT node FROM motet.claims WHERE (path, part) = (held[1].path, held[1].part)) FOR NO KEY UPDATE;
+        PERFORM FROM unnest(held) h WHERE (SELECT owner = h.owner AND NOT is_suspended AND node = its_node
+            FROM motet.claims WHERE (path, part) = (h.path, h.part)) IS NOT TRUE;
+        IF FOUND THEN
             RAISE 'a claim has another owner' USING ERRCODE = 'MT001';
         END IF;
-    END LOOP;
+    END IF;
     UPDATE motet.commits SET number = its_number + 1, made = now() WHERE (writer, number) = (its_writer, its_number);
     IF NOT FOUND AND its_writer <> 0 THEN
         RAISE 'the last commit of this writer has another number' USING ERRCODE = 'MT001';
@@ -79,7 +81,7 @@ BEGIN
 
     -- Tasks come before messages. So a cancel waits for an exchange that ends the same task, and then finds its outcome.
     IF task_changes IS NOT NULL THEN
-        PERFORM motet.change_tasks(task_changes);
+        PERFORM motet.change_tasks(task_changes, now);
     END IF;
 
     IF handled IS NOT NULL THEN

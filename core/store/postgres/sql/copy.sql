@@ -9,6 +9,9 @@ INSERT INTO motet.states (path, key, type, version, data, long_key, saved)
 SELECT path, motet.short(key), type, version, data, CASE WHEN length(key) > 512 THEN key END, to_timestamp(saved / 1000.0)
 FROM copied;
 
+-- name: copy_schemas()
+INSERT INTO motet.schemas (class, fingerprint, is_hosted, json) SELECT class, fingerprint, is_hosted <> 0, json FROM copied;
+
 -- name: copy_messages()
 INSERT INTO motet.messages (path, key, hash, count, id, due, part, backlog, size, nonce, stored, attempts, starts,
     is_alone, is_of_task, is_final, is_discarded, name, label, schedule, error, type, data, trace, origin, sender_path,
@@ -25,11 +28,15 @@ INSERT INTO motet.backlogs (path, id, part, due, count, size, key) SELECT path, 
 INSERT INTO motet.receipts (path, key, once, expires, digest, client, is_awaited, type, data)
 SELECT path, motet.short(key), once, expires, digest, client, is_awaited <> 0, type, data FROM copied;
 
+-- name: copy_task_kinds()
+INSERT INTO motet.task_kinds (kind, is_paused) SELECT kind, is_paused <> 0 FROM copied;
+
 -- name: copy_tasks()
-INSERT INTO motet.tasks (serial, state, kind, started, due, runs, attempts, crashes, error, path, key, hash, count, name,
-    label, type, data, trace, terms)
-SELECT serial, CASE state WHEN 'running' THEN 'waiting' ELSE state END, kind, started, due, runs, attempts, crashes, error,
-    path, key, hash, count, name, motet.label_of(path, key, name, true), type, data, trace, terms
+INSERT INTO motet.tasks (serial, state, kind, started, due, deadline, line, runs, attempts, crashes, failures, error, path,
+    key, hash, count, name, label, group_name, type, data, trace, terms, on_failure, late)
+SELECT serial, CASE WHEN state IN ('ready', 'running') THEN 'new' ELSE state END, kind, started, due, deadline, line, runs,
+    attempts, crashes, failures, error, path, key, hash, count, name, motet.label_of(path, key, name, true), group_name,
+    type, data, trace, terms, on_failure, late
 FROM copied;
 
 -- name: copy_row_tables()

@@ -17,6 +17,9 @@ ORDER BY place;
 -- name: faulty_tables()
 SELECT its_name AS name, fault FROM motet.faulty_tables();
 
+-- name: invalid_indexes()
+SELECT * FROM motet.invalid_indexes();
+
 -- name: system_and_rights()
 -- An administrator can revoke the views below, and an error would cost the node its connection.
 SELECT system,
@@ -35,12 +38,13 @@ FROM motet.store;
 --
 -- A transaction that has written holds back the snapshots of all databases, which then have its number as their xmin.
 -- So it comes before them. Vacuum ignores the snapshots of other databases, and those of other vacuums.
+-- The build of a declared index is left out, because it would only begin again if an operator ended it.
 SELECT 'session' AS kind, pid::text AS name, usename::text AS login, application_name AS application, state,
     (extract(epoch FROM now() - xact_start) * 1000)::bigint AS age, held::text AS xid, age(held)::bigint AS changes
 FROM pg_stat_activity, LATERAL (VALUES (backend_xid, 0),
     (CASE WHEN datname IS NULL OR datname = current_database() THEN backend_xmin END, 1)) own(held, place)
 WHERE held IS NOT NULL AND pid <> pg_backend_pid() AND usename IS NOT NULL
-    AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
+    AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum) AND query !~ '^CREATE (UNIQUE )?INDEX CONCURRENTLY [a-z0-9_]+_motet_'
 ORDER BY changes DESC, place, xact_start, pid LIMIT 1;
 
 -- name: oldest_prepared()
@@ -58,10 +62,13 @@ WHERE held IS NOT NULL ORDER BY changes DESC LIMIT 1;
 
 -- name: is_running(statement)
 -- Returns whether a session of this login has worked on a statement for a while, or may have. The server keeps only the
--- beginning of a long one.
+-- beginning of a long one. An idle session that does not wait for its client has chores, which a slow disk can prolong.
+-- The statement may be waiting for that one.
 SELECT NOT current_setting('track_activities')::bool OR EXISTS (SELECT FROM pg_stat_activity
-    WHERE datname = current_database() AND state = 'active' AND query_start < now() - interval '300 ms'
-        AND starts_with(:statement, query) AND wait_event IS DISTINCT FROM 'ClientWrite') AS is_running;
+    WHERE datname = current_database() AND query_start < now() - interval '300 ms'
+        AND wait_event IS DISTINCT FROM 'ClientWrite'
+        AND (state = 'active' AND starts_with(:statement, query)
+            OR state = 'idle' AND wait_event IS DISTINCT FROM 'ClientRead')) AS is_running;
 
 -- name: blockers()
 -- A pooler hides which session the writer has. So this begins with all that have its user and application, and follows

@@ -2,7 +2,7 @@
 
 CREATE TYPE motet.handled AS (path text, part int, backlog bigint, due bigint, id bigint);
 CREATE TYPE motet.attempt AS (path text, part int, backlog bigint, due bigint, id bigint, next text, attempts int,
-    error bytea, starts int, is_alone bool, is_final bool);
+    error bytea, starts int, is_alone bool, is_final bool, next_due bigint);
 CREATE TYPE motet.backlog AS (id bigint, path text, part int, due bigint, key bytea);
 CREATE TYPE motet.reminder AS (path text, key bytea, hash bigint, count int, due bigint, type bytea, data bytea,
     trace bytea, origin bytea, name bytea, is_of_task bool, schedule bytea, change text);
@@ -104,9 +104,9 @@ BEGIN
         CONTINUE WHEN NOT FOUND;
         next_backlog := CASE a.next WHEN 'stays' THEN m.backlog WHEN 'waits' THEN a.backlog ELSE 0 END;
         UPDATE motet.messages SET attempts = a.attempts, error = a.error, starts = a.starts, is_alone = a.is_alone,
-                is_final = a.is_final, backlog = next_backlog, due = CASE a.next WHEN 'parks' THEN motet.parked() ELSE due END
+                is_final = a.is_final, backlog = next_backlog,
+                due = CASE a.next WHEN 'parks' THEN motet.parked() WHEN 'yields' THEN a.next_due ELSE due END
             WHERE ctid = m.place;
-        CONTINUE WHEN NOT FOUND;  -- an exchange of tasks can delete a timeout at any moment
         IF next_backlog > m.backlog THEN
             INSERT INTO motet.backlogs AS own (id, path, part, due, count, size, key)
                 VALUES (a.backlog, a.path, a.part, motet.overdue(), 1, m.size, m.key)
@@ -133,7 +133,7 @@ BEGIN
     END LOOP;
 END $$;
 
--- Deletes the reminders of an actor, and the timeouts and outcomes of its tasks.
+-- Deletes the reminders of an actor, and the outcomes of its tasks.
 CREATE FUNCTION motet.cancel_all(its_path text, its_key bytea) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     lowest bytea := motet.first_label(its_path, its_key);
@@ -162,7 +162,8 @@ BEGIN
         wanted := motet.label_of(r.path, r.key, r.name, r.is_of_task);
         IF r.change = 'renew' THEN
             UPDATE motet.messages SET type = r.type, data = r.data, trace = r.trace
-                WHERE label = wanted AND schedule = r.schedule AND due <> motet.parked();
+                WHERE label = wanted AND schedule = r.schedule AND due <> motet.parked()
+                    AND (due <> motet.at_claim() OR error IS NULL);
             CONTINUE WHEN FOUND;
         END IF;
         DELETE FROM motet.messages WHERE label = wanted RETURNING backlog, size INTO gone;
@@ -447,4 +448,11 @@ BEGIN
         ORDER BY w.ordinality;
     parked := (SELECT count(*) FROM motet.messages WHERE due = motet.parked());
     RETURN NEXT;
+END $$;
+
+CREATE FUNCTION motet.count_deferred() RETURNS TABLE (path text, key bytea, error bytea, count bigint) LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    RETURN QUERY SELECT DISTINCT ON (m.path) m.path, m.key, m.error, count(*) OVER (PARTITION BY m.path)
+        FROM motet.messages m WHERE m.due = motet.at_claim() AND m.error IS NOT NULL ORDER BY m.path, m.id;
 END $$;

@@ -35,8 +35,8 @@ SELECT path, key, name, kind, through, spared FROM motet.row_clears JOIN motet.r
 
 -- StoreQueries
 
--- name: load(held, writer, number, actors, most_bytes)
-SELECT * FROM motet.load(:held, :writer, :number, :actors, :most_bytes);
+-- name: load(held, writer, number, actors, most_bytes, most_listed)
+SELECT * FROM motet.load(:held, :writer, :number, :actors, :most_bytes, :most_listed);
 
 -- name: recall(held, writer, number, ids, now, most_bytes, most_listed)
 SELECT * FROM motet.recall(:held, :writer, :number, :ids, :now, :most_bytes, :most_listed);
@@ -54,14 +54,21 @@ SELECT * FROM motet.poll(:partitions, :last_due, :through);
 CALL motet.rehearse(:mark, :lock_wait, :row_writes, :counters);
 
 -- name: abandon(mark)
-SELECT motet.abandon(:mark) AS has_run;
+SELECT motet.abandon_rehearsal(:mark) AS has_run;
 
 -- name: upload(numbers, data, lasts)
 CALL motet.upload(:numbers, :data, :lasts);
 
--- name: exchange_tasks(node, now, nonce, lasts, ends, leaves, renews, lost, reason, offers, suspects, suspect_at, most_bytes, lists_own, lists_hosts)
-CALL motet.exchange_tasks(:node, :now, :nonce, :lasts, :ends, :leaves, :renews, :lost, :reason, :offers, :suspects,
-    :suspect_at, :most_bytes, :lists_own, :lists_hosts, NULL, NULL, NULL, NULL, NULL);
+-- name: exchange_tasks(node, now, nonce, lasts, ends, leaves, renews, lost, offers, tends, failure_type, most_bytes, lists_own, lists_hosts)
+CALL motet.exchange_tasks(:node, :now, :nonce, :lasts, :ends, :leaves, :renews, :lost, :offers, :tends, :failure_type,
+    :most_bytes, :lists_own, :lists_hosts, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+
+-- name: record_schemas(added)
+CALL motet.record_schemas(:added);
+
+-- name: schemas_of_classes(classes, most)
+SELECT found.* FROM unnest(:classes::text[]) wanted(name), LATERAL (SELECT class, fingerprint, is_hosted, json
+    FROM motet.schemas WHERE class = wanted.name ORDER BY recorded DESC LIMIT :most) found;
 
 -- name: heartbeat(node, lasts)
 CALL motet.heartbeat(:node, :lasts);
@@ -69,8 +76,22 @@ CALL motet.heartbeat(:node, :lasts);
 -- name: has_node(node)
 SELECT EXISTS (SELECT FROM motet.nodes WHERE node = :node AND expires > now()) AS lasts;
 
--- name: create_tables(tables)
-CALL motet.create_tables(:tables);
+-- name: has_host(path)
+SELECT motet.host_of(:path) IS NOT NULL AS lasts;
+
+-- name: create_tables(tables, indexes)
+CALL motet.create_tables(:tables, :indexes);
+
+-- name: list_indexes(table)
+SELECT * FROM motet.list_indexes(:table);
+
+-- name: continue_build(index, builder, only_cleans)
+CALL motet.continue_build(:index, :builder, :only_cleans, NULL);
+
+-- name: lift_limits(process)
+-- It changes no session of a pooler, whose greeting has another process id.
+SELECT set_config(name, '0', false) FROM pg_settings WHERE pg_backend_pid() = :process::bigint
+    AND name IN ('statement_timeout', 'lock_timeout', 'transaction_timeout', 'client_connection_check_interval');
 
 -- name: list_tables(path)
 SELECT collection, name, kind, motet.has_table(name) AS exists FROM motet.row_tables WHERE path = :path
@@ -97,6 +118,9 @@ ORDER BY s.key LIMIT :most;
 
 -- name: survey(parts, last_due)
 SELECT * FROM motet.survey(:parts, :last_due);
+
+-- name: count_deferred()
+SELECT * FROM motet.count_deferred();
 
 -- name: survey_tasks(now)
 SELECT * FROM motet.survey_tasks(:now);
@@ -141,6 +165,24 @@ CALL motet.retry(:id, :nonce, :path, :key, NULL);
 
 -- name: discard(only_parked, id, nonce, path, key)
 CALL motet.discard(:only_parked, :id, :nonce, :path, :key, NULL);
+
+-- name: list_tasks(kind, status, group_name, path, key, name, after, most)
+SELECT serial, kind, path, key, name, type, group_name, node, started, due, attempts, crashes, error, status
+FROM motet.tasks, LATERAL (SELECT CASE WHEN state IN ('new', 'ready') THEN 'waiting' ELSE state END AS status) shown
+WHERE serial > :after::bigint AND state <> 'canceled' AND :kind::text IN ('', kind)
+    AND (:status::text IN ('', status) OR :status = 'failing' AND failures > 0 AND state <> 'parked')
+    AND :group_name::bytea IN ('', group_name) AND :path::text IN ('', path) AND :key::bytea IN ('', key)
+    AND :name::bytea IN ('', name)
+ORDER BY serial LIMIT :most;
+
+-- name: retry_tasks(serials, now)
+CALL motet.retry_tasks(:serials::text::bigint[], :now, NULL);
+
+-- name: fail_tasks(serials, type, data, now, nonce)
+CALL motet.abort_tasks(:serials::text::bigint[], :type, :data, :now, :nonce, NULL);
+
+-- name: pause_kind(kind, is_paused)
+CALL motet.pause_kind(:kind, :is_paused, NULL);
 
 -- name: list_paths(after, only_unhosted, most)
 -- motet.paths() finds the paths that have claims. The search for the others looks only between those, because the index

@@ -9,6 +9,7 @@
 -- None has id = ANY (...), for which the planner can read all rows of the key.
 
 CREATE TYPE motet.row_table AS (name text, path text, collection text, kind text);
+CREATE TYPE motet.row_index AS (table_name text, stem text, tag text, is_unique bool, columns text);
 -- A clear has a path, a key, `through` and `spared`, and no name if it concerns all tables. The other actions have arrays.
 CREATE TYPE motet.row_write AS (action text, name text, kind text, path text, key bytea, through bigint, spared bytea,
     keys bytea[], ids bytea[], jsons bytea[], all_data bytea[]);
@@ -155,14 +156,18 @@ BEGIN
     END IF;
 END $$;
 
-CREATE PROCEDURE motet.create_tables(wanted motet.row_table[]) LANGUAGE plpgsql AS $$
+CREATE PROCEDURE motet.create_tables(wanted motet.row_table[], indexes motet.row_index[]) LANGUAGE plpgsql AS $$
 DECLARE
     t motet.row_table;
+    i motet.row_index;
 BEGIN
     CALL motet.enter();
     LOCK motet_private.write_lock IN ROW SHARE MODE;
     FOREACH t IN ARRAY wanted LOOP
         PERFORM motet.create_table(t);
+    END LOOP;
+    FOREACH i IN ARRAY indexes LOOP
+        PERFORM motet.index_new_table(i);
     END LOOP;
     COMMIT;
 END $$;
@@ -342,6 +347,20 @@ BEGIN
     CALL motet.enter();
     PERFORM motet.try_rows(mark, lock_wait, writes, counters);
     ROLLBACK;
+END $$;
+
+-- It waits up to 2 s for the statement to end. A trigger can ignore the cancel, and short rehearsals would otherwise
+-- leave such sessions behind faster than they end.
+CREATE FUNCTION motet.abandon_rehearsal(mark bigint) RETURNS bool LANGUAGE plpgsql AS $$
+BEGIN
+    IF NOT motet.abandon(mark) THEN
+        RETURN false;
+    END IF;
+    FOR pause IN 0..10 LOOP
+        EXIT WHEN pg_try_advisory_xact_lock(mark);
+        PERFORM pg_sleep(0.001 * 2 ^ pause);
+    END LOOP;
+    RETURN true;
 END $$;
 
 CREATE FUNCTION motet.mark(marks motet.row_mark[]) RETURNS void LANGUAGE plpgsql AS $$

@@ -46,6 +46,9 @@ CREATE TABLE motet.edits (
 CREATE TABLE motet.commits (writer bigint, number bigint, node text, made timestamptz NOT NULL, PRIMARY KEY (writer, number))
     WITH (vacuum_truncate = off);
 
+-- A row for each node that has made a claim. Its commits lock that row, and so does whatever ends one of its claims.
+CREATE TABLE motet.fences (node text COLLATE "C" PRIMARY KEY) WITH (vacuum_truncate = off);
+
 CREATE TABLE motet.nodes (node text, expires timestamptz, PRIMARY KEY (node, expires)) WITH (vacuum_truncate = off);
 
 -- An upload is a row of this table too, so that a commit can give it to its actor without copying the data. Until then
@@ -62,7 +65,17 @@ CREATE TABLE motet.states (
     PRIMARY KEY (path, key)
 ) WITH (fillfactor = 50, toast_tuple_target = 8160);
 
--- Posts, reminders, and the timeouts and outcomes of tasks. A read finds them in the order of the primary key.
+-- The schemas of all releases.
+CREATE TABLE motet.schemas (
+    class text COLLATE "C",
+    fingerprint text COLLATE "C",
+    is_hosted bool,
+    json bytea NOT NULL,
+    recorded timestamptz NOT NULL DEFAULT now(),
+    PRIMARY KEY (class, fingerprint, is_hosted)
+);
+
+-- Posts, reminders, and the outcomes of tasks. A read finds them in the order of the primary key.
 CREATE TABLE motet.messages (
     path text COLLATE "C",
     part int,
@@ -95,6 +108,7 @@ CREATE TABLE motet.messages (
     PRIMARY KEY (path, part, backlog, due, id)
 ) WITH (toast_tuple_target = 8160, vacuum_truncate = off);
 CREATE UNIQUE INDEX named ON motet.messages (label) WHERE label IS NOT NULL;
+CREATE INDEX deferred ON motet.messages (path, id) WHERE due = motet.at_claim() AND error IS NOT NULL;
 CREATE INDEX parked ON motet.messages (path, part, backlog, due, id) WHERE due = motet.parked();
 
 -- The conditions keep the planner from taking the two indexes to find one backlog.
@@ -126,44 +140,86 @@ CREATE TABLE motet.receipts (
 ) WITH (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.02);
 CREATE INDEX expiring ON motet.receipts (expires);
 
--- A task is paused by a fork. One that is canceled while it runs keeps its row until its node has learned of that, but
--- loses all that has come from its actor.
+-- docs/internals/store.md has a picture of the states. A task that is canceled while it runs keeps its row until its node
+-- has learned of that, but loses all that has come from its actor.
 CREATE TABLE motet.tasks (
     serial bigint PRIMARY KEY,
     started bigint NOT NULL,
     due bigint NOT NULL,
-    run bigint,  -- the nonce of the exchange that has given it to its node
+    deadline bigint,
+    alarm bigint GENERATED ALWAYS AS (  -- when an exchange must give it a turn, or end it
+        CASE WHEN state IN ('new', 'delayed') THEN least(due, deadline) WHEN state = 'ready' THEN deadline END) STORED,
+    line bigint NOT NULL,  -- a hash of its kind and its group
+    turn bigint,           -- while it is ready. 0: it was interrupted, and gets the next one
+    run bigint,            -- the nonce of the exchange that has given it to its node
     hash bigint,
     count int,
     runs int NOT NULL DEFAULT 0,
     attempts int NOT NULL DEFAULT 0,
     crashes int NOT NULL DEFAULT 0,
-    is_alone bool NOT NULL DEFAULT false,
-    state text COLLATE "C" NOT NULL DEFAULT 'waiting',
+    failures int NOT NULL DEFAULT 0,
+    state text COLLATE "C" NOT NULL,
     node text COLLATE "C",
     kind text COLLATE "C" NOT NULL,
     path text COLLATE "C",
     key bytea,
     name bytea,
     label bytea,  -- the same as that of its outcome
+    group_name bytea,
     type bytea,
     data bytea,
     trace bytea,
     terms bytea,
+    on_failure bytea,
+    late bytea,
     error bytea,
-    CHECK (state = ANY (CASE WHEN node IS NULL THEN '{waiting, paused}'::text[] ELSE '{running, canceled}' END))
+    CHECK (state = ANY (CASE WHEN node IS NULL THEN '{new, delayed, ready, parked}'::text[] ELSE '{running, canceled}' END))
 ) WITH (vacuum_truncate = off, autovacuum_vacuum_scale_factor = 0.02);
-CREATE INDEX due_tasks ON motet.tasks (kind, due, serial) WHERE state = 'waiting';
+CREATE INDEX task_alarms ON motet.tasks (kind, alarm, serial) WHERE alarm IS NOT NULL;
+CREATE INDEX ready_tasks ON motet.tasks (kind, turn, due, serial) WHERE state = 'ready';
+CREATE INDEX task_lines ON motet.tasks (line, turn) WHERE turn > 0;
 CREATE INDEX taken_tasks ON motet.tasks (node, state) WHERE node IS NOT NULL;
+CREATE INDEX failing_tasks ON motet.tasks (kind, started, serial) WHERE failures > 0 AND state <> 'parked';
+CREATE INDEX parked_tasks ON motet.tasks (kind, serial) WHERE state = 'parked';
 CREATE UNIQUE INDEX named_tasks ON motet.tasks (label) WHERE label IS NOT NULL;
 
-CREATE TABLE motet.task_hosts (
-    node text COLLATE "C",
+-- task_queues.sql explains these three.
+CREATE TABLE motet.task_kinds (kind text COLLATE "C" PRIMARY KEY, is_paused bool NOT NULL DEFAULT false);
+
+CREATE TYPE motet.task_lease AS (node text, expires bigint, places int, cluster_limit int, spacing bigint, is_failing bool);
+CREATE TABLE motet.task_queues (
     kind text COLLATE "C",
-    expires timestamptz NOT NULL,
-    is_failing bool NOT NULL,
-    PRIMARY KEY (node, kind)
-) WITH (fillfactor = 50, vacuum_truncate = off);
+    version bigint,  -- as the number in motet.commits
+    waiting bigint NOT NULL,
+    delayed bigint NOT NULL,
+    running bigint NOT NULL,
+    failing bigint NOT NULL,
+    parked bigint NOT NULL,
+    turn bigint NOT NULL,        -- the last one that has begun
+    last_start bigint NOT NULL,  -- in microseconds, for the rate
+    ready_turn bigint NOT NULL,  -- this and the next two are the floor of ready_tasks
+    ready_due bigint NOT NULL,
+    ready_serial bigint NOT NULL,
+    alarm bigint NOT NULL,       -- this and the next are the floor of task_alarms
+    alarm_serial bigint NOT NULL,
+    next_xid xid8 NOT NULL,      -- the notes of all earlier transactions have been added, except for the open ones
+    open_xids xid8[] NOT NULL,
+    era text NOT NULL,
+    hosts motet.task_lease[] NOT NULL,
+    PRIMARY KEY (kind, version)
+) WITH (toast_tuple_target = 8160, vacuum_truncate = off);
+
+CREATE TABLE motet.task_notes (
+    kind text COLLATE "C",
+    xid xid8,
+    alarm bigint,             -- the earliest that the transaction has written
+    waiting bigint NOT NULL,  -- this and the rest are differences
+    delayed bigint NOT NULL,
+    running bigint NOT NULL,
+    failing bigint NOT NULL,
+    parked bigint NOT NULL,
+    PRIMARY KEY (kind, xid)
+) WITH (vacuum_truncate = off);
 
 -- What Motet notes about the public tables, whose names begin with rows_. Their keys are those of sql_key() in C++.
 CREATE TABLE motet.row_tables (
@@ -171,6 +227,8 @@ CREATE TABLE motet.row_tables (
     path text COLLATE "C" NOT NULL,
     collection text NOT NULL,
     kind text NOT NULL CHECK (kind IN ('state', 'list', 'map')),
+    builder bigint,  -- whose turn it is to build an index; see motet.continue_build()
+    builder_expires timestamptz,
     UNIQUE (path, collection)
 );
 CREATE TABLE motet.row_counters (

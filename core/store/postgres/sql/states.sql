@@ -3,20 +3,30 @@
 CREATE TYPE motet.actor AS (path text, key bytea);
 CREATE TYPE motet.upload AS (path text, key bytea, type bytea, version int, number bigint);
 
--- Returns a row for each of the first actors, with NULL if it has no state. All statements of a stable function see one
--- snapshot.
-CREATE FUNCTION motet.load(held motet.held[], its_writer bigint, its_number bigint, actors motet.actor[], bytes bigint)
-RETURNS TABLE (type bytea, version int, data bytea) LANGUAGE plpgsql STABLE
+-- lists: the names of tables, with commas. row_key: the key as those have it.
+CREATE TYPE motet.loaded_actor AS (path text, key bytea, lists text, row_key bytea, lists_ids bool);
+
+-- Returns a row for each of the first actors, with NULL if it has no state. Each list has three numbers in `counters`.
+-- All statements of a stable function see one snapshot.
+CREATE FUNCTION motet.load(held motet.held[], its_writer bigint, its_number bigint, actors motet.loaded_actor[],
+    bytes bigint, most_listed bigint)
+RETURNS TABLE (type bytea, version int, data bytea, counters bigint[], listed bytea[]) LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     IF NOT motet.is_current(held, its_writer, its_number) THEN
         RETURN;
     END IF;
-    FOR type, version, data IN SELECT s.type, s.version, s.data FROM unnest(actors) WITH ORDINALITY a LEFT JOIN LATERAL
-            (SELECT * FROM motet.states WHERE (path, key) = (a.path, motet.short(a.key)) LIMIT 1) s ON true
+    FOR type, version, data, counters, listed IN SELECT s.type, s.version, s.data,
+                CASE WHEN a.lists <> '' THEN ARRAY(SELECT unnest(coalesce((SELECT ARRAY[last, trimmed, incarnation]
+                    FROM motet.row_counters WHERE (name, key) = (list, motet.text_of(a.row_key))), '{0, 0, 0}'))
+                    FROM unnest(string_to_array(a.lists, ',')) list) END,
+                CASE WHEN a.lists_ids THEN ARRAY(
+                    SELECT once FROM motet.receipts WHERE (path, key) = (a.path, motet.short(a.key)) LIMIT most_listed) END
+            FROM unnest(actors) WITH ORDINALITY a LEFT JOIN LATERAL
+                (SELECT * FROM motet.states WHERE (path, key) = (a.path, motet.short(a.key)) LIMIT 1) s ON true
             ORDER BY a.ordinality LOOP
         RETURN NEXT;
-        bytes := bytes - coalesce(length(data), 0);
+        bytes := bytes - coalesce(length(data), 0) - coalesce(pg_column_size(listed), 0);
         EXIT WHEN bytes <= 0;
     END LOOP;
 END $$;
@@ -51,4 +61,14 @@ BEGIN
             RAISE 'the upload of a large state is gone, so it must be sent again';
         END IF;
     END LOOP;
+END $$;
+
+CREATE TYPE motet.recorded_schema AS (class text, fingerprint text, is_hosted bool, json bytea);
+
+CREATE PROCEDURE motet.record_schemas(added motet.recorded_schema[]) LANGUAGE plpgsql AS $$
+BEGIN
+    CALL motet.enter();
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
+    INSERT INTO motet.schemas (class, fingerprint, is_hosted, json) SELECT * FROM unnest(added) ON CONFLICT DO NOTHING;
+    COMMIT;
 END $$;

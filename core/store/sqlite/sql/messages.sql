@@ -67,9 +67,9 @@ UPDATE messages SET backlog = 0 WHERE id = :id AND due = :due;
 -- name: enter_backlog(id, backlog)
 UPDATE messages SET backlog = :backlog WHERE id = :id;
 
--- name: record_attempt(id, due, next, backlog, attempts, error, starts, is_alone, is_final)
+-- name: record_attempt(id, due, next, backlog, attempts, error, starts, is_alone, is_final, next_due)
 UPDATE messages SET attempts = :attempts, error = nullif(:error, ''), starts = :starts, is_alone = :is_alone,
-    is_final = :is_final, due = iif(:next = 'parks', 9223372036854775807, due),
+    is_final = :is_final, due = CASE :next WHEN 'parks' THEN 9223372036854775807 WHEN 'yields' THEN :next_due ELSE due END,
     backlog = CASE :next WHEN 'stays' THEN backlog WHEN 'waits' THEN :backlog ELSE 0 END
 WHERE id = :id AND due = :due;
 
@@ -89,7 +89,7 @@ SELECT id, due FROM (SELECT id, due FROM messages INDEXED BY named
 -- name: renew_reminder(path, key, name, schedule, type, data, trace)
 UPDATE messages SET type = :type, data = :data, trace = :trace
 WHERE path = :path AND key = :key AND name = :name AND is_of_task = 0 AND schedule = :schedule
-    AND due <> 9223372036854775807;
+    AND due <> 9223372036854775807 AND (due <> 9223372036854775806 OR error IS NULL);
 
 -- Receipts
 
@@ -123,6 +123,10 @@ DELETE FROM receipts WHERE rowid IN (SELECT rowid FROM receipts WHERE expires < 
 
 -- name: count_parked()
 SELECT count(*) FROM messages INDEXED BY parked WHERE due = 9223372036854775807;
+
+-- name: count_deferred()
+SELECT path, key, error, found AS count FROM messages JOIN (SELECT min(id) AS id, count(*) AS found FROM messages INDEXED BY deferred
+    WHERE due = 9223372036854775806 AND error IS NOT NULL GROUP BY path) USING (id) ORDER BY path;
 
 -- name: count_due(path, part, last_due)
 SELECT count(*) AS count, sum(size) AS size FROM messages INDEXED BY due

@@ -97,6 +97,18 @@ DELETE FROM row_marks WHERE path = :path AND part = :part;
 -- name: delete_marks(path)
 DELETE FROM row_marks WHERE path = :path;
 
+-- The indexes that classes declare
+
+-- name: indexes_of_table(name)
+SELECT name, "unique" AND origin <> 'pk' AS is_unique FROM pragma_index_list(:name) ORDER BY name;
+
+-- name: is_name_taken(name)
+SELECT 1 FROM sqlite_master WHERE name = :name;
+
+-- name: needs_build(path, needs_states)
+SELECT EXISTS (SELECT 1 FROM @table) OR :needs_states
+    AND (EXISTS (SELECT 1 FROM states WHERE path = :path) OR EXISTS (SELECT 1 FROM claims WHERE path = :path AND owner <> 0));
+
 -- The table of a state
 
 -- name: create_state_table()

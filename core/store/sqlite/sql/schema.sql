@@ -31,7 +31,11 @@ CREATE TABLE nodes (node TEXT PRIMARY KEY, expires INTEGER NOT NULL) WITHOUT ROW
 
 CREATE TABLE states (path TEXT, key BLOB, type TEXT, version INTEGER, saved INTEGER, data BLOB, PRIMARY KEY (path, key));
 
--- Posts, reminders, and the timeouts and outcomes of tasks. The large columns come last, so that a search skips them.
+-- The schemas of all releases. `number` rises with each new one.
+CREATE TABLE schemas (number INTEGER PRIMARY KEY, class TEXT NOT NULL, fingerprint TEXT NOT NULL, is_hosted INTEGER NOT NULL,
+    json TEXT NOT NULL, UNIQUE (class, fingerprint, is_hosted));
+
+-- Posts, reminders, and the outcomes of tasks. The large columns come last, so that a search skips them.
 CREATE TABLE messages (
     id INTEGER PRIMARY KEY,
     path TEXT NOT NULL,
@@ -64,6 +68,7 @@ CREATE TABLE messages (
 );
 CREATE INDEX due ON messages (path, part, backlog, due);
 CREATE INDEX parked ON messages (path, part, backlog, due) WHERE due = 9223372036854775807;
+CREATE INDEX deferred ON messages (path, id) WHERE due = 9223372036854775806 AND error IS NOT NULL;
 CREATE UNIQUE INDEX named ON messages (path, key, name, is_of_task) WHERE name IS NOT NULL;
 
 -- The triggers keep the number and size of each backlog right, and end one that is empty and not held. A trigger would
@@ -99,35 +104,87 @@ CREATE TABLE receipts (
 );
 CREATE INDEX expiring ON receipts (expires);
 
--- A task is paused by a fork. One that is canceled while it runs keeps its row until its node has learned of that, but
--- loses all that has come from its actor.
+-- docs/internals/store.md has a picture of the states. A task that is canceled while it runs keeps its row until its node
+-- has learned of that, but loses all that has come from its actor.
 CREATE TABLE tasks (
     serial INTEGER PRIMARY KEY,
-    state TEXT NOT NULL DEFAULT 'waiting',
+    state TEXT NOT NULL,
     node TEXT,
     run INTEGER,  -- the nonce of the exchange that has given it to its node
     kind TEXT NOT NULL,
     started INTEGER NOT NULL,
     due INTEGER NOT NULL,
+    deadline INTEGER,
+    alarm INTEGER AS (  -- when an exchange must give it a turn, or end it
+        CASE WHEN state IN ('new', 'delayed') THEN min(due, ifnull(deadline, due)) WHEN state = 'ready' THEN deadline END),
+    line INTEGER NOT NULL,  -- a hash of its kind and its group
+    turn INTEGER,           -- while it is ready. 0: it was interrupted, and gets the next one
     runs INTEGER NOT NULL DEFAULT 0,
     attempts INTEGER NOT NULL DEFAULT 0,
     crashes INTEGER NOT NULL DEFAULT 0,
-    is_alone INTEGER NOT NULL DEFAULT 0,
+    failures INTEGER NOT NULL DEFAULT 0,
     error TEXT,
     path TEXT,
     key BLOB,
     count INTEGER,
     name TEXT,
+    group_name TEXT,
     type TEXT,
     trace BLOB,
     terms BLOB,
+    on_failure BLOB,
+    late BLOB,
     data BLOB,
-    CHECK (iif(node IS NULL, state IN ('waiting', 'paused'), state IN ('running', 'canceled')))
+    CHECK (iif(node IS NULL, state IN ('new', 'delayed') OR state IN ('ready', 'parked'), state IN ('running', 'canceled')))
 );
-CREATE INDEX due_tasks ON tasks (kind, due) WHERE state = 'waiting';
+CREATE INDEX task_alarms ON tasks (kind, alarm) WHERE alarm IS NOT NULL;
+CREATE INDEX ready_tasks ON tasks (kind, turn, due) WHERE state = 'ready';
+CREATE INDEX task_lines ON tasks (line, turn) WHERE turn > 0;
 CREATE INDEX taken_tasks ON tasks (node, state) WHERE node IS NOT NULL;
+CREATE INDEX failing_tasks ON tasks (kind, started) WHERE failures > 0 AND state <> 'parked';
+CREATE INDEX parked_tasks ON tasks (kind) WHERE state = 'parked';
 CREATE UNIQUE INDEX named_tasks ON tasks (path, key, name);
-CREATE TABLE task_hosts (node TEXT, kind TEXT, expires INTEGER, is_failing INTEGER, PRIMARY KEY (node, kind)) WITHOUT ROWID;
+
+CREATE TABLE task_hosts (kind TEXT, node TEXT, expires INTEGER, places INTEGER, cluster_limit INTEGER, spacing INTEGER,
+    is_failing INTEGER, PRIMARY KEY (kind, node)) WITHOUT ROWID;
+
+-- The triggers keep the counts right.
+CREATE TABLE task_kinds (
+    kind TEXT PRIMARY KEY,
+    is_paused INTEGER NOT NULL DEFAULT 0,
+    turn INTEGER NOT NULL DEFAULT 0,        -- the last one that has begun
+    last_start INTEGER NOT NULL DEFAULT 0,  -- in microseconds, for the rate
+    waiting INTEGER NOT NULL DEFAULT 0,
+    delayed INTEGER NOT NULL DEFAULT 0,
+    running INTEGER NOT NULL DEFAULT 0,
+    failing INTEGER NOT NULL DEFAULT 0,
+    parked INTEGER NOT NULL DEFAULT 0
+) WITHOUT ROWID;
+CREATE TRIGGER task_added AFTER INSERT ON tasks BEGIN
+    INSERT OR IGNORE INTO task_kinds (kind) VALUES (new.kind);
+    UPDATE task_kinds SET waiting = waiting + (new.state IN ('new', 'ready')),
+        delayed = delayed + (new.state = 'delayed'),
+        running = running + (new.state = 'running'),
+        parked = parked + (new.state = 'parked'),
+        failing = failing + (new.failures > 0 AND new.state <> 'parked')
+    WHERE kind = new.kind;
+END;
+CREATE TRIGGER task_changed AFTER UPDATE OF state, failures ON tasks BEGIN
+    UPDATE task_kinds SET waiting = waiting + (new.state IN ('new', 'ready')) - (old.state IN ('new', 'ready')),
+        delayed = delayed + (new.state = 'delayed') - (old.state = 'delayed'),
+        running = running + (new.state = 'running') - (old.state = 'running'),
+        parked = parked + (new.state = 'parked') - (old.state = 'parked'),
+        failing = failing + (new.failures > 0 AND new.state <> 'parked') - (old.failures > 0 AND old.state <> 'parked')
+    WHERE kind = new.kind;
+END;
+CREATE TRIGGER task_deleted AFTER DELETE ON tasks BEGIN
+    UPDATE task_kinds SET waiting = waiting - (old.state IN ('new', 'ready')),
+        delayed = delayed - (old.state = 'delayed'),
+        running = running - (old.state = 'running'),
+        parked = parked - (old.state = 'parked'),
+        failing = failing - (old.failures > 0 AND old.state <> 'parked')
+    WHERE kind = old.kind;
+END;
 
 -- What Motet notes about the public tables, whose names begin with rows_. Their keys are those of sql_key(). The column
 -- `spared` has the result of spared_json(), for its table alone.

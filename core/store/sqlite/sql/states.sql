@@ -22,3 +22,9 @@ WHERE path = :source AND EXISTS (SELECT 1 FROM states WHERE path = :target AND k
 
 -- name: move_states(source, target)
 UPDATE OR IGNORE states SET path = :target WHERE path = :source;
+
+-- name: record_schema(class, fingerprint, is_hosted, json)
+INSERT OR IGNORE INTO schemas (class, fingerprint, is_hosted, json) VALUES (:class, :fingerprint, :is_hosted, :json);
+
+-- name: schemas_of_class(class, most)
+SELECT class, fingerprint, is_hosted, json FROM schemas WHERE class = :class ORDER BY number DESC LIMIT :most;

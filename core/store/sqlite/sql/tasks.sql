@@ -2,9 +2,11 @@
 
 -- Commits
 
--- name: insert_task(serial, kind, started, due, path, key, count, name, type, data, trace, terms)
-INSERT INTO tasks (serial, kind, started, due, path, key, count, name, type, data, trace, terms)
-VALUES (:serial, :kind, :started, :due, :path, :key, :count, :name, :type, :data, :trace, :terms);
+-- name: insert_task(serial, kind, started, now, due, deadline, path, key, count, name, group_name, line, type, data, trace, terms, on_failure, late)
+INSERT INTO tasks (serial, kind, state, started, due, deadline, path, key, count, name, group_name, line, type, data, trace,
+    terms, on_failure, late)
+VALUES (:serial, :kind, iif(:due > :now, 'delayed', 'new'), :started, max(:due, :now), nullif(:deadline, 0), :path, :key,
+    :count, :name, nullif(:group_name, ''), :line, :type, :data, :trace, :terms, nullif(:on_failure, x''), :late);
 
 -- name: task_named(path, key, name)
 SELECT serial FROM tasks WHERE path = :path AND key = :key AND name = :name;
@@ -18,13 +20,19 @@ DELETE FROM tasks WHERE serial = :serial AND node IS NULL;
 
 -- name: cancel_task(serial)
 UPDATE tasks SET state = 'canceled', path = NULL, key = NULL, name = NULL, data = NULL, trace = NULL, terms = NULL,
-    error = NULL WHERE serial = :serial;
+    group_name = NULL, on_failure = NULL, late = NULL, failures = 0, error = NULL WHERE serial = :serial;
 
 -- Exchanges
 
--- name: retry_task(serial, run, due, attempts, crashes, error)
-UPDATE tasks SET state = 'waiting', node = NULL, run = NULL, is_alone = 0, due = iif(:due, :due, due),
-    attempts = attempts + :attempts, crashes = crashes + :crashes, error = iif(:error = '', error, :error)
+-- name: find_task(serial)
+SELECT * FROM tasks WHERE serial = :serial;
+
+-- name: keep_task(serial, run, parks, now, due, attempts, crashes, error)
+UPDATE tasks SET state = CASE WHEN :parks THEN 'parked' WHEN :due > :now THEN 'delayed' ELSE 'new' END,
+    node = NULL, run = NULL, due = max(:due, :now), turn = iif(:due = 0 AND NOT :parks, 0, NULL),
+    deadline = iif(:parks, NULL, deadline), attempts = attempts + :attempts, crashes = crashes + :crashes,
+    failures = CASE WHEN :error <> '' THEN failures + 1 WHEN :due = 0 THEN failures ELSE 0 END,
+    error = CASE WHEN :error <> '' THEN :error WHEN :due = 0 THEN error END
 WHERE serial = :serial AND run = :run AND state = 'running';
 
 -- name: end_task(serial, run, succeeds)
@@ -37,37 +45,65 @@ SELECT 1 FROM tasks WHERE node = :node AND state = 'canceled' LIMIT 1;
 -- name: delete_canceled_tasks(node)
 DELETE FROM tasks WHERE node = :node AND state = 'canceled' RETURNING serial;
 
--- name: return_tasks(node)
-UPDATE tasks SET state = 'waiting', node = NULL, run = NULL, is_alone = 0 WHERE node = :node;
-
--- name: requeue_tasks(node, reason)
-UPDATE tasks SET state = 'waiting', node = NULL, run = NULL, crashes = crashes + 1, attempts = attempts + is_alone,
-    is_alone = 0, error = :reason WHERE node = :node;
-
--- name: end_solitude(node)
-UPDATE tasks SET is_alone = 0 WHERE node = :node AND is_alone;
-
--- name: due_tasks(kind, now, takes_failed)
-SELECT * FROM tasks INDEXED BY due_tasks
-WHERE state = 'waiting' AND kind = :kind AND due <= :now AND (:takes_failed OR error IS NULL) ORDER BY due, serial;
-
--- name: take_task(serial, node, run, is_alone)
-UPDATE tasks SET state = 'running', node = :node, run = :run, runs = runs + 1, is_alone = :is_alone WHERE serial = :serial;
-
--- name: next_task_due(kind, now)
-SELECT min(due) FROM tasks WHERE state = 'waiting' AND kind = :kind AND due > :now;
+-- name: return_tasks(node, now)
+UPDATE tasks SET state = 'new', due = :now, turn = 0, node = NULL, run = NULL WHERE node = :node;
 
 -- name: tasks_of_node(node)
-SELECT serial, run FROM tasks WHERE node = :node;
+SELECT serial, run FROM tasks WHERE node = :node ORDER BY +serial;
 
--- name: add_task_host(node, kind, expires, is_failing)
-INSERT OR IGNORE INTO task_hosts (node, kind, expires, is_failing) VALUES (:node, :kind, :expires, :is_failing);
+-- name: add_task_kind(kind)
+INSERT OR IGNORE INTO task_kinds (kind) VALUES (:kind);
+
+-- name: unserved_kinds(now)
+SELECT kind FROM task_kinds k WHERE NOT EXISTS (SELECT 1 FROM task_hosts WHERE kind = k.kind AND expires > :now);
+
+-- name: task_queue(kind)
+SELECT is_paused, turn, last_start, min(nullif(cluster_limit, 0)) - sum(places) AS free_places, max(spacing) AS spacing,
+    (SELECT min(alarm) FROM tasks WHERE kind = :kind AND alarm IS NOT NULL) AS alarm,
+    EXISTS (SELECT 1 FROM tasks WHERE state = 'ready' AND kind = :kind) AS has_ready
+FROM task_kinds LEFT JOIN task_hosts USING (kind) WHERE kind = :kind;
+
+-- name: set_task_queue(kind, turn, last_start)
+UPDATE task_kinds SET turn = :turn, last_start = :last_start WHERE kind = :kind;
+
+-- name: due_tasks(kind, now, most)
+SELECT serial, deadline <= :now AS is_late, turn IS NOT NULL AS has_had_turn FROM tasks
+WHERE kind = :kind AND alarm <= :now ORDER BY alarm, serial LIMIT :most;
+
+-- name: park_late_task(serial)
+-- A parked task loses its deadline, so that a retry can run it.
+UPDATE tasks SET state = 'parked', turn = NULL, deadline = NULL, error = ifnull(error, 'it has reached its timeout')
+WHERE serial = :serial AND on_failure IS NULL;
+
+-- name: give_turn(serial, begun)
+UPDATE tasks SET state = 'ready', turn = 1 + iif(turn = 0, :begun,
+    max(:begun, ifnull((SELECT max(turn) FROM tasks other WHERE line = tasks.line AND turn > 0), 0)))
+WHERE serial = :serial;
+
+-- name: ready_tasks(kind, most)
+SELECT serial, due, turn, length(data) AS size FROM tasks WHERE state = 'ready' AND kind = :kind
+ORDER BY turn, due, serial LIMIT :most;
+
+-- name: take_task(serial, node, run)
+UPDATE tasks SET state = 'running', turn = NULL, node = :node, run = :run, runs = runs + 1 WHERE serial = :serial;
+
+-- name: has_task_host(kind, node, places, cluster_limit, spacing, is_failing)
+SELECT (places, cluster_limit, spacing, is_failing) = (:places, :cluster_limit, :spacing, :is_failing) FROM task_hosts
+WHERE kind = :kind AND node = :node;
+
+-- name: set_task_host(kind, node, places, cluster_limit, spacing, is_failing, expires)
+INSERT INTO task_hosts (kind, node, expires, places, cluster_limit, spacing, is_failing)
+VALUES (:kind, :node, :expires, :places, :cluster_limit, :spacing, :is_failing)
+ON CONFLICT DO UPDATE SET (places, cluster_limit, spacing, is_failing) = (:places, :cluster_limit, :spacing, :is_failing);
+
+-- name: fill_places(kind, node, taken, expires)
+UPDATE task_hosts SET places = places + :taken, expires = :expires WHERE kind = :kind AND node = :node;
 
 -- name: has_only_expired_leases(node, now)
 SELECT max(expires) <= :now FROM task_hosts WHERE node = :node;
 
 -- name: delete_task_hosts(node)
-DELETE FROM task_hosts WHERE node = :node;
+DELETE FROM task_hosts WHERE node = :node RETURNING kind;
 
 -- name: task_hosts(now)
 SELECT node, kind, expires > :now AS lasts, is_failing FROM task_hosts ORDER BY node, kind;
@@ -75,16 +111,18 @@ SELECT node, kind, expires > :now AS lasts, is_failing FROM task_hosts ORDER BY 
 -- Counts
 
 -- name: survey_tasks(now)
-SELECT kind, count(*) AS total, count(*) FILTER (WHERE state = 'waiting' AND due <= :now) AS waiting,
-    count(*) FILTER (WHERE state = 'running') AS running,
-    min(due) FILTER (WHERE state = 'waiting' AND due <= :now) AS since,
-    count(error) AS failing, min(started) FILTER (WHERE error IS NOT NULL) AS failing_since,
-    kind IN (SELECT kind FROM task_hosts WHERE expires > :now) AS has_host
-FROM tasks WHERE state <> 'canceled' GROUP BY kind ORDER BY kind;
-
--- name: failed_task(kind)
-SELECT path, key, runs - (state = 'running') AS ended, error FROM tasks WHERE kind = :kind AND error IS NOT NULL
-ORDER BY ended < 2, started, serial LIMIT 1;
+SELECT k.*, EXISTS (SELECT 1 FROM task_hosts WHERE kind = k.kind AND expires > :now) AS has_host,
+    oldest.due AS since, oldest.path AS oldest_path, oldest.key AS oldest_key,
+    (SELECT min(started) FROM tasks WHERE kind = k.kind AND failures > 0 AND state <> 'parked') AS failing_since,
+    failed.path AS failed_path, failed.key AS failed_key, failed.failures, failed.error
+FROM task_kinds k
+LEFT JOIN tasks oldest ON k.waiting > 0 AND oldest.serial = ifnull(
+    (SELECT serial FROM tasks WHERE state = 'ready' AND kind = k.kind ORDER BY turn, due, serial),
+    (SELECT serial FROM tasks WHERE kind = k.kind AND alarm IS NOT NULL ORDER BY alarm, serial))
+LEFT JOIN tasks failed ON failed.serial = (SELECT serial FROM (SELECT serial, started, failures FROM tasks
+        WHERE kind = k.kind AND failures > 0 AND state <> 'parked' ORDER BY started, serial LIMIT 100)
+    ORDER BY failures < 2, started, serial)
+WHERE waiting + delayed + running + parked > 0 OR has_host OR is_paused ORDER BY k.kind;
 
 -- Operators. A move follows that of the states, so the states that are left name the keys which stay.
 
@@ -101,11 +139,33 @@ DELETE FROM task_hosts;
 -- name: delete_all_canceled_tasks()
 DELETE FROM tasks WHERE state = 'canceled';
 
--- name: pause_tasks()
-UPDATE tasks SET state = 'paused', node = NULL, run = NULL, is_alone = 0 WHERE state <> 'paused';
+-- name: pause_tasks(reason)
+UPDATE tasks SET state = 'parked', node = NULL, run = NULL, turn = NULL, error = :reason WHERE state <> 'parked';
 
 -- name: resume_tasks(path, has_key, key)
-UPDATE tasks SET state = 'waiting' WHERE state = 'paused' AND :path IN ('', path) AND (NOT :has_key OR key = :key);
+UPDATE tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL
+WHERE state = 'parked' AND :path IN ('', path) AND (NOT :has_key OR key = :key);
 
 -- name: discard_tasks(path, has_key, key)
-DELETE FROM tasks WHERE state = 'paused' AND :path IN ('', path) AND (NOT :has_key OR key = :key);
+DELETE FROM tasks WHERE state = 'parked' AND :path IN ('', path) AND (NOT :has_key OR key = :key);
+
+-- name: list_tasks(kind, status, group_name, path, key, name, after, most)
+SELECT serial, kind, path, key, name, type, group_name, node, started, due, attempts, crashes, error,
+    iif(state IN ('new', 'ready'), 'waiting', state) AS status
+FROM tasks WHERE serial > :after AND state <> 'canceled' AND :kind IN ('', kind)
+    AND (:status IN ('', status) OR :status = 'failing' AND failures > 0 AND state <> 'parked')
+    AND :group_name IN ('', group_name) AND :path IN ('', path) AND :key IN (x'', key) AND :name IN ('', name)
+ORDER BY serial LIMIT :most;
+
+-- name: end_pause_of_task(serial, now)
+UPDATE tasks SET state = 'new', due = :now WHERE serial = :serial AND state = 'delayed' AND failures > 0;
+
+-- name: resume_task(serial)
+UPDATE tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL
+WHERE serial = :serial AND state = 'parked';
+
+-- name: has_task(serial)
+SELECT 1 FROM tasks WHERE serial = :serial AND state <> 'canceled';
+
+-- name: pause_kind(kind, is_paused)
+UPDATE task_kinds SET is_paused = :is_paused WHERE kind = :kind;

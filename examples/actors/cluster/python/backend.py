@@ -62,7 +62,7 @@ class Backend(motet.Actor):
 
 
 async def main(arguments: list[str]) -> None:
-    async with motet.System(motet.settings_of(arguments)) as system:
+    async with motet.System(motet.parse_arguments(arguments)) as system:
         system.spawn(Backend, "backend")
         ready = f"ready {system.address}\n"  # in one piece, so that no line of the log splits it
         system.cluster.on_up(lambda: print(ready, end="", flush=True))

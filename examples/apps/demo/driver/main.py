@@ -49,7 +49,7 @@ def main():
     options = arguments()
     sys.stdout.reconfigure(line_buffering=True)
     programs.check_tools()
-    print("Building the five programs in examples/apps/demo; at first this takes half a minute.")
+    print("Building the five programs in examples/apps/demo.")
     build = ROOT / "build/installed" if options.installed else options.build
     if options.installed:
         motet = programs.from_packages(options.installed, build / "prefix")

@@ -19,7 +19,7 @@ def read_traces(folder):
 
 def read_span(span, language):
     attributes = {each["key"]: each["value"] for each in span.get("attributes", [])}
-    actor = attributes.get("actor.path", {}).get("stringValue", "")
+    actor = attributes.get("motet.entity", attributes.get("motet.actor", {})).get("stringValue", "")
     times = int(span["startTimeUnixNano"]), int(span["endTimeUnixNano"])
     label = f"{unquote(actor)} {span['name'].removeprefix('process ')}".strip()
     return Span(*times, span["spanId"], span.get("parentSpanId", ""), language, label)
@@ -28,7 +28,9 @@ def read_span(span, language):
 def tree(spans, parent="", depth=0):
     """Yields the spans of the programs that descend from the root, each with its depth."""
     for span in sorted(span for span in spans if span.parent == parent):
-        if "motet." in span.label:  # the engine passes a message on, or starts an entity
+        if (
+            "motet." in span.label or " call " in span.label
+        ):  # a hook, or the caller's side of an ask
             yield from tree(spans, span.id, depth)
         else:
             yield depth, span

@@ -52,16 +52,16 @@ TEST(Config, SetIsReadBackAndCopyIsIndependent) {
 TEST(Config, UnknownKeyNamesTheNearest) {
     Config config;
     Status status = config.set("cluster.seednodes", "x");
-    EXPECT_EQ(status.code(), Code::UNKNOWN_KEY);
+    EXPECT_EQ(status.code(), Code::UNKNOWN_SETTING);
     EXPECT_EQ(status.message(), "unknown key \"cluster.seednodes\"; did you mean \"cluster.seed-nodes\"?");
     EXPECT_EQ(Config().set("partitions.weight", "1").message(),
               "unknown key \"partitions.weight\"; docs/configuration.md lists all keys");
     for (std::string key : {"", ".", "remote", "remote.", "remote.port.", "remote..port", "Remote.Port",
                             "\"remote.port", "cluster.role.<name>.min-members", "cluster.role.a.b.min-members"}) {
-        EXPECT_EQ(config.set(key, "1").code(), Code::UNKNOWN_KEY) << key;
-        EXPECT_EQ(config.get(key).status().code(), Code::UNKNOWN_KEY) << key;
+        EXPECT_EQ(config.set(key, "1").code(), Code::UNKNOWN_SETTING) << key;
+        EXPECT_EQ(config.get(key).status().code(), Code::UNKNOWN_SETTING) << key;
     }
-    EXPECT_EQ(config.set(std::string(1 << 20, 'x'), "1").code(), Code::UNKNOWN_KEY);
+    EXPECT_EQ(config.set(std::string(1 << 20, 'x'), "1").code(), Code::UNKNOWN_SETTING);
 }
 
 TEST(Config, BadValueNamesKeyValueAndWhatIsAccepted) {

@@ -84,13 +84,13 @@ supervision = { directive = "stop", backoff.min = "1s" }
     ASSERT_TRUE(config_.set("actor.deployment.\"/service/worker\".router.instances", "6").ok());
     EXPECT_EQ(config_.get("actor.deployment.\"/service/worker\".\"router.instances\"").value(), "6");
     EXPECT_TRUE(config_.texts("actor.deployment.<path>.<property>", "/other").empty());
-    EXPECT_EQ(config_.set("actor.deployment.\"/service/worker\"", "6").code(), Code::UNKNOWN_KEY);
+    EXPECT_EQ(config_.set("actor.deployment.\"/service/worker\"", "6").code(), Code::UNKNOWN_SETTING);
 }
 
 TEST_F(LoadFile, ErrorsNameTheLineAndChangeNothing) {
     ASSERT_TRUE(config_.set("remote.port", "1").ok());
     Status unknown = load("[remote]\nport = 2\nprot = 3\n");
-    EXPECT_EQ(unknown.code(), Code::UNKNOWN_KEY);
+    EXPECT_EQ(unknown.code(), Code::UNKNOWN_SETTING);
     EXPECT_EQ(unknown.message(), path_ + ":3: unknown key \"remote.prot\"; did you mean \"remote.port\"?");
     Status bad = load("[remote]\n\nport = 70000\n");
     EXPECT_EQ(bad.code(), Code::BAD_VALUE);
@@ -106,7 +106,7 @@ TEST_F(LoadFile, RefusesValuesThatDoNotFitSettings) {
                              "cluster.roles = [\"\"]", "[[remote.port]]", "remote.port = nan"}) {
         EXPECT_EQ(load(text).code(), Code::BAD_VALUE) << text;
     }
-    EXPECT_EQ(load("remote = 5").code(), Code::UNKNOWN_KEY);
+    EXPECT_EQ(load("remote = 5").code(), Code::UNKNOWN_SETTING);
 }
 
 TEST_F(LoadFile, RefusesFilesThatCannotBeRead) {
@@ -172,7 +172,7 @@ TEST_F(LoadEnvironment, ErrorsNameTheVariableAndChangeNothing) {
     set("MOTET_REMOTE__PORT", "7");
     set("MOTET_LOG_LEVEL", "info");
     Status unknown = config_.load_environment();
-    EXPECT_EQ(unknown.code(), Code::UNKNOWN_KEY);
+    EXPECT_EQ(unknown.code(), Code::UNKNOWN_SETTING);
     EXPECT_EQ(unknown.message(),
               "environment variable MOTET_LOG_LEVEL: unknown key \"log-level\"; did you mean MOTET_LOG__LEVEL?");
     EXPECT_EQ(config_.integer("remote.port"), 0);

@@ -37,7 +37,8 @@ TEST(Baggage, HasTheLimitsOfW3c) {
 TEST(Baggage, ImportKeepsTheMembersThatFit) {
     BaggageTable table(BaggageTable::kDefaultSize);
     const std::string parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
-    const TraceContext context = import_context(table, parent, "a=1,b=" + std::string(kMaxBaggageSize, 'x') + ",c,d=4");
+    const TraceContext context =
+        import_context(table, parent, "", "a=1,b=" + std::string(kMaxBaggageSize, 'x') + ",c,d=4");
     EXPECT_EQ(context.to_traceparent(), parent);
     EXPECT_FALSE(is_baggage_carrier(context));
     EXPECT_EQ(table.get(context), "a=1,d=4");
@@ -51,10 +52,10 @@ TEST(Baggage, ImportKeepsTheMembersThatFit) {
 
 TEST(Baggage, ImportWithoutASpanMakesACarrier) {
     BaggageTable table(BaggageTable::kDefaultSize);
-    EXPECT_TRUE(import_context(table, "nonsense", "nonsense").none());
+    EXPECT_TRUE(import_context(table, "nonsense", "", "nonsense").none());
     for (int i = 0; i < 1000; ++i) {
         const std::string header = "user=" + std::to_string(i);
-        const TraceContext context = import_context(table, "", header);
+        const TraceContext context = import_context(table, "", "", header);
         EXPECT_TRUE(is_baggage_carrier(context) && !context.sampled());
         EXPECT_EQ(table.get(context), header);
     }
@@ -102,7 +103,7 @@ TEST(BaggageTable, BaggageSurvivesALongChainOfHandlers) {
     const TraceContext first = recorder.baggage().add(recorder.root(), "a=1").value();
     TraceContext context = first;
     for (uint64_t i = 0; i <= SpanRecorder::kMaxDepth; ++i) {
-        context = recorder.start_handler("tick", context, {})->context;
+        context = recorder.start_handler("tick", SpanKind::internal, context, {})->context;
     }
     EXPECT_NE(context.trace_low, first.trace_low);
     EXPECT_EQ(recorder.baggage().get(context), "a=1");

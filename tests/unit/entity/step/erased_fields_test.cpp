@@ -33,7 +33,7 @@ store::State state_from_json(std::string json, const std::string &type = "Accoun
 // Returns only the names from the text of the error.
 std::string erased_names(const contract::Schema *reader, const store::State &stored, const store::State &next,
                          const std::vector<std::string> &retired = {}) {
-    std::string text = describe_erased_fields(reader, stored, next, retired);
+    std::string text = describe_erased_fields(reader, stored, next, retired, contract::Releases());
     text = text.empty() ? text : text.substr(text.find('"'), text.rfind('"') - text.find('"'));
     std::erase(text, '"');
     return text;
@@ -75,7 +75,7 @@ std::string after_save(const std::string &stored, const std::string &next, const
     if (kept.value()) {
         kept.value()->add_to(saved);
     }
-    EXPECT_EQ(describe_erased_fields(&reader, state_from_json(stored, type), saved, retired), "");
+    EXPECT_EQ(describe_erased_fields(&reader, state_from_json(stored, type), saved, retired, contract::Releases()), "");
     std::string json = type == "T" ? json_from_msgpack(view_of(saved.data)).value() : saved.data;
     std::erase(json, '"');
     return json;

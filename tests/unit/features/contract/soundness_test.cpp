@@ -198,6 +198,7 @@ class ValueMaker {
 TEST(Verdict, CompatibleIsNeverRejected) {
     std::map<Verdict, int> pairs;
     std::map<Verdict, int> rejected;
+    int passed_at_once = 0;
     for (uint64_t seed = 1; seed <= 4000; ++seed) {
         const Schema writer = SchemaMaker(Random::mix(seed), 0).make();
         const Schema reader = SchemaMaker(Random::mix(seed), Random::mix(~seed)).make();
@@ -215,10 +216,19 @@ TEST(Verdict, CompatibleIsNeverRejected) {
                                                                     << writer.json << "\n"
                                                                     << reader.json;
             rejects = rejects || !read.ok();
+            if (has_declared_form(reader, payload)) {
+                ++passed_at_once;
+                visit_skipped(&reader, payload,
+                              [seed](const Skipped &part) { FAIL() << "seed " << seed << ": " << part.place; });
+                ASSERT_TRUE(read.ok() || reader.json.find("array") != reader.json.npos ||
+                            reader.json.find("set") != reader.json.npos)
+                    << "seed " << seed << ": " << read.message();  // it leaves the insides of these two to the binding
+            }
         }
         ++pairs[verdict];
         rejected[verdict] += rejects ? 1 : 0;
     }
+    EXPECT_GT(passed_at_once, 10'000);
     EXPECT_GT(pairs[Verdict::compatible], 300);
     EXPECT_GT(rejected[Verdict::narrower], pairs[Verdict::narrower] / 2);
     EXPECT_GT(rejected[Verdict::incompatible], pairs[Verdict::incompatible] * 3 / 4);

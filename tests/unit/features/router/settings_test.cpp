@@ -109,7 +109,7 @@ TEST(RouterSettingsTest, EachErrorNamesTheAcceptedValues) {
         EXPECT_NE(status.message().find(bad.accepted), std::string::npos) << status.message();
     }
     Status unknown = settings.set("router.colour", "red");
-    EXPECT_EQ(unknown.code(), Code::UNKNOWN_KEY);
+    EXPECT_EQ(unknown.code(), Code::UNKNOWN_SETTING);
     EXPECT_NE(unknown.message().find("router.hash-key"), std::string::npos) << unknown.message();
 }
 

@@ -39,7 +39,7 @@ TEST(ShutdownPhases, StandardPhasesHaveOrderAndTimeouts) {
                                          {"service-requests-done", 5 * kSecond},
                                          {"service-stop", 5 * kSecond},
                                          {"before-cluster-shutdown", 5 * kSecond},
-                                         {"partitions-shutdown", 10 * kSecond},
+                                         {"tasks-done", 30 * kSecond},
                                          {"cluster-leave", 5 * kSecond, true, true, 1 * kSecond},
                                          {"cluster-exiting", 10 * kSecond, true, true, 3 * kSecond, false, true},
                                          {"calls-done", 30 * kSecond},
@@ -72,7 +72,7 @@ TEST(ShutdownPhases, UserPhasesRunAsEarlyAsPossible) {
                                                   {"shutdown.phase.archive.depends-on", "flush, cluster-leave"}});
     EXPECT_EQ(names, (std::vector<std::string>{
                          "say", "before-service-unbind", "service-unbind", "service-requests-done", "service-stop",
-                         "flush", "before-cluster-shutdown", "partitions-shutdown", "cluster-leave", "archive",
+                         "flush", "before-cluster-shutdown", "tasks-done", "cluster-leave", "archive",
                          "cluster-exiting", "calls-done", "cluster-exiting-done", "cluster-shutdown",
                          "before-actor-system-terminate", "actor-system-terminate"}));
 }

@@ -60,7 +60,7 @@ TEST(Addresses, WrongHostIsRejectedWithTheRightOne) {
     const std::string other = "motet.tcp://S@localhost:" + std::to_string(b.port());
     a.tell(a.system->resolve(other + "/user/x").value(), "hi");
     EXPECT_EQ(a.refusals.wait_for(1).at(0),
-              other + " REFUSED the node was called " + other + ", but it is " + b.remoting->address().text());
+              other + " PEER_REFUSED the node was called " + other + ", but it is " + b.remoting->address().text());
 }
 
 }  // namespace

@@ -173,7 +173,7 @@ TEST(Creation, RefusalNamesItsReason) {
     register_worker(b);
     register_worker(b, "test.SecretWorker");
     const std::pair<Ptr<Props>, Code> refused[] = {{worker_at(b, "", "test.Nobody"), Code::NOT_FOUND},
-                                                   {worker_at(b, "", "test.SecretWorker"), Code::REFUSED},
+                                                   {worker_at(b, "", "test.SecretWorker"), Code::PEER_REFUSED},
                                                    {worker_at(b, "bad"), Code::FAILED}};
     for (const auto &[props, code] : refused) {
         const Ptr<Cell> parent = spawn_parent(a, props, code_name(code));

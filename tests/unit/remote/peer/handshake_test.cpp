@@ -89,10 +89,10 @@ TEST(Handshake, RejectsAnotherCookieWithoutShowingIt) {
 }
 
 TEST(Handshake, OnlyFinalRejectsHaveAStatusCode) {
-    EXPECT_EQ(Handshake::refusal(RejectCode::wrong_cookie, false), Code::REFUSED);
+    EXPECT_EQ(Handshake::refusal(RejectCode::wrong_cookie, false), Code::PEER_REFUSED);
     EXPECT_EQ(Handshake::refusal(RejectCode::wrong_cookie, true), std::nullopt);
     EXPECT_EQ(Handshake::refusal(RejectCode::wrong_version, false), Code::VERSION_MISMATCH);
-    EXPECT_EQ(Handshake::refusal(RejectCode::unknown, false), Code::REFUSED);
+    EXPECT_EQ(Handshake::refusal(RejectCode::unknown, false), Code::PEER_REFUSED);
     EXPECT_EQ(Handshake::refusal(RejectCode::quarantined, true), Code::QUARANTINED);
     EXPECT_EQ(Handshake::refusal(RejectCode::client, true), Code::UNTRUSTED);
     EXPECT_EQ(Handshake::refusal(RejectCode::no_handshake, false), std::nullopt);

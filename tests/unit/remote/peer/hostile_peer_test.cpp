@@ -22,7 +22,7 @@ TEST(Remoting, RefusesAWrongNameOnBothSidesWithTheReason) {
     const std::string wrong = "motet.tcp://C@127.0.0.1:" + std::to_string(b.port());
     a.tell(a.system->resolve(wrong + "/user/x").value(), "hi");
     EXPECT_EQ(a.refusals.wait_for(1).at(0),
-              wrong + " REFUSED the node was called " + wrong + ", but it is " + b.remoting->address().text());
+              wrong + " PEER_REFUSED the node was called " + wrong + ", but it is " + b.remoting->address().text());
     EXPECT_TRUE(a.journal.wait_for_line("events: signal motet.remote.AssociationError"));
     EXPECT_TRUE(b.journal.wait_for_line("events: signal motet.remote.AssociationError"));
     EXPECT_TRUE(soon([&] { return a.dead(Code::GATED) == 1; }));
@@ -33,7 +33,7 @@ TEST(Remoting, RefusesAnotherCookie) {
     LoopbackNode b("S", 0, {{"remote.cookie", "two"}});
     a.tell(a.ref(b, "/user/x"), "hi");
     const std::string other = b.remoting->address().text();
-    EXPECT_EQ(a.refusals.wait_for(1).at(0), other + " REFUSED the settings remote.cookie of " +
+    EXPECT_EQ(a.refusals.wait_for(1).at(0), other + " PEER_REFUSED the settings remote.cookie of " +
                                                 a.remoting->address().text() + " and " + other + " differ");
 }
 

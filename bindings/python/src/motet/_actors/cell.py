@@ -323,8 +323,8 @@ class Cell(_native.CellBase):
         if code is Code.REFUSAL and context._message is None:  # a hook has no caller to refuse
             code = Code.FAILED
         text = describe(error)
-        if code is not Code.REFUSAL and _native.log_admit_stack_trace(node.any_handle, text):
-            node.actor_log.error("%s failed: %s", ActorRef(node, self)._public_path, text, exc_info=error)
+        if code is not Code.REFUSAL:
+            node.log_stack_trace("%s failed: %s", ActorRef(node, self), text, error)
         if direct:
             self._end_turn()
             _native.direct_fail(

@@ -16,7 +16,7 @@ from motet import _native
 from motet._base.codes import Code
 from motet._base.errors import Error, make_error
 from motet._entities import tasks
-from motet._entities.step import Step, milliseconds, schedule
+from motet._entities.step import Step, milliseconds, schedule, time_of
 from motet._handlers import calls
 from motet._messages import methods
 from motet._messages.messages import Message
@@ -359,6 +359,7 @@ class Context(_native.ContextBase):
         attempts: int | None = None,
         delay: float | timedelta = 0,
         retry_of: str | None = None,
+        group: str | None = None,
     ) -> str:
         """Starts a task when this step is committed, and returns its id. It replaces a task with the same name.
 
@@ -370,9 +371,10 @@ class Context(_native.ContextBase):
         done, failed: calls of this entity's own methods. Exactly one of them runs, with its `outcome` as for `post`.
         That of a task that yields is the list of its items.
         timeout: the seconds from now until the task fails with Code.TIMEOUT, even if it has not begun. None: no limit.
-        attempts: how often its method may fail. None: as in `motet.durable`. A refusal ends the task at once.
+        attempts: how often its method may fail. None: 50 times, in about 21 hours. A refusal ends the task at once.
         delay: the seconds before its first attempt.
         retry_of: the id of a task that has failed. The new task keeps it, so an outside service sees the same key.
+        group: a name such as that of a tenant, of up to 256 bytes. The groups of a kind take turns. None: its entity.
         """
         node = self._cell.node
         with self._durable as step:
@@ -385,6 +387,7 @@ class Context(_native.ContextBase):
                 )
             wait = milliseconds(delay, "delay")
             options = f"attempts={attempts or 0}\ndelay={wait}ms\ntimeout={limit}ms\nretry-of={retry_of or ''}"
+            options += "" if group is None else f"\ngroup={group}"
             step.call(
                 _native.step_start_task, name, kind, int(is_stream), options, *messages, node.trace() or self._trace
             )
@@ -450,6 +453,15 @@ class Context(_native.ContextBase):
         """Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due."""
         with self._durable as step:
             step.call(_native.step_cancel_reminder, name)
+
+    @property
+    def now(self) -> datetime:
+        """The time on the clock that reminders use, in UTC and whole milliseconds.
+
+        It is fixed within a step, and delays count from it. In an actor that is not durable, it keeps moving.
+        """
+        step = self._step
+        return time_of(step.call(_native.step_now) if step else _native.step_now(self._cell, _native.STEP_CURRENT))
 
     @property
     def message_id(self) -> str | None:

@@ -71,12 +71,12 @@ def durable(
     It can be an entity, a singleton, or a plain actor with a name (docs/durable-actors.md).
 
     actor: its class, function or props. None: this node only sends messages.
-    version: the version of its state. It refuses a state that was saved with a higher one. Raise it for a change that
-        an older program cannot save, such as a new nested field, so that a rolling update moves no state back.
-        Accepted: 0 to 1000000. Default: 0.
-    retired_fields: fields of stored states that a save may erase, such as bonus or address.fax, and collections of rows
-        that were removed. A save keeps any other unknown field at the top of the state, and is refused if it would
-        erase a nested one.
+    version: the version of its state. It refuses a state that was saved with a higher one, and keys do not move back to
+        a lower one. Raise it when stored values change their meaning, which their names and types do not show
+        (docs/changes.md). Accepted: 0 to 1000000. Default: 0.
+    retired_fields: what this release has removed, and may drop: fields such as bonus or address.fax, collections of
+        rows, parameters such as pay(note), and methods such as nudge(). Otherwise work that would lose such a value
+        waits for another release (docs/changes.md).
     attempts: how often the handler of a post or reminder may fail or end its process, before that message is parked.
         Accepted: 1 to 1000000. Default: 20.
     remember_ids: the least time for which the idempotency key of a post is remembered, with its reply. Default: 168h. A
@@ -111,17 +111,32 @@ def tasks(
     limit: int,
     *,
     attempt_timeout: float | timedelta | None = None,
+    cluster_limit: int | None = None,
+    rate: float | None = None,
+    retired: Iterable[str] | None = None,
+    was: Iterable[str] | None = None,
 ) -> Props[R]:
     """Makes actors of these props serve the tasks whose kind is the name under which they are spawned (docs/tasks.md).
 
     actor: its class, function or props. None: this node only sends messages.
     limit: how many tasks run at once on this node. Accepted: 1 to 1000000.
-    attempt_timeout: the time after which an attempt without a result has failed. The loss of a node or worker is
-        noticed without it. Default: 1h. A number means seconds.
+    attempt_timeout: the time after which an attempt without a result or an item has failed. By default that is an hour,
+        unless the task has a timeout. A number means seconds.
+    cluster_limit: how many of these tasks run at once on all nodes together. Without it, only the limit of each node
+        applies. Accepted: 1 to 1000000.
+    rate: how many attempts begin in a second on all nodes together, at even gaps, such as 0.5. Repetitions count too.
+        Accepted: 0.00001 to 1000000.
+    retired: parameters and methods that were removed, such as send(note) and fax(). A stored task runs without such a
+        parameter, and one of such a method is refused (docs/changes.md).
+    was: former names, whose stored tasks it runs too. A class sets this from its own.
     """
     properties = {
         "tasks": limit,
         "tasks.attempt-timeout": _properties.duration(attempt_timeout),
+        "tasks.cluster-limit": cluster_limit,
+        "tasks.rate": rate,
+        "tasks.retired": _properties.items(retired),
+        "tasks.was": _properties.items(was),
     }
     return props_of(actor)._with(properties)
 

@@ -6,6 +6,7 @@ Knows calls and replies. Must never know steps or fields, because a task stores 
 from __future__ import annotations
 
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any
 
 from motet._actors.actor import Actor
@@ -23,6 +24,8 @@ class TaskInstance(Actor):
     def __init__(self, served: Tasks) -> None:
         self.object = served
         self.activity = Activity()
+        #: For `motet.blocking`. They start on demand, and end with this instance.
+        self.threads = ThreadPoolExecutor(thread_name_prefix="motet task")
         self._calls = signatures_of(type(served)).handlers
 
     def receive(self, context: Context, message: Any) -> Any:

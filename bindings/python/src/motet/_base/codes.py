@@ -8,7 +8,7 @@ class Code(IntEnum):
 
     OK = 0  #: success
     INVALID = -1  #: an argument is not valid
-    UNKNOWN_KEY = -2  #: no such configuration key
+    UNKNOWN_SETTING = -2  #: no such configuration key
     BAD_VALUE = -3  #: the value is not accepted by its configuration key
     BAD_NAME = -4  #: not a valid actor name or path
     ALREADY_EXISTS = -5  #: the name is already in use
@@ -24,7 +24,7 @@ class Code(IntEnum):
     BAD_ADDRESS = -15  #: the address is malformed or does not resolve
     ADDRESS_IN_USE = -16  #: the address is in use by another process
     TRANSPORT = -17  #: the transport failed
-    REFUSED = -18  #: the peer refused the handshake
+    PEER_REFUSED = -18  #: the peer refused the handshake or the request
     VERSION_MISMATCH = -19  #: protocol versions do not overlap
     QUARANTINED = -20  #: the peer is quarantined
     GATED = -21  #: the peer cannot be reached for now

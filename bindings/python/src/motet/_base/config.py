@@ -25,7 +25,7 @@ def make_config(settings: Mapping[str, object] | None, file: str | os.PathLike[s
     return config
 
 
-def settings_of(arguments: list[str]) -> dict[str, str]:
+def parse_arguments(arguments: list[str]) -> dict[str, str]:
     """Returns the settings in command line arguments of the form --key=value.
 
     Raises ValueError for an argument of another form.

@@ -115,7 +115,7 @@ for _class in (Error, InvalidError, TimeoutError, ClosedError, FailedError, Refu
 
 _CLASSES: dict[Code, type[Error]] = {
     Code.INVALID: InvalidError,
-    Code.UNKNOWN_KEY: InvalidError,
+    Code.UNKNOWN_SETTING: InvalidError,
     Code.BAD_VALUE: InvalidError,
     Code.BAD_NAME: InvalidError,
     Code.BAD_ADDRESS: InvalidError,

@@ -26,7 +26,7 @@ from motet._messages import methods
 from motet._messages.classes import own_annotations
 from motet._messages.fields import names_of
 from motet._messages.forms import TypedReference
-from motet._messages.messages import check_names
+from motet._messages.messages import add_class, check_names
 from motet._messages.methods import Method
 from motet._messages.values import fold
 from motet._refs.invocations import Activity, Call, Invocation, Reference, StreamCall, handled
@@ -38,6 +38,7 @@ _T = TypeVar("_T")
 
 _HOOKS = ("pre_start", "post_stop", "receive")
 _NOT_HANDLED = (None, None)
+_NOT_BEGUN = object()
 _YIELD = dis.opmap["YIELD_VALUE"]
 
 
@@ -56,6 +57,8 @@ class Entity:
 
     name: the same in all languages; it names the hosted entities and their message types. A derived class inherits it.
     was: former names of the entities, or of a message that a plain handler has saved as their state.
+    indexes: on its fields or those of its rows, such as `["unique lower(email)", "plan, created_at", "logins: device"]`
+    (docs/rows.md). A derived class adds to those of its bases.
 
     The attributes with hints are the state, and need defaults. After each method they are saved if they have changed,
     and only then does the caller get the result. If the method raises a `motet.Refusal`, they are restored. Any other
@@ -74,11 +77,15 @@ class Entity:
     """
 
     _motet_description: ClassVar[Description | None] = None
+    _motet_indexes: ClassVar[tuple[str, ...]] = ()
     #: None in the constructor, and in an object that no system runs.
     _motet_activity: Activity | None = None
 
-    def __init_subclass__(cls, *, name: str | None = None, was: str | Iterable[str] = (), **kwargs: Any) -> None:
+    def __init_subclass__(
+        cls, *, name: str | None = None, was: str | Iterable[str] = (), indexes: str | Iterable[str] = (), **kwargs: Any
+    ) -> None:
         super().__init_subclass__(**kwargs)
+        cls._motet_indexes = names_of(indexes)
         base = cls._motet_description
         if name is not None or base is not None:  # a base class for several entities has no name
             cls._motet_description = Description(cls, name, names_of(was), base)
@@ -168,6 +175,7 @@ class Description:
         sources = {key: each for each in classes for key in vars(each)}
         members = {key: vars(source)[key] for key, source in sources.items()}
         hints = {key: (hint, each) for each in classes for key, hint in own_annotations(each).items()}
+        self.indexes = [index for each in classes for index in vars(each).get("_motet_indexes", ())]
         self.collections = self._collections(members, hints)
         rows = {each.attribute: each for each in self.collections}
         members |= rows
@@ -184,13 +192,15 @@ class Description:
         for key, value in members.items():
             if key[0] != "_" and key not in hints and key not in self.hooks and self._is_method(key, value):
                 self._add(key, value, sources[key], inherited)
+        self.types = [known for method in self.methods.values() for known in method.types]
         self.reference = Reference._derive(cls, list(self.methods.values()), rows)
 
     def settings(self) -> dict[str, str]:
-        """Returns the properties that name the class and its collections."""
+        """Returns the properties that name the class, its collections and its indexes."""
         lists = ",".join(each.name for each in self.collections if each.is_list)
         maps = ",".join(each.name for each in self.collections if not each.is_list)
         settings = {"class": self.name, "durable.row-lists": lists, "durable.row-maps": maps}
+        settings["durable.indexes"] = ";".join(self.indexes)
         return {key: text for key, text in settings.items() if text}
 
     def _collections(self, members: dict[str, Any], hints: dict[str, Any]) -> list[Collection]:
@@ -266,11 +276,13 @@ class Description:
 
     def publish(self) -> None:
         """Registers the calls and replies. Hosts of an earlier definition of the class go on with this one."""
-        for method in self._new_methods:
-            method.register()
+        if added := [known for method in self._new_methods for known in method.types]:
+            for known in added:
+                known.of_class = self.types
+            add_class(self.name, self.cls, added)
         if "<locals>" not in self.cls.__qualname__:  # a function can define a class for each of its systems
             for host in list(hosts):
-                host.redefine(self.cls)
+                host.redefine(self.name, self.cls)
 
 
 #: The systems that host a class. Each has the method `redefine`.
@@ -348,7 +360,8 @@ def blocking(function: Callable[..., Any]) -> Callable[..., Any]:
     """Makes a plain method or hook run in a thread, so that it may block, as the ORM of Django does.
 
     It can use the fields and the context, and callers await it like any other method. To wait for a call, it uses
-    `self.context.system.run(call)`. The threads are those of `asyncio.to_thread`; a method with `yield` gets its own.
+    `self.context.system.run(call)`. Entities share the threads of `asyncio.to_thread`. A task gets its own, and so does
+    a method with `yield`.
 
     A thread cannot be interrupted, so its entity takes nothing else until the function has returned.
     """
@@ -357,10 +370,24 @@ def blocking(function: Callable[..., Any]) -> Callable[..., Any]:
 
     @functools.wraps(function)
     async def in_thread(*args: Any, **kwargs: Any) -> Any:
-        work = functools.partial(contextvars.copy_context().run, function, *args, **kwargs)
-        running = asyncio.get_running_loop().run_in_executor(None, work)
+        instance, context = handled.get(_NOT_HANDLED)
+        of_task = getattr(instance, "threads", None)
+        # A cancel can come while the thread starts. A call that follows the cancel cleans up, and so must run.
+        wanted = context if of_task and context and not context.canceled else None
+
+        def work() -> Any:
+            if wanted and wanted.canceled:
+                return _NOT_BEGUN  # asyncio would log an error that the canceled coroutine no longer takes
+            try:
+                return function(*args, **kwargs)
+            except StopIteration as error:  # a future cannot hold it, and would never end
+                raise RuntimeError(f"{function.__qualname__} raised StopIteration") from error
+
+        running = asyncio.get_running_loop().run_in_executor(of_task, contextvars.copy_context().run, work)
         try:
-            return await asyncio.shield(running)
+            if (result := await asyncio.shield(running)) is _NOT_BEGUN:
+                raise make_error(Code.CANCELED)
+            return result
         finally:
             if not running.done():  # after a cancel, the thread would change the fields beside the next method
                 await asyncio.wait([running])

@@ -55,7 +55,8 @@ def follow(rows: RowList[_T], /, *, after: int = 0) -> Stream[Row[int, _T]]:
     if not isinstance(rows, RowList):
         raise TypeError(f"a RowList of a reference is expected, as in motet.follow(chat.lines), not {rows!r}")
     collection = rows._collection
-    return _open(rows._owner, Follow(collection.name, after), functools.partial(read_row, collection.row))
+    request = Follow(collection.name, after, "", completed(collection.row, declare=False).schema)
+    return _open(rows._owner, request, functools.partial(read_row, collection.row))
 
 
 def follow_state(entity: _E, /) -> Stream[_E]:
@@ -85,7 +86,7 @@ def follow_state(entity: _E, /) -> Stream[_E]:
         vars(made).update({name: None for name, keys in computed.items() if stored.isdisjoint(keys)})
         return made
 
-    return _open(entity, Follow("state"), read)
+    return _open(entity, Follow("state", 0, "", description.state.schema), read)
 
 
 def follow_progress(entity: Entity, name: str, item: type[_T], /) -> Stream[ProgressEvent[_T]]:
@@ -101,7 +102,7 @@ def follow_progress(entity: Entity, name: str, item: type[_T], /) -> Stream[Prog
         kind = event.pop("kind")
         return ProgressEvent(kind, read_value(known, event) if kind == "item" else None)
 
-    return _open(entity, Follow("progress", 0, name), read)
+    return _open(entity, Follow("progress", 0, name, known.schema), read)
 
 
 def _open(entity: Any, request: Follow, read: Callable[[Any], Any]) -> Stream[Any]:

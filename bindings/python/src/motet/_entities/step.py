@@ -10,7 +10,7 @@ import asyncio
 import functools
 import math
 from collections.abc import Callable
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from inspect import isawaitable
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -30,6 +30,8 @@ if TYPE_CHECKING:
     from motet._runtime.codec import Codec
 
 _T = TypeVar("_T")
+
+EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class Step:
@@ -159,6 +161,13 @@ def schedule(
             raise make_error(Code.BAD_VALUE, f"at: {at} has no time zone; give it a tzinfo")
         return f"at {milliseconds(at.timestamp())}"
     return "start" if on_start else f"cron {cron} {zone}"
+
+
+def time_of(nanoseconds: int) -> datetime:
+    """Converts a time of the engine. Raises the error that a negative one stands for."""
+    if nanoseconds < 0:
+        raise make_error(nanoseconds)
+    return EPOCH + timedelta(microseconds=nanoseconds // 1000)
 
 
 def milliseconds(time: float | timedelta, what: str = "the time of a reminder") -> int:

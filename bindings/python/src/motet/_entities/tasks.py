@@ -7,16 +7,19 @@ from __future__ import annotations
 
 import inspect
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from datetime import timedelta
 from typing import Any, ClassVar, NoReturn, TypeVar
 
 import msgpack
 
 import motet  # only for annotations: typing.get_type_hints() must find Context and System
 from motet._base.codes import Code
-from motet._base.errors import make_error
+from motet._base.errors import Refusal, make_error
 from motet._entities.entity import Description, Entity
 from motet._entities.rows import Collection
+from motet._entities.step import milliseconds
+from motet._messages.fields import names_of
 from motet._messages.methods import Field, Method
 from motet._messages.values import fold
 from motet._refs.invocations import Invocation, handled
@@ -39,6 +42,7 @@ class Tasks:
         system.serve(Mailer, limit=10)
 
     name: the same in all languages; it names the tasks and their message types. A derived class inherits it.
+    was: former names, whose stored tasks this class runs too.
 
     Its public methods are declared as those of a `motet.Entity`. In all else it is an ordinary class: it can have any
     attributes, and nothing is stored or undone. A program that only starts the tasks can have `...` for each body.
@@ -46,11 +50,11 @@ class Tasks:
 
     _motet_description: ClassVar[Description | None] = None
 
-    def __init_subclass__(cls, *, name: str | None = None, **kwargs: Any) -> None:
+    def __init_subclass__(cls, *, name: str | None = None, was: str | Iterable[str] = (), **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
         base = cls._motet_description
         if name is not None or base is not None:  # a base class for several others has no name
-            cls._motet_description = _Signatures(cls, name, (), base)
+            cls._motet_description = _Signatures(cls, name, names_of(was), base)
             cls._motet_description.publish()
 
 
@@ -81,6 +85,19 @@ def signatures_of(cls: Any) -> Description:
     title = getattr(cls, "__name__", repr(cls))
     what = "is an entity, which cannot run tasks" if Entity in getattr(cls, "__mro__", ()) else "declares no tasks"
     raise TypeError(f'{title} {what}: write class {title}(motet.Tasks, name="..."), whose methods use motet.attempt()')
+
+
+class RetryAfter(Refusal):
+    """The method of a task raises this to run again after some seconds, as a provider's Retry-After asks.
+
+    That costs no attempt, so only the timeout of the task limits it. Anywhere else, it is an ordinary refusal.
+    """
+
+    __module__ = "motet"
+
+    def __init__(self, delay: float | timedelta) -> None:
+        super().__init__(f"{milliseconds(delay, 'the delay of RetryAfter')}ms")
+        self.name = RetryAfter.name  # by which the engine knows a derived class too
 
 
 class Attempt:

@@ -19,15 +19,15 @@ if TYPE_CHECKING:
 class TraceBridge(Protocol):
     """Shares the current span and baggage with a tracing library. `motet.opentelemetry.Bridge` is one.
 
-    Both methods use the values of the headers traceparent and baggage (W3C). An empty value means that there is none.
-    They are called in any thread that sends messages, and in that of the handlers.
+    Both methods use the values of the headers traceparent, tracestate and baggage (W3C). An empty value means that
+    there is none. They are called in any thread that sends messages, and in that of the handlers.
     """
 
-    def current(self) -> tuple[str, str]:
-        """Returns the traceparent and the baggage of the running code. Messages and spans of Motet get them."""
+    def current(self) -> tuple[str, str, str]:
+        """Returns these three for the running code. Messages and spans of Motet get them."""
         ...
 
-    def enter(self, traceparent: str, baggage: str) -> Callable[[], object]:
+    def enter(self, traceparent: str, tracestate: str, baggage: str) -> Callable[[], object]:
         """Makes them current, in a context variable. Returns a function that restores the previous ones.
 
         A handler has its own context variables, so that function is not called for it.
@@ -47,12 +47,14 @@ class Span:
     Inside its `with` block it is the current span: messages belong to it, and new spans are its children.
     """
 
-    def __init__(self, node: Node, name: str, traceparent: str | None) -> None:
+    def __init__(self, node: Node, name: str, traceparent: str | None, tracestate: str | None) -> None:
         outer = current.get()
         outer = outer if outer is not None and outer.node is node else None
         parent = node.trace()
         if traceparent is not None:
             parent = _native.trace_parse(traceparent)  # a malformed one means: a new trace
+            if parent is not None and tracestate:
+                parent = _native.trace_import(node.handle, traceparent, sayable(tracestate), "")
         self._handle: Any = _native.span_start(node.handle, name, parent)
         self._scope = SpanScope(node, outer and outer.self_handle, _native.span_trace(self._span), outer and outer.call)
         self._entered = False

@@ -173,8 +173,8 @@ def _fail_stream(context: Context, error: BaseException, is_relayed: bool) -> No
     node = context._cell.node
     if isinstance(error, Error) and (is_relayed or error.code is Code.REFUSAL):
         text = sayable(error.message)
-    elif _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
-        node.actor_log.error("a stream of %s failed: %s", context.self._public_path, text, exc_info=error)
+    else:
+        node.log_stack_trace("a stream of %s failed: %s", context.self, text := describe(error), error)
     if context._step is not None:
         context._step.drop(text)
     elif _native.call_status(context._call) == Code.OK:

@@ -13,8 +13,9 @@ import typing
 from collections.abc import Iterator, Mapping
 from typing import Annotated, Any, NamedTuple
 
-#: In place of a default: there is none; a function makes it. In place of a hint: the annotations have it.
-REQUIRED, COMPUTED, ANNOTATED = object(), object(), object()
+#: In place of a default: there is none; a function makes it; and that can differ each time.
+#: In place of a hint: the annotations have it.
+REQUIRED, COMPUTED, VARYING, ANNOTATED = object(), object(), object(), object()
 
 
 class Copies(NamedTuple):
@@ -118,10 +119,12 @@ def _of_dataclass(cls: Any) -> Iterator[Declared]:
             )
         default = field.default
         if default is dataclasses.MISSING:
-            default = REQUIRED if field.init and field.default_factory is dataclasses.MISSING else COMPUTED
-        if field.default_factory in (list, dict, set):  # the only way to write this constant in a dataclass
-            default = field.default_factory()
-        elif isinstance(field.default_factory, Copies):
+            default = (
+                REQUIRED
+                if field.init and field.default_factory is dataclasses.MISSING
+                else _made_by(field.default_factory)
+            )
+        if isinstance(field.default_factory, Copies):
             default = field.default_factory.value
         yield Declared(field.name, field.name, field.name if field.init else None, default)
 
@@ -133,7 +136,8 @@ def _of_attrs(cls: Any) -> Iterator[Declared]:
         if default is attr.NOTHING:
             default = REQUIRED if field.init else COMPUTED
         elif isinstance(default, attr.Factory) or field.converter is not None:
-            default = COMPUTED
+            is_plain_factory = isinstance(default, attr.Factory) and not default.takes_self
+            default = _made_by(default.factory if is_plain_factory else None)
         is_annotated = any(field.name in own_annotations(base) for base in cls.__mro__)
         if not is_annotated and field.type is None:
             raise TypeError(f"the field {field.name} has no hint: give it one, or typing.Any for every value")
@@ -151,7 +155,12 @@ def _of_msgspec(cls: Any) -> Iterator[Declared]:
     defaults = [none] * (len(cls.__struct_fields__) - len(cls.__struct_defaults__)) + list(cls.__struct_defaults__)
     for attribute, name, default in zip(cls.__struct_fields__, cls.__struct_encode_fields__, defaults, strict=True):
         is_factory = type(default).__module__.startswith("msgspec") and type(default).__name__ == "Factory"
-        yield Declared(attribute, name, attribute, REQUIRED if default is none else COMPUTED if is_factory else default)
+        yield Declared(
+            attribute,
+            name,
+            attribute,
+            REQUIRED if default is none else _made_by(default.factory) if is_factory else default,
+        )
 
 
 def _of_pydantic(cls: Any) -> Iterator[Declared]:
@@ -175,16 +184,26 @@ def _of_pydantic(cls: Any) -> Iterator[Declared]:
         if field.default_factory is not None or (
             default is not REQUIRED and (field.validate_default or config.get("validate_default"))
         ):
-            default = COMPUTED
+            default = _made_by(field.default_factory)
         hint = typing.cast(Any, Annotated)[field.annotation, *field.metadata] if field.metadata else field.annotation
         parameter = None if field.init is False and not is_model else aliases[0]
         yield Declared(attribute, field.serialization_alias or attribute, parameter, default, hint, tuple(aliases))
 
 
 def is_computed(field: dataclasses.Field[Any]) -> bool:
-    """Whether a function makes its default. Comparing two of its results would miss one such as date.today."""
-    make = field.default_factory
-    if make is dataclasses.MISSING or isinstance(make, type | Copies):
-        return False
+    """Whether a function makes its default, which can differ each time."""
+    return _made_by(field.default_factory) is VARYING
+
+
+def _made_by(make: Any) -> object:
+    """Returns VARYING or COMPUTED for a factory. Comparing two of its results would miss one such as date.today.
+
+    An empty collection is returned itself, because a factory is the only way to write that constant.
+    """
+    if make in (list, dict, set):
+        return make()
+    if not callable(make) or isinstance(make, type | Copies):
+        return COMPUTED
     code = getattr(make, "__code__", None)
-    return code is None or bool(code.co_names or code.co_freevars)  # not for a mere constant, as in lambda: ["new"]
+    is_constant = code is not None and not code.co_names and not code.co_freevars  # as in lambda: ["new"]
+    return COMPUTED if is_constant else VARYING

@@ -25,6 +25,7 @@ from motet._messages.classes import (
     ANNOTATED,
     COMPUTED,
     REQUIRED,
+    VARYING,
     Declared,
     declared_fields,
     is_record,
@@ -119,7 +120,7 @@ class Hints:
             record.set_fields(self._fields(record.cls, arguments))
         for record, _ in self._records:
             for field in record.fields:
-                if field.default is not REQUIRED and field.default is not COMPUTED:
+                if all(field.default is not mark for mark in (REQUIRED, COMPUTED, VARYING)):
                     with _place(f"{record.what}.{field.attribute}: its default"):
                         field.form.write(field.default)
         return root

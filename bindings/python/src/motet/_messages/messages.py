@@ -6,12 +6,13 @@ import contextlib
 import dataclasses
 import enum
 import functools
+import itertools
 import json
 import sys
 import threading
 import typing
 import weakref
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from types import FrameType
 from typing import Any, Protocol, TypeVar
 
@@ -31,6 +32,7 @@ _Value = TypeVar("_Value")
 PLAIN = {"utf8": "text", "raw": "bytes"}
 #: What Python itself puts into a class.
 _NO_METHODS = ("__dict__", "__weakref__", "__annotate__", "__annotate_func__")
+_serials = itertools.count()
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
@@ -54,8 +56,10 @@ class MessageType:
     most_levels = 0.0
     #: Its schema for the engine; empty while it is incomplete.
     schema = ""
-    #: Whether it may replace another schema in a running system, because its entity class was defined again.
-    replaces = False
+    #: For a call or reply: those of all methods of its class.
+    of_class: Sequence[MessageType] = ()
+    #: Whether another class has the name of its class. Only the systems that use it declare it then.
+    has_rival = False
     #: Whether only the engine may hand it to an actor, because that checks where it comes from.
     is_guarded = False
     #: Whether it has raised an error. Like one at the registration, that stops only one start of a system.
@@ -64,6 +68,8 @@ class MessageType:
     def __init__(self, cls: type, name: str, was: tuple[str, ...] = (), extras: dict[str, Any] | None = None) -> None:
         """extras: more keys for its schema."""
         self.cls, self.name, self.was, self.codec = cls, name, was, codec_of(name)
+        #: A later definition has a higher one.
+        self.serial = next(_serials)
         self._extras = {"was": was, **(extras or {})}
         #: Of the function that defines the class. Its hints can name the variables.
         self._frame = _defining_frame(cls)
@@ -106,6 +112,8 @@ _lock = threading.RLock()
 _types: dict[type, MessageType] = {}
 #: By their present and former names.
 _by_name: dict[str, MessageType] = {}
+#: The classes with methods that all systems declare, by name; None for a name that has had rivals.
+_classes: dict[str, list[tuple[type, list[MessageType]]] | None] = {}
 _listeners: weakref.WeakSet[Listener] = weakref.WeakSet()
 
 
@@ -202,6 +210,27 @@ def _with_fields(cls: type) -> Any:
     return dataclasses.dataclass(frozen=of_base is None or of_base.frozen, slots=not has_methods)(cls)
 
 
+def add_class(name: str, cls: type, types: list[MessageType]) -> None:
+    """Registers the calls and replies that a class adds to those of its bases."""
+    with _lock:
+        known = _classes.setdefault(name, [])
+        if known is None or any(_are_rivals(cls, other) for other, _ in known):
+            _classes[name] = None
+            for each in itertools.chain(types, *(theirs for _, theirs in known or ())):
+                each.has_rival = True
+                if _by_name.get(each.name) is each:
+                    del _by_name[each.name]
+        else:
+            known.append((cls, types))
+        for each in types:
+            add_type(each)
+
+
+def _are_rivals(new: type, old: type) -> bool:
+    """A notebook replaces a class by defining it again, but a function can make one for each release."""
+    return not issubclass(new, old) and (not is_same_class(new, old) or "<locals>" in new.__qualname__)
+
+
 def add_type(new: MessageType) -> None:
     cls = new.cls
     with _lock:
@@ -216,7 +245,8 @@ def add_type(new: MessageType) -> None:
         with contextlib.suppress(NameError):
             _complete(new)
         _types[cls] = new
-        _by_name.update(dict.fromkeys((new.name, *new.was), new))
+        if not new.has_rival:
+            _by_name.update(dict.fromkeys((new.name, *new.was), new))
 
 
 def _complete(known: MessageType, declare: bool = True) -> None:
@@ -226,7 +256,7 @@ def _complete(known: MessageType, declare: bool = True) -> None:
     except TypeError as error:
         raise TypeError(f"message type {known.name!r}: {error}") from None
     try:
-        for listener in list(_listeners) if declare else ():
+        for listener in list(_listeners) if declare and not known.has_rival else ():
             listener.declare(known)
     except BaseException:
         known.schema = ""

@@ -20,7 +20,7 @@ from motet._base.codes import Code
 from motet._base.errors import make_error
 from motet._messages.classes import Copies, own_annotations
 from motet._messages.hints import Part
-from motet._messages.messages import Message, MessageType, add_type, check_names, is_registered, type_of
+from motet._messages.messages import Message, MessageType, check_names, is_registered, type_of
 from motet._messages.pages import Row
 from motet._messages.values import fold
 
@@ -92,11 +92,6 @@ class Method:
         if not self.callback.schema:
             self.callback.complete()
         return self.callback.cls(**{name: value for name, value in vars(call).items() if name != "outcome"})
-
-    def register(self) -> None:
-        for known in self.types:
-            known.replaces = True  # add_type() refuses any other class with the name
-            add_type(known)
 
     def _declaration(self, parameter: inspect.Parameter) -> Any:
         if parameter.kind in (parameter.VAR_POSITIONAL, parameter.VAR_KEYWORD):

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from motet._base.errors import describe
 from motet._messages.arrays import ARRAY
-from motet._messages.classes import COMPUTED, REQUIRED, is_typed_dict, only_stores_fields
+from motet._messages.classes import COMPUTED, REQUIRED, VARYING, is_typed_dict, only_stores_fields
 from motet._messages.forms import Form, Optional, Records, Shape
 from motet._messages.values import TAG, TypeMismatch, expected, fold, within
 
@@ -236,9 +236,12 @@ def _schema_of(field: Field, records: Records) -> dict[str, Any]:
     described = {"name": field.name, "type": field.form.schema(records)} | ({"was": field.was} if field.was else {})
     if field.default is REQUIRED or (field.default is None and isinstance(field.form, Optional)):
         return described
+    if field.default is VARYING:
+        return described | {"computed-default": True, "varies": True}
     try:
         if field.default is not COMPUTED:
             default = field.form.write(field.default)
+            default = "" if default == b"" else default  # JSON has no bytes
             if json.loads(json.dumps(default, allow_nan=False, ensure_ascii=False).encode()) == default:
                 return described | {"default": default}
     except (TypeError, ValueError):  # JSON cannot show it

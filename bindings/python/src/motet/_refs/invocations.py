@@ -187,7 +187,8 @@ class Reference:
         advice = (
             f"for ActorRef.{name}, use motet.untyped(reference)"
             if hasattr(ActorRef, name)
-            else "a field stays with its entity, so add a method that returns or changes it"
+            else "a field stays with its entity, so add a method that returns or changes it. "
+            "To follow rows, declare them in this class"
         )
         raise AttributeError(f"{self!r} has no {name!r}, but only the methods {methods}: {advice}")
 

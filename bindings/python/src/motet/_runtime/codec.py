@@ -13,7 +13,7 @@ import json
 import math
 import threading
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
 import msgpack
@@ -66,8 +66,10 @@ _COUNTED = 1024
 class Codec:
     """Encodes and decodes messages. It can be used from any thread."""
 
-    def __init__(self, node: Node) -> None:
+    def __init__(self, node: Node, declared: list[MessageType]) -> None:
         self._node = node
+        #: The calls and replies that this system has declared. Another one can have other classes for these names.
+        self._methods = {known.name: known for known in declared if known.of_class}
         self._numbers: dict[str, int] = {}
         self._names: dict[int, str] = {}
         self._encoders: dict[type | str, tuple[int, Callable[[Any], bytes]]] = {}
@@ -96,6 +98,7 @@ class Codec:
         if (signal := write_signal(message, self._wrapped)) is not None:
             return signal[0], self.pack(signal[1])
         typed = type_of(cls)
+        self.adopt(typed.of_class)
         known = self._encoders[cls] = self.number(typed.name), self._typed_encoder(typed)
         return known[0], known[1](message)
 
@@ -117,11 +120,29 @@ class Codec:
 
     def declare(self, known: MessageType) -> None:
         """Tells the engine of a type that was registered after the start, or defined again."""
+        if known.of_class:
+            self._methods[known.name] = known
         for name in known.name, *known.was:
             self._decoders.pop(self._numbers.get(name, 0), None)
         if not self._node.forked:
             with contextlib.suppress(ClosedError):
-                self._declare(known.schema, known.replaces)
+                self._declare(known.schema, bool(known.of_class))
+
+    def adopt(self, types: Sequence[MessageType]) -> None:
+        """Declares the methods of a class that this system uses, if that was left open because it has a rival."""
+        pairs = [(known, self._methods.get(known.name)) for known in types if known.has_rival]
+        for known, own in pairs:
+            if own is not None and not is_same_class(own.cls, known.cls):
+                raise ValueError(
+                    f"in this system, {known.name!r} is already {own.cls.__module__}.{own.cls.__qualname__}: "
+                    "give each release a system of its own, and define both classes before these start"
+                )
+        for known, own in pairs:
+            if own is None or own.serial < known.serial:
+                self.declare(completed(known))
+
+    def _type_named(self, name: str) -> MessageType | None:
+        return type_named(name) or self._methods.get(name)
 
     def _declare(self, schema: str, may_replace: bool) -> None:
         try:
@@ -138,7 +159,8 @@ class Codec:
             self.number(known.name)  # a dead letter needs it, also after the system has closed
         except (TypeError, Error):
             return None
-        return known.shapes if type_named(known.name) is known else None
+        self.adopt(known.of_class)
+        return known.shapes if self._type_named(known.name) is known else None
 
     def number_of(self, cls: type) -> int:
         """Returns the type number of a message class."""
@@ -198,7 +220,7 @@ class Codec:
         if decoder is None:
             name = self.name(number)
             try:
-                known = type_named(name)
+                known = self._type_named(name)
             except TypeError as error:  # its hints
                 raise TypeMismatch(str(error)) from None
             if known is None:  # it can be registered later

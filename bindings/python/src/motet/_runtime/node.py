@@ -64,7 +64,7 @@ class Node:
         self.log = SystemLog(log, config, self.any_handle, "system")
         self.actor_log = SystemLog(log, config, self.any_handle, "actor")
         self.dispatcher = _native.dispatcher_new(self.any_handle)
-        self.codec = Codec(self)
+        self.codec = Codec(self, declared)
         listen(self.codec, declared)
         self.requests = Requests(self)
         self.tick_type = self.codec.number(TICK)
@@ -114,13 +114,19 @@ class Node:
     def ref(self, path: str) -> ActorRef:
         return ActorRef(self, _native.system_ref(self.handle, path))
 
+    def log_stack_trace(self, form: str, actor: ActorRef, text: str, error: BaseException) -> None:
+        """Logs the failure of a handler, unless the engine writes the only line about it, or it has come too often."""
+        name = _native.log_failed_actor(actor._handle).decode(errors="replace")
+        if name and _native.log_admit_stack_trace(self.any_handle, text):
+            self.actor_log.error(form, name, text, exc_info=error)
+
     def trace(self) -> bytes | None:
         """Returns the trace context of the running code, if that works for this node."""
         if self.bridge is not None:
-            traceparent, baggage = self.bridge.current()
+            traceparent, tracestate, baggage = self.bridge.current()
             try:
                 return (
-                    (_native.trace_import(self.any_handle, traceparent, baggage) or None)
+                    (_native.trace_import(self.any_handle, traceparent, tracestate, baggage) or None)
                     if traceparent or baggage
                     else None
                 )
@@ -135,9 +141,10 @@ class Node:
             return lambda: None
         try:
             baggage = _native.trace_baggage_header(self.any_handle, trace).decode()
+            tracestate = _native.trace_state(self.any_handle, trace).decode() if trace[-1] & 1 else ""  # if sampled
         except Error:  # the system has closed
-            baggage = ""
-        return self.bridge.enter(_native.trace_format(trace), baggage)
+            baggage = tracestate = ""
+        return self.bridge.enter(_native.trace_format(trace), tracestate, baggage)
 
     async def post(self, target: ActorRef, message: Any, id: str, timeout: float, *, wants_reply: bool) -> Any:
         """Stores a message for a durable actor. It is here because the messages of the engine depend on ActorRef."""

@@ -12,6 +12,7 @@ from motet import _native
 from motet._actors.actor import Behavior, Props, props_of
 from motet._actors.cell import Cell
 from motet._base.codes import Code
+from motet._entities.tasks import signatures_of
 from motet._refs.invocations import typed
 from motet._refs.refs import ActorRef
 
@@ -58,8 +59,11 @@ class ActorRunner:
     def _declared(self, behavior: Behavior[Any]) -> Props[Any]:
         """Declares the types of the state and the rows of a class, which only the nodes that run it know."""
         props = props_of(behavior)
+        if props._tasks is not None:
+            self._node.codec.adopt(signatures_of(props._tasks).types)
         if (cls := props._entity) is not None:
             description = cls._motet_interface()
+            self._node.codec.adopt(description.types)
             self._node.codec.declare_stored(description.state)
             for collection in description.collections:
                 if "durable" not in props.settings:

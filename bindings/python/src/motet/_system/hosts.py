@@ -78,9 +78,9 @@ class Hosts:
         self._classes[name] = hosted._replace(given=cls)
         return hosted.ref
 
-    def redefine(self, cls: type[entity.Entity]) -> None:
+    def redefine(self, name: str, cls: type) -> None:
         """Called for each new class. It replaces an earlier definition that is hosted, and keeps its arguments."""
-        hosted = self._running(cls._motet_interface().name)
+        hosted = self._running(name)
         if hosted is not None and is_same_class(hosted.given, cls):
             props = copy.copy(hosted.props)
             props._behavior = cls

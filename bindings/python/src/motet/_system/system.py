@@ -14,9 +14,9 @@ import os
 import threading
 import time
 import weakref
-from collections.abc import Coroutine, Mapping
+from collections.abc import Coroutine, Iterable, Mapping
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 from types import TracebackType
 from typing import Any, TypeVar, overload
 
@@ -27,10 +27,12 @@ from motet._base.codes import Code
 from motet._base.config import make_config
 from motet._base.errors import Error, make_error
 from motet._entities.entity import Entity
+from motet._entities.step import time_of
 from motet._entities.tasks import signatures_of
 from motet._features.events import Events
 from motet._features.shutdown import Shutdown, ShutdownReason
 from motet._features.trace import Span, TraceBridge
+from motet._messages.fields import names_of
 from motet._messages.messages import all_types, read
 from motet._refs.invocations import typed
 from motet._refs.refs import LOOK, TIMEOUT, ActorRef, R
@@ -156,6 +158,14 @@ class System(Hosting):
         """The uid of this instance of the node; 0 if the system is closed."""
         return _native.system_uid(self._node.any_handle)
 
+    @property
+    def now(self) -> datetime:
+        """The time on the clock that reminders use, in UTC: that of the machine, or of a test kit.
+
+        A method uses `Context.now`, which is fixed within its step.
+        """
+        return time_of(_native.system_now(self._node.handle))
+
     def metrics(self) -> str:
         """Returns the metrics of this node, as text for Prometheus (docs/metrics.md)."""
         return _native.system_metrics(self._node.handle)
@@ -202,15 +212,23 @@ class System(Hosting):
         *,
         limit: int,
         name: str | None = None,
+        was: str | Iterable[str] = (),
         attempt_timeout: float | timedelta | None = None,
+        cluster_limit: int | None = None,
+        rate: float | None = None,
+        retired: Iterable[str] | None = None,
     ) -> ActorRef:
         """Makes this node run the tasks of a class, which entities on any node start with `Context.start`.
 
         behavior: a subclass of motet.Tasks, or Props. Its objects are created as needed, and each runs one task at a
             time. A pool or a worker process is created once, and gets all tasks.
         limit: how many of these tasks run at once on this node.
-        name: the name of the class, for props that do not contain it, such as those of a worker process.
-        attempt_timeout: the seconds after which an attempt without a result has failed. Default: an hour.
+        name, was: the names of the class, for props that do not contain it, such as those of a worker process.
+        attempt_timeout: the seconds after which an attempt without a result or an item has failed. Default: an hour,
+            unless the task has a timeout.
+        cluster_limit: how many of these tasks run at once on all nodes together.
+        rate: how many attempts begin in a second on all nodes together, at even gaps. It can be a fraction.
+        retired: parameters and methods that were removed, such as "send(note)" and "fax()" (docs/changes.md).
 
         Returns the actor that serves the tasks. Stop it to serve no more.
         """
@@ -222,7 +240,17 @@ class System(Hosting):
                 "serve takes a subclass of motet.Tasks, which has its own name: serve(Model, limit=4); "
                 'or other props and a name: serve(workers, limit=4, name="models")'
             )
-        server: ActorRef = self._node.runner.spawn(tasks(props, limit, attempt_timeout=attempt_timeout), kind)
+        former = names_of(was) + (signatures_of(cls).was if cls else ())
+        props = tasks(
+            props,
+            limit,
+            attempt_timeout=attempt_timeout,
+            cluster_limit=cluster_limit,
+            rate=rate,
+            retired=retired,
+            was=former or None,
+        )
+        server: ActorRef = self._node.runner.spawn(props, kind)
         return server
 
     @overload
@@ -330,9 +358,13 @@ class System(Hosting):
         """
         _native.system_reload_keys(self._node.handle)
 
-    def span(self, name: str, traceparent: str | None = None) -> Span:
-        """Returns a span for a `with` block. Its parent is the current span, or that of a traceparent header."""
-        return Span(self._node, name, traceparent)
+    def span(self, name: str, traceparent: str | None = None, tracestate: str | None = None) -> Span:
+        """Returns a span for a `with` block. Its parent is the current span, or that in the headers of a request."""
+        return Span(self._node, name, traceparent, tracestate)
+
+    def tracestate(self) -> str:
+        """Returns the value for the tracestate header of the current trace; empty if there is none."""
+        return _native.trace_state(self._node.handle, self._node.trace()).decode()
 
     def baggage(self, key: str) -> str:
         """Returns the value of a key in the baggage of the current trace; empty if there is none."""

@@ -9,7 +9,7 @@ public enum Code {
     /** An argument is not valid. */
     INVALID(-1, false),
     /** No such configuration key. */
-    UNKNOWN_KEY(-2, false),
+    UNKNOWN_SETTING(-2, false),
     /** The value is not accepted by its configuration key. */
     BAD_VALUE(-3, false),
     /** Not a valid actor name or path. */
@@ -40,8 +40,8 @@ public enum Code {
     ADDRESS_IN_USE(-16, true),
     /** The transport failed. */
     TRANSPORT(-17, false),
-    /** The peer refused the handshake. */
-    REFUSED(-18, false),
+    /** The peer refused the handshake or the request. */
+    PEER_REFUSED(-18, false),
     /** Protocol versions do not overlap. */
     VERSION_MISMATCH(-19, false),
     /** The peer is quarantined. */

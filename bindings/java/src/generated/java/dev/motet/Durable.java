@@ -22,18 +22,18 @@ public final class Durable {
     }
 
     /**
-     * Sets durable.version: the version of its state. It refuses a state that was saved with a higher one. Raise it for
-     * a change that an older program cannot save, such as a new nested field, so that a rolling update moves no state
-     * back. Accepted: 0 to 1000000. Default: 0.
+     * Sets durable.version: the version of its state. It refuses a state that was saved with a higher one, and keys do
+     * not move back to a lower one. Raise it when stored values change their meaning, which their names and types do
+     * not show (docs/changes.md). Accepted: 0 to 1000000. Default: 0.
      */
     public Durable version(int version) {
         return new Durable(PropertyText.added(settings, "durable.version", version));
     }
 
     /**
-     * Sets durable.retired-fields: fields of stored states that a save may erase, such as bonus or address.fax, and
-     * collections of rows that were removed. A save keeps any other unknown field at the top of the state, and is
-     * refused if it would erase a nested one.
+     * Sets durable.retired-fields: what this release has removed, and may drop: fields such as bonus or address.fax,
+     * collections of rows, parameters such as pay(note), and methods such as nudge(). Otherwise work that would lose
+     * such a value waits for another release (docs/changes.md).
      */
     public Durable retiredFields(String... retiredFields) {
         return new Durable(PropertyText.added(settings, "durable.retired-fields", retiredFields));

@@ -25,7 +25,8 @@ final class ActorRunner {
     private final ActorSystem system;
     private final Executor executor;
     private final Executor answers; // Completes futures.
-    private final Executor blocking = Threads.blockingForCaller();
+    private final Executor blocking = Threads.forCaller(Threads.BLOCKING);
+    private final Executor pinned = Threads.forCaller(Threads.PINNED);
     private final long dispatcher;
     private final Thread thread; // None in a test kit, where a waiting thread runs all actors.
     private final Batch batch; // For the thread that polls, as are both lists.
@@ -97,7 +98,8 @@ final class ActorRunner {
         String dispatcher = props.settings.getOrDefault("dispatcher", "default");
         return switch (dispatcher) {
             case "default" -> executor;
-            case "blocking", "pinned" -> thread == null ? executor : blocking;
+            case "blocking" -> thread == null ? executor : blocking;
+            case "pinned" -> thread == null ? executor : pinned;
             default ->
                 throw MotetException.of(
                         Code.BAD_VALUE,
@@ -107,7 +109,7 @@ final class ActorRunner {
     }
 
     boolean isBlocking(Executor ofActor) {
-        return ofActor == blocking;
+        return ofActor == blocking || ofActor == pinned;
     }
 
     ActorRef spawn(Props given, String name, ActorRef parent) {

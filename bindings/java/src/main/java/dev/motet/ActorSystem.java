@@ -12,6 +12,7 @@ import dev.motet.topic.Topic;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -208,20 +209,21 @@ public final class ActorSystem implements AutoCloseable {
      * @throws MotetException with {@link Code#INVALID} if the object is an {@link Entity}
      */
     public <T> ActorRef serve(Class<T> methods, Supplier<? extends T> factory, int limit) {
-        return serve(methods, factory, Tasks.of(limit));
+        return serve(methods, factory, TaskServer.of(limit));
     }
 
     /** Does the same with options. */
-    public <T> ActorRef serve(Class<T> methods, Supplier<? extends T> factory, Tasks options) {
+    public <T> ActorRef serve(Class<T> methods, Supplier<? extends T> factory, TaskServer options) {
         Methods served = Methods.of(methods);
         return serve(methods, Props.of(TaskActor.factory(served, factory)).with("class", served.name), options);
     }
 
     /** Does the same with other props, such as a pool of worker processes that call {@link #registerTasks}. */
-    public ActorRef serve(Class<?> methods, Props props, Tasks options) {
-        String kind = Methods.of(methods).name;
+    public ActorRef serve(Class<?> methods, Props props, TaskServer options) {
+        Methods served = Methods.of(methods);
         types.expect(methods);
-        return spawn(Props.tasks(props, options), kind);
+        Props renamed = served.stateWas.isEmpty() ? props : props.with("tasks.was", String.join(",", served.stateWas));
+        return spawn(Props.tasks(renamed, options), served.name);
     }
 
     /**
@@ -423,6 +425,20 @@ public final class ActorSystem implements AutoCloseable {
         return new Span(this, name, Span.parse(traceparent));
     }
 
+    /** Does the same, and keeps the value of the tracestate header of that request; null if it has none. */
+    public Span span(String name, String traceparent, String tracestate) {
+        byte[] parent = Span.parse(traceparent);
+        if (parent != null && tracestate != null) {
+            parent = importTrace(new TraceBridge.Headers(traceparent, tracestate.replace('\0', ' '), ""));
+        }
+        return new Span(this, name, parent);
+    }
+
+    /** Returns the value for the tracestate header of the current trace; empty if there is none. */
+    public String tracestate() {
+        return Span.text(out -> Motet.trace_state(handle(), trace(), out));
+    }
+
     /** Returns the value of a key in the baggage of the current trace; empty if there is none. */
     public String baggage(String key) {
         return Span.text(out -> Motet.trace_baggage(handle(), trace(), key, out));
@@ -451,6 +467,18 @@ public final class ActorSystem implements AutoCloseable {
     /** Returns the uid of this instance of the node, 64 bits without a sign; 0 if the system is closed. */
     public long uid() {
         return Motet.system_uid(handle);
+    }
+
+    /**
+     * Returns the time on the clock that reminders use: that of the machine, or of a test kit. A method uses {@link
+     * EntityContext#now}. Fails with CLOSED after the close.
+     */
+    public Instant now() {
+        long now = Motet.system_now(handle);
+        if (now < 0) {
+            throw MotetException.of(Code.of((int) now), Motet.code_text((int) now));
+        }
+        return Instant.EPOCH.plusNanos(now);
     }
 
     /** Returns the metrics of this node, as text for Prometheus (docs/metrics.md). */
@@ -625,8 +653,8 @@ public final class ActorSystem implements AutoCloseable {
             return null;
         }
         try {
-            byte[] trace =
-                    Codecs.take(out -> Motet.trace_import(handle, headers.traceparent(), headers.baggage(), out));
+            byte[] trace = Codecs.take(out ->
+                    Motet.trace_import(handle, headers.traceparent(), headers.tracestate(), headers.baggage(), out));
             return trace.length == 0 ? null : trace;
         } catch (MotetException.Closed ended) {
             return null; // The call with this trace reports it.
@@ -643,14 +671,15 @@ public final class ActorSystem implements AutoCloseable {
 
     private TraceBridge.Headers headersOf(byte[] trace) {
         if (trace == null) {
-            return new TraceBridge.Headers("", "");
+            return new TraceBridge.Headers("", "", "");
         }
         String traceparent = Objects.requireNonNullElse(Span.format(trace), "");
         try {
+            String tracestate = Span.isSampled(trace) ? Span.text(out -> Motet.trace_state(handle, trace, out)) : "";
             return new TraceBridge.Headers(
-                    traceparent, Span.text(out -> Motet.trace_baggage_header(handle, trace, out)));
+                    traceparent, tracestate, Span.text(out -> Motet.trace_baggage_header(handle, trace, out)));
         } catch (MotetException.Closed ended) {
-            return new TraceBridge.Headers(traceparent, "");
+            return new TraceBridge.Headers(traceparent, "", "");
         }
     }
 }

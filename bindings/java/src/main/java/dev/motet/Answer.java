@@ -123,7 +123,8 @@ final class Answer<T> extends CompletableFuture<T> {
         refuseOwn();
         awaitInEngine();
         if (Simulation.runUntil(this::isDone, Simulation.LONGEST) && !isDone()) {
-            throw new IllegalStateException("the test kit has not completed a future within " + Simulation.LONGEST);
+            throw new IllegalStateException("the test kit has not completed a future within " + Simulation.LONGEST
+                    + ", its limit for a wait without a timeout; use get(timeout, unit) or TestKit.advance");
         }
     }
 

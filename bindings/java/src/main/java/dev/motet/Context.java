@@ -3,6 +3,7 @@ package dev.motet;
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -406,6 +407,15 @@ public final class Context {
     /** Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due. */
     public void cancelReminder(String name) {
         Motet.step_cancel_reminder(self.handle(), inStep().number(), name);
+    }
+
+    /**
+     * Returns the time on the clock that reminders use, in whole milliseconds. It is fixed within a step, and delays count from
+     * it. In an actor that is not durable, it keeps moving.
+     */
+    public Instant now() {
+        current();
+        return Instant.EPOCH.plusNanos(Motet.step_now(self.handle(), Motet.STEP_CURRENT));
     }
 
     /**

@@ -46,11 +46,14 @@ final class EntityClass implements Supplier<Actor> {
         return props.settings.containsKey("durable") ? props : Props.durable(props, Durable.of());
     }
 
-    /** Declares the methods, and what the actors store. Returns the props with the names of the collections. */
+    /** Declares the methods, and what the actors store. Returns the props with the collections and indexes. */
     Props declare(ActorSystem system, Props props) {
         StoredFields stored = fields();
         checkOpen(props.settings.getOrDefault("entities.open-to-clients", ""));
         system.types().expect(methods.type);
+        if (!stored.indexes.isEmpty()) {
+            props = props.with("durable.indexes", String.join(";", stored.indexes));
+        }
         if (props.settings.getOrDefault("durable", "off").equals("off")) {
             if (!stored.collections.isEmpty()) {
                 throw invalid("has rows in its field " + stored.collections.get(0).name + ", so it must be durable");

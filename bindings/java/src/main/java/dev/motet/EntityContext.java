@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -122,6 +123,11 @@ public final class EntityContext<T> {
     /** Deletes the stored state, the rows and the reminders, and gives the fields their initial values. Later changes make a new state. */
     public void deleteState() {
         owner.deleteState();
+    }
+
+    /** See {@link Context#now}. */
+    public Instant now() {
+        return actor.now();
     }
 
     /** See {@link Context#messageId}. */

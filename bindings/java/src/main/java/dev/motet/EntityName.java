@@ -22,6 +22,9 @@ public @interface EntityName {
     /** The name under which the entities are hosted, in every language. It is also the message type of their state. */
     String value();
 
-    /** Former names of the entities, or of a record that a handler has saved as their state. These states are read too. */
+    /**
+     * Former names of the entities, or of a record that a handler has saved as their state. These states are read too. A node that
+     * serves the interface also runs the tasks of these names.
+     */
     String[] stateWas() default {};
 }

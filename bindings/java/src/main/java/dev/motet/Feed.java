@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.store.Follow;
+import java.util.Map;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -36,7 +37,8 @@ public final class Feed<T> implements Flow.Publisher<T> {
      */
     public static <V> Feed<Row<Long, V>> follow(Object entity, String list, Class<V> type, long after) {
         ActorRef target = refOf(entity);
-        return new Feed<>(target, new Follow(list, after, ""), RowDecoder.of(target.system(), list, type)::row);
+        RowDecoder<Long, V> rows = RowDecoder.of(target.system(), list, type);
+        return new Feed<>(target, new Follow(list, after, "", rows.schema()), rows::row);
     }
 
     /**
@@ -46,7 +48,7 @@ public final class Feed<T> implements Flow.Publisher<T> {
     public static <I, E extends Entity<I>> Feed<E> followState(I entity, Supplier<E> factory) {
         Stub stub = Stub.required(entity);
         StoredFields fields = new StoredFields(stub.methods(), factory.get());
-        return ofState(stub.target(), payload -> {
+        return ofState(stub.target(), fields.state.schema, payload -> {
             E state = factory.get();
             fields.restore(state, payload, fields.encode(state), stub.target().system()::ref);
             return state;
@@ -59,11 +61,12 @@ public final class Feed<T> implements Flow.Publisher<T> {
      */
     public static <S extends Record> Feed<S> followState(Object entity, Class<S> record) {
         ActorRef target = refOf(entity);
-        return ofState(target, payload -> record.cast(Decoder.decode(payload, record, target.system()::ref)));
+        String reader = Declarations.schemaOf("followed", Map.of(), Forms.of(record)::schema);
+        return ofState(target, reader, payload -> record.cast(Decoder.decode(payload, record, target.system()::ref)));
     }
 
-    private static <S> Feed<S> ofState(ActorRef target, Function<byte[], S> decode) {
-        return new Feed<>(target, new Follow("state", 0, ""), payload -> {
+    private static <S> Feed<S> ofState(ActorRef target, String reader, Function<byte[], S> decode) {
+        return new Feed<>(target, new Follow("state", 0, "", reader), payload -> {
             try {
                 return decode.apply(payload);
             } catch (TypeMismatch mismatch) {
@@ -79,7 +82,8 @@ public final class Feed<T> implements Flow.Publisher<T> {
      */
     public static <V> Feed<ProgressEvent<V>> followProgress(Object entity, String task, Class<V> item) {
         ActorRef target = refOf(entity);
-        return new Feed<>(target, new Follow("progress", 0, task), RowDecoder.of(target.system(), task, item)::event);
+        RowDecoder<Long, V> events = RowDecoder.of(target.system(), task, item);
+        return new Feed<>(target, new Follow("progress", 0, task, events.schema()), events::event);
     }
 
     /** Begins to follow, and returns a stream that waits for each item. Close it, for example with try-with-resources. */

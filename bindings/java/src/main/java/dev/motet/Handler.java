@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.lang.ref.Reference;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -105,12 +106,7 @@ final class Handler {
                 context.cell().runner().failBatch(first);
             }
             if (refusal == null) {
-                context.system()
-                        .actorLog()
-                        .write(
-                                System.Logger.Level.ERROR,
-                                () -> context.self().publicPath() + " failed: " + text,
-                                thrown);
+                logStackTrace("", context.self(), text, thrown);
             }
         } catch (Throwable worse) {
             // The supervisor must still decide.
@@ -120,6 +116,17 @@ final class Handler {
                 && (context.instance() instanceof TaskActor
                         || context.instance() instanceof EntityActor entity && entity.runsMethod());
         return new Failed(message, isBug ? Code.FAILED : codeOf(thrown), text);
+    }
+
+    /** Logs the failure of a handler, unless the engine writes the only line about it. prefix: of its actor's name. */
+    static void logStackTrace(String prefix, ActorRef actor, String text, Throwable thrown) {
+        String name = Span.text(out -> Motet.log_failed_actor(actor.handle(), out));
+        Reference.reachabilityFence(actor);
+        if (!name.isEmpty()) {
+            actor.system()
+                    .actorLog()
+                    .write(System.Logger.Level.ERROR, () -> prefix + name + " failed: " + text, thrown);
+        }
     }
 
     /** Returns the code for an exception. Exceptions of Motet keep their code, also inside a CompletionException. */

@@ -18,7 +18,7 @@ public class MotetException extends RuntimeException {
     /** Returns the exception for a code. It has the subclass for this code, if there is one. */
     public static MotetException of(Code code, String message) {
         return switch (code) {
-            case INVALID, UNKNOWN_KEY, BAD_VALUE, BAD_NAME, BAD_ADDRESS, ALREADY_EXISTS, NOT_FOUND ->
+            case INVALID, UNKNOWN_SETTING, BAD_VALUE, BAD_NAME, BAD_ADDRESS, ALREADY_EXISTS, NOT_FOUND ->
                 new Invalid(code, message);
             case CLOSED, FORKED -> new Closed(code, message);
             case TIMEOUT -> new Timeout(message);

@@ -143,16 +143,15 @@ public final class Props {
 
     /**
      * Describes the actor that serves the tasks whose kind is its name (docs/tasks.md). Motet creates instances on demand, and gives
-     * each one task at a time; a pool or worker process is created once. Instances in this process are {@link #blocking}.
+     * each one task at a time; a pool or worker process is created once. In this process, each running task has a thread.
      *
      * @throws MotetException with {@link Code#INVALID} for the props of an {@link Entity}
      */
-    public static Props tasks(Props actor, Tasks tasks) {
+    public static Props tasks(Props actor, TaskServer server) {
         if (actor.factory instanceof EntityClass entity) {
             throw TaskActor.entityCannotServe(entity.methods);
         }
-        boolean choosesThreads = actor.factory == null || actor.settings.containsKey("dispatcher");
-        return (choosesThreads ? actor : actor.blocking()).with(tasks.settings);
+        return (actor.factory == null ? actor : actor.with("dispatcher", "pinned")).with(server.settings);
     }
 
     /**

@@ -209,7 +209,9 @@ final class RecordForm extends Form {
                 }
                 if (defaults[i] != null) {
                     Object value = new Decoder(defaults[i], RecordForm::refuseRef).read(0);
-                    if (value instanceof byte[]) {
+                    if (value instanceof byte[] bytes && bytes.length == 0) {
+                        field.put("default", "");
+                    } else if (value instanceof byte[]) {
                         field.put("computed-default", true);
                     } else {
                         field.put("default", value);

@@ -3,6 +3,7 @@ package dev.motet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -22,6 +23,14 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
         } catch (TypeMismatch mismatch) {
             throw mismatch.as(Code.INVALID, "the values of " + source + ": ");
         }
+    }
+
+    /** Returns the schema of a row or an event, with which the engine sees a renamed field. */
+    String schema() {
+        return Declarations.schemaOf("followed", Map.of(), records -> {
+            records.put("#item", List.of(Map.of("name", "value", "type", values.schema(records))));
+            return Map.of("record", "#item");
+        });
     }
 
     Row<I, V> row(byte[] payload) {

@@ -18,6 +18,7 @@ import java.util.function.Function;
 final class StoredFields {
     final Layout state;
     final List<RowField> collections = new ArrayList<>();
+    final List<String> indexes = new ArrayList<>();
     final byte[] usualInitial; // Most instances share it. One that differs from it has a computed default.
     private final String name;
     private final Class<?> type;
@@ -34,6 +35,7 @@ final class StoredFields {
         List<java.lang.reflect.Field> stored = new ArrayList<>();
         List<Shape.Part> parts = new ArrayList<>();
         addFields(type, stored, parts);
+        addIndexes(methods.type);
         fields = stored.toArray(java.lang.reflect.Field[]::new);
         state = new Layout(methods.name, type.getName(), parts, Map.of("was", methods.stateWas), true);
         Object[] values = read(sample);
@@ -57,11 +59,18 @@ final class StoredFields {
         return type == entity.getClass();
     }
 
+    private void addIndexes(Class<?> owner) {
+        if (owner.isAnnotationPresent(Indexes.class)) {
+            indexes.addAll(List.of(owner.getAnnotation(Indexes.class).value()));
+        }
+    }
+
     private void addFields(Class<?> owner, List<java.lang.reflect.Field> stored, List<Shape.Part> parts) {
         if (owner == Entity.class) {
             return;
         }
         addFields(owner.getSuperclass(), stored, parts);
+        addIndexes(owner);
         Set<String> nullable = ClassFile.nullableFields(owner);
         for (var field : owner.getDeclaredFields()) {
             if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0 || field.isSynthetic()) {

@@ -255,12 +255,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         }
         Failure failure = new Failure(isBug ? Code.FAILED : Handler.codeOf(thrown), Handler.describe(thrown));
         if (!Call.isEndOf(asker, thrown)) {
-            self.system()
-                    .actorLog()
-                    .write(
-                            System.Logger.Level.ERROR,
-                            () -> "a stream of " + self.publicPath() + " failed: " + failure.error(),
-                            thrown);
+            Handler.logStackTrace("a stream of ", self, failure.error(), thrown);
         }
         endWithFailure(failure);
     }

@@ -13,10 +13,11 @@ import java.util.function.Consumer;
 public final class Task {
     private final Methods methods;
     private final Methods.Recorded call;
-    private final int attempts; // 0: those of the entity.
+    private final int attempts; // 0: the default.
     private final long delayMillis;
     private final long timeoutMillis; // 0: no limit.
     private final String retryOf;
+    private final String group;
 
     private Task(
             Methods methods,
@@ -24,13 +25,15 @@ public final class Task {
             int attempts,
             long delayMillis,
             long timeoutMillis,
-            String retryOf) {
+            String retryOf,
+            String group) {
         this.methods = methods;
         this.call = call;
         this.attempts = attempts;
         this.delayMillis = delayMillis;
         this.timeoutMillis = timeoutMillis;
         this.retryOf = retryOf;
+        this.group = group;
     }
 
     /**
@@ -42,20 +45,20 @@ public final class Task {
      */
     public static <T> Task of(Class<T> methods, Consumer<? super T> call) {
         Methods known = Methods.of(methods);
-        return new Task(known, known.<T>recordVoid(call), 0, 0, 0, "");
+        return new Task(known, known.<T>recordVoid(call), 0, 0, 0, "", "");
     }
 
-    /** Sets how often its method may fail: 1 or more. A {@link Refusal} ends it at once. Default: {@link Durable#attempts}. */
+    /** Sets how often its method may fail: 1 or more. A {@link Refusal} ends it at once. Default: 50, in about 21 hours. */
     public Task withAttempts(int attempts) {
         if (attempts < 1) {
             throw MotetException.of(Code.INVALID, this + ": a task needs 1 attempt or more, not " + attempts);
         }
-        return new Task(methods, call, attempts, delayMillis, timeoutMillis, retryOf);
+        return new Task(methods, call, attempts, delayMillis, timeoutMillis, retryOf, group);
     }
 
     /** Sets the time before its first attempt. Default: none. */
     public Task withDelay(Duration delay) {
-        return new Task(methods, call, attempts, TimeUnit.MILLISECONDS.convert(delay), timeoutMillis, retryOf);
+        return new Task(methods, call, attempts, TimeUnit.MILLISECONDS.convert(delay), timeoutMillis, retryOf, group);
     }
 
     /** Makes it fail with {@link Code#TIMEOUT} this long after its start, even if it has not begun: 1 ms or more. Default: no limit. */
@@ -64,12 +67,18 @@ public final class Task {
         if (millis < 1) {
             throw MotetException.of(Code.INVALID, this + ": the timeout must be 1 ms or more, it is " + timeout);
         }
-        return new Task(methods, call, attempts, delayMillis, millis, retryOf);
+        return new Task(methods, call, attempts, delayMillis, millis, retryOf, group);
     }
 
     /** Makes it keep the id of a task that has failed, so that an outside service recognizes the repetition. */
     public Task asRetryOf(String id) {
-        return new Task(methods, call, attempts, delayMillis, timeoutMillis, Objects.requireNonNull(id, "id"));
+        return new Task(methods, call, attempts, delayMillis, timeoutMillis, Objects.requireNonNull(id, "id"), group);
+    }
+
+    /** Puts it into a group such as a tenant, of up to 256 bytes. The groups of a kind take turns. Default: its entity. */
+    public Task withGroup(String group) {
+        return new Task(
+                methods, call, attempts, delayMillis, timeoutMillis, retryOf, Objects.requireNonNull(group, "group"));
     }
 
     @Override
@@ -89,7 +98,7 @@ public final class Task {
                 methods.name,
                 call.method().isStream ? 1 : 0,
                 "attempts=" + attempts + "\ndelay=" + delayMillis + "ms\ntimeout=" + timeoutMillis + "ms\nretry-of="
-                        + retryOf,
+                        + retryOf + "\ngroup=" + group,
                 encoded.type(),
                 encoded.payload(),
                 done.type(),

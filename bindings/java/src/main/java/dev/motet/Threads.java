@@ -9,7 +9,9 @@ import java.util.concurrent.TimeUnit;
 /** The threads of one system that run its handlers and complete its futures. */
 final class Threads {
     /** For actors that say that they block. What comes while all threads are busy waits for one. */
-    static final Executor BLOCKING = newBlocking();
+    static final Executor BLOCKING = newBlocking(Pool.MOST, "motet-blocking");
+    /** For actors that must never wait for a thread, such as those that run tasks. Their number limits that of the threads. */
+    static final Executor PINNED = newBlocking(Integer.MAX_VALUE, "motet-pinned");
 
     private static final int KEEP_SECONDS = 60;
     private static final int MOST_NESTED = 32;
@@ -65,16 +67,16 @@ final class Threads {
         return thread;
     }
 
-    /** Returns {@link #BLOCKING} for one system. All systems share its threads, so each task gets the caller's context class loader. */
-    static Executor blockingForCaller() {
+    /** Returns one of these two for a system. All systems share its threads, so each task gets the caller's context class loader. */
+    static Executor forCaller(Executor shared) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        return task -> BLOCKING.execute(() -> {
+        return task -> shared.execute(() -> {
             Thread.currentThread().setContextClassLoader(loader);
             task.run();
         });
     }
 
-    private static Executor newBlocking() {
+    private static Executor newBlocking(int most, String name) {
         LinkedTransferQueue<Runnable> queue = new LinkedTransferQueue<>() {
             private static final long serialVersionUID = 1;
 
@@ -85,11 +87,11 @@ final class Threads {
         };
         return new ThreadPoolExecutor(
                 0,
-                Pool.MOST,
+                most,
                 KEEP_SECONDS,
                 TimeUnit.SECONDS,
                 queue,
-                task -> daemon(task, "motet-blocking"),
+                task -> daemon(task, name),
                 (task, pool) -> queue.put(task));
     }
 }

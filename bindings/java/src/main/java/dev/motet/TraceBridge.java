@@ -6,12 +6,13 @@ package dev.motet;
  */
 public interface TraceBridge {
     /**
-     * The values of two HTTP headers (W3C). An empty value means that there is none.
+     * The values of three HTTP headers (W3C). An empty value means that there is none.
      *
      * @param traceparent the span
+     * @param tracestate what tracing systems add to it, such as the share of traces that are sampled
      * @param baggage the keys and values that travel with it
      */
-    record Headers(String traceparent, String baggage) {}
+    record Headers(String traceparent, String tracestate, String baggage) {}
 
     /** Returns what is current in the library. Messages and spans of Motet get it. */
     Headers current();

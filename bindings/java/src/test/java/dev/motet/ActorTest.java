@@ -407,7 +407,7 @@ class ActorTest {
         CodecTest.assertTells(() -> system.spawn(Props.of(() -> ECHO), "taken"), Code.ALREADY_EXISTS, "taken");
         CodecTest.assertTells(() -> system.spawn(Props.of(() -> ECHO), "ein/Name"), Code.BAD_NAME, "ein/Name");
         CodecTest.assertTells(
-                () -> system.spawn(Props.of(() -> ECHO).with("colour", "red")), Code.UNKNOWN_KEY, "colour");
+                () -> system.spawn(Props.of(() -> ECHO).with("colour", "red")), Code.UNKNOWN_SETTING, "colour");
     }
 
     /** Returns the error of an ask. */

@@ -38,7 +38,7 @@ class ConfigTest {
     @Test
     void mistakesAreNamed() {
         try (Config config = new Config()) {
-            CodecTest.assertTells(() -> config.set("remote.prot", "1"), Code.UNKNOWN_KEY, "remote.prot");
+            CodecTest.assertTells(() -> config.set("remote.prot", "1"), Code.UNKNOWN_SETTING, "remote.prot");
             CodecTest.assertTells(
                     () -> config.set("remote.port", "ſiebzig🎵"), Code.BAD_VALUE, "remote.port", "ſiebzig🎵");
             CodecTest.assertTells(() -> config.loadArguments("remote.port=1"), Code.BAD_VALUE, "remote.port=1");

@@ -3,6 +3,7 @@ package dev.motet;
 import static dev.motet.CodecTest.assertTells;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.store.ListKeys;
 import dev.motet.testkit.TestKit;
@@ -245,6 +246,22 @@ class RowsTest {
                     new Collector<>(Feed.follow(ActorRef.of(lobby), "other", Line.class, 0), 1)
                             .failure()
                             .code());
+        });
+    }
+
+    record Renamed(String author, @Field(orElse = "\"\"") String body) {}
+
+    @Test
+    void aFollowerDoesNotMisreadARenamedField() throws Exception {
+        inKit(() -> {
+            lobby.say("hello");
+            run(chat -> chat.topic = "lunch");
+            for (Feed<?> feed :
+                    List.of(Feed.follow(lobby, "lines", Renamed.class, 0), Feed.followState(lobby, Renamed.class))) {
+                RuntimeException error = assertThrows(
+                        RuntimeException.class, () -> feed.stream().iterator().next());
+                assertTrue(error.getMessage().contains("looks like a rename"), error.getMessage());
+            }
         });
     }
 

@@ -27,6 +27,7 @@ class SqlTest {
         void register(String name, String email);
     }
 
+    @Indexes({"displayName", "addresses: unique emailAddress"})
     static class UserEntity extends Entity<User> implements User {
         String displayName = "";
         final RowList<Address> addresses = new RowList<>();
@@ -41,7 +42,7 @@ class SqlTest {
     void aQueryOfSqliteSeesEachAnsweredStep(@TempDir Path folder) throws Exception {
         String url = "sqlite:" + folder.resolve("motet.db");
         Callable<Connection> connect = () -> DriverManager.getConnection("jdbc:" + url);
-        check(url, "", connect, connect);
+        check(url, "", connect);
     }
 
     /** tests/durable/postgres.py sets the variable. */
@@ -52,7 +53,7 @@ class SqlTest {
         String jdbc = "jdbc:postgresql://" + url.getHost() + ":" + url.getPort() + url.getPath();
         String[] login = url.getUserInfo().split(":");
         Callable<Connection> owner = () -> DriverManager.getConnection(jdbc, login[0], login[1]);
-        check(url.toString(), "motet.", owner, () -> {
+        check(url.toString(), "motet.", () -> {
             execute(
                     owner,
                     "CREATE ROLE reader LOGIN PASSWORD 'reader'; GRANT USAGE ON SCHEMA motet TO reader;"
@@ -61,20 +62,15 @@ class SqlTest {
         });
     }
 
-    private static void check(String url, String schema, Callable<Connection> owner, Callable<Connection> reader)
-            throws Exception {
+    private static void check(String url, String schema, Callable<Connection> reader) throws Exception {
         String addresses = schema + "rows_users_addresses";
         String emails = "SELECT key || ' ' || id || ' ' || (value->>'email_address') FROM " + addresses + " ORDER BY 1";
         String names = "SELECT value->>'display_name' FROM " + schema + "rows_users ORDER BY key";
         try (ActorSystem system =
                 ActorSystem.start(new Config().set("log.level", "off").set("store.url", url))) {
-            system.host(
-                    Props.durable(
-                            Props.of(User.class, UserEntity::new), Durable.of().publishState()),
-                    Entities.of().partitions(2));
+            system.host(Props.of(User.class, UserEntity::new), Entities.of().partitions(2));
             User bob = system.entity(User.class, "bob", Duration.ofMinutes(1));
             system.entity(User.class, "ada", Duration.ofMinutes(1)).register("Ada", "a@example.com");
-            execute(owner, "CREATE UNIQUE INDEX emails ON " + addresses + " ((value->>'email_address'))");
             try (Connection connection = reader.call()) {
                 assertThrows(ConstraintViolation.class, () -> bob.register("Thief", "a@example.com"));
                 assertEquals(List.of("Ada"), query(connection, names));

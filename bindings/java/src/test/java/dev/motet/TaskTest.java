@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.SubmissionPublisher;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -53,6 +54,8 @@ class TaskTest {
             calls.add(call);
             if (failures < 0) {
                 throw new Declined();
+            } else if (failures == 429 && calls.size() == 1) {
+                throw new RetryAfter(Duration.ofSeconds(20));
             } else if (attempt.number() <= failures) {
                 throw new IllegalStateException("down");
             }
@@ -256,11 +259,66 @@ class TaskTest {
             assertTells(() -> system.serve(Job.class, JobEntity::new, 1), Code.INVALID, advice);
             assertTells(() -> system.registerTasks(Job.class, JobEntity::new), Code.INVALID, advice);
             assertTells(
-                    () -> system.serve(Job.class, Props.of(Job.class, JobEntity::new), Tasks.of(1)),
+                    () -> system.serve(Job.class, Props.of(Job.class, JobEntity::new), TaskServer.of(1)),
                     Code.INVALID,
                     advice);
             run(context -> assertTells(Attempt::current, Code.INVALID_STATE, "while the method of a task runs"));
         });
+    }
+
+    @Test
+    void retryAfterCostsNoAttempt() throws Exception {
+        inKit(() -> {
+            String id = start(charge(429).withAttempts(1).withGroup("acme"), false);
+            kit.advance(Duration.ofSeconds(19));
+            assertEquals(1, calls.size());
+            assertEquals(id + " FAILED", outcomes.next());
+            assertEquals(List.of(id + " 1", id + " 1"), calls);
+            assertTells(() -> start(charge(0).withGroup("a\ndelay=1h"), false), Code.FAILED, "group of a task");
+        });
+    }
+
+    @EntityName(value = "chargers", stateWas = "models")
+    interface Charger {
+        String charge(int failures);
+    }
+
+    @Test
+    void aRenamedInterfaceRunsTheTasksOfItsFormerNameAtItsRate() throws Exception {
+        TestKit.run(1, made -> {
+            host(node());
+            system.serve(
+                    Charger.class,
+                    () -> new FakeModel(calls)::charge,
+                    TaskServer.of(2).clusterLimit(2).rate(0.05));
+            String id = start(charge(1), false);
+            made.advance(Duration.ofSeconds(15));
+            assertEquals(1, calls.size());
+            assertEquals(id + " 2", outcomes.next());
+        });
+    }
+
+    @EntityName("sleepers")
+    interface Sleeper {
+        void sleep();
+    }
+
+    @Test
+    void allTasksOfTheLimitBlockAtOnceWhileBlockingActorsRun() {
+        int limit = Pool.MOST + 1;
+        Semaphore end = new Semaphore(0);
+        try (ActorSystem own = node()) {
+            host(own);
+            own.serve(Sleeper.class, () -> end::acquireUninterruptibly, limit);
+            run(context -> {
+                for (int i = 0; i < limit; i++) {
+                    context.start("sleep " + i, Task.of(Sleeper.class, Sleeper::sleep), null, null);
+                }
+            });
+            Await.until(() -> end.getQueueLength() == limit, LONG);
+            Threads.BLOCKING.execute(() -> end.release(limit));
+            Await.until(() -> !end.hasQueuedThreads(), LONG);
+        }
     }
 
     /** The worker process. */
@@ -276,7 +334,7 @@ class TaskTest {
             String[] command =
                     Jvm.command(TaskTest.class, "-XX:TieredStopAtLevel=1").toArray(String[]::new);
             Props worker = Props.workerProcess(Props.ofType("models", null), WorkerProcess.of(command));
-            parent.serve(Model.class, worker, Tasks.of(1));
+            parent.serve(Model.class, worker, TaskServer.of(1));
             String id = start(charge(0).withTimeout(LONG), false);
             assertEquals(id + " 1", outcomes.next());
         }

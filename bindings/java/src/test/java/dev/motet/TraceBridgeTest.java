@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class TraceBridgeTest {
     private static final String RECORDED = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
     private static final String UNSAMPLED = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00"; // is direct
-    private static final Headers NONE = new Headers("", "");
+    private static final Headers NONE = new Headers("", "", "");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Object ORDER = new ActorTest.Number(1);
 
@@ -58,18 +58,21 @@ class TraceBridgeTest {
                 context.reply(message);
             }));
             for (Headers sent : List.of(
-                    new Headers(RECORDED, "a=1"), new Headers(UNSAMPLED, "a=2"), new Headers("", "a=3"), NONE)) {
+                    new Headers(RECORDED, "ot=th:8,shop=a", "a=1"),
+                    new Headers(UNSAMPLED, "", "a=2"),
+                    new Headers("", "", "a=3"),
+                    NONE)) {
                 library.enter(sent);
                 last.ask(ORDER, PATIENCE).join();
                 last.tell(ORDER);
                 assertEquals(List.of(sent, sent, sent), List.of(next(), next(), library.current()));
             }
             system.spawn(Props.of(() -> (context, message) -> {
-                        library.enter(new Headers(UNSAMPLED, "b=1,flag"));
+                        library.enter(new Headers(UNSAMPLED, "", "b=1,flag"));
                         last.tell(message, null);
                     }))
                     .tell(ORDER);
-            assertEquals(new Headers(UNSAMPLED, "b=1"), next());
+            assertEquals(new Headers(UNSAMPLED, "", "b=1"), next());
         }
     }
 
@@ -81,7 +84,7 @@ class TraceBridgeTest {
                 chained.join();
                 context.reply(message);
             }));
-            library.enter(new Headers(RECORDED, "a=1"));
+            library.enter(new Headers(RECORDED, "", "a=1"));
             echo.ask(ORDER, PATIENCE).thenRun(() -> seen.add(library.current()));
             chained.complete(null);
             assertEquals(library.current(), next());
@@ -91,12 +94,12 @@ class TraceBridgeTest {
     @Test
     void aSpanOfMotetIsCurrentInTheLibrary() {
         try (ActorSystem system = start()) {
-            library.enter(new Headers(UNSAMPLED, "a=1"));
+            library.enter(new Headers(UNSAMPLED, "", "a=1"));
             try (Span span = system.span("sell")) {
                 span.setBaggage("b", "2");
-                assertEquals(new Headers(UNSAMPLED, "a=1,b=2"), library.current());
+                assertEquals(new Headers(UNSAMPLED, "", "a=1,b=2"), library.current());
             }
-            assertEquals(new Headers(UNSAMPLED, "a=1"), library.current());
+            assertEquals(new Headers(UNSAMPLED, "", "a=1"), library.current());
         }
     }
 

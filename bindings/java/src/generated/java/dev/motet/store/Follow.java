@@ -10,5 +10,7 @@ package dev.motet.store;
  * @param after for rows, the number of the last one that the caller has. 0: all that exist; -20: the last 20 numbers,
  * and all later ones
  * @param task for progress, the name of the task
+ * @param reader the schema with which the program reads an item, so that the stream fails at a renamed field. Empty:
+ * the declared one, if there is any
  */
-public record Follow(String what, long after, String task) {}
+public record Follow(String what, long after, String task, String reader) {}

@@ -40,13 +40,17 @@ public final class OpenTelemetryBridge implements TraceBridge {
     public Headers current() {
         Map<String, String> headers = new HashMap<>();
         W3C.inject(Context.current(), headers, Map::put);
-        return new Headers(headers.getOrDefault("traceparent", ""), headers.getOrDefault("baggage", ""));
+        return new Headers(
+                headers.getOrDefault("traceparent", ""),
+                headers.getOrDefault("tracestate", ""),
+                headers.getOrDefault("baggage", ""));
     }
 
     @Override
     public Runnable enter(Headers headers) {
         Context cleared = Context.current().with(Span.getInvalid()).with(Baggage.empty());
-        Map<String, String> values = Map.of("traceparent", headers.traceparent(), "baggage", headers.baggage());
+        Map<String, String> values = Map.of(
+                "traceparent", headers.traceparent(), "tracestate", headers.tracestate(), "baggage", headers.baggage());
         return W3C.extract(cleared, values, GETTER).makeCurrent()::close;
     }
 }

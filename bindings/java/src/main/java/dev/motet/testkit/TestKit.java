@@ -4,7 +4,9 @@ import dev.motet.Code;
 import dev.motet.MotetException;
 import dev.motet.internal.Simulation;
 import dev.motet.internal.ffi.Motet;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -40,6 +42,21 @@ public final class TestKit {
         try (Simulation simulation = new Simulation(seed)) {
             story.tell(new TestKit(simulation));
         }
+    }
+
+    /** Sets the date, before the first system starts. The default is 2023-11-14 22:13:20 UTC. */
+    public void startAt(Instant time) {
+        Motet.testkit_start_at(simulation.handle(), time.toEpochMilli());
+    }
+
+    /** Keeps the store in a new SQLite file, which the test can query. Call it before the first system starts. */
+    public void storeIn(Path file) {
+        Motet.testkit_store_in(simulation.handle(), file.toString());
+    }
+
+    /** With false, the kit also simulates the heartbeats of a long idle time, instead of jumping over it. */
+    public void skipIdle(boolean skips) {
+        Motet.testkit_skip_idle(simulation.handle(), skips ? 1 : 0);
     }
 
     /** Returns the time that has passed. */

@@ -1,0 +1,216 @@
+#include "core/features/contract/releases.h"
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+
+namespace motet::contract {
+
+namespace {
+
+bool has_name(const std::vector<std::string> &names, const std::string &name) {
+    return std::ranges::any_of(names, [&name](const std::string &each) { return equal_folded(each, name); });
+}
+
+void add_records_in(const Type &type, std::set<size_t> &records) {
+    if (type.kind == Kind::record) {
+        records.insert(type.record);
+    }
+    for (const Type &part : type.parts) {
+        add_records_in(part, records);
+    }
+}
+
+// Returns the fields at Skipped::place. The records of a union can each have one.
+std::vector<const Field *> fields_at(const Schema &schema, std::string_view place) {
+    std::set<size_t> records;
+    add_records_in(schema.type, records);
+    for (;;) {
+        const size_t dot = place.find('.');
+        const std::string key = folded(place.substr(0, dot));
+        std::vector<const Field *> found;
+        for (const size_t record : std::exchange(records, {})) {
+            for (const Field &field : schema.records[record].fields) {
+                if (field.key == key || std::ranges::binary_search(field.was, key)) {
+                    found.push_back(&field);
+                    add_records_in(field.type, records);
+                }
+            }
+        }
+        if (dot == place.npos || found.empty()) {
+            return found;
+        }
+        place.remove_prefix(dot + 1);
+    }
+}
+
+// A release from before a rename has the field under its former name, and may give it another default.
+std::set<std::string> with_former_names(const std::vector<ClassSchema> &releases, const std::string &place) {
+    std::set<std::string> places{place};
+    for (const ClassSchema &release : releases) {
+        for (const Field *field : fields_at(*release.schema, place)) {
+            for (const std::string &former : field->was) {
+                places.insert(place.substr(0, place.rfind('.') + 1) + former);
+            }
+        }
+    }
+    return places;
+}
+
+}  // namespace
+
+const Hosting *hosting_in(const Catalog &catalog, std::string_view of_class) {
+    const Schema *options = catalog.find(std::string(of_class).append(Hosting::kSuffix));
+    return options && options->hosting ? &*options->hosting : nullptr;
+}
+
+std::vector<ClassSchema> class_schemas_of(const Catalog &catalog) {
+    std::vector<ClassSchema> found;
+    for (const std::shared_ptr<const Schema> &schema : catalog.schemas()) {
+        const bool is_hosted = hosting_in(catalog, schema->class_name()) != nullptr;
+        if ((is_hosted || schema->is_method) && !catalog.is_replaced(*schema)) {
+            found.push_back({schema, is_hosted});
+        }
+    }
+    return found;
+}
+
+std::string describe_renaming(const Schema &reader, Bytes payload, const std::vector<std::string> &retired,
+                              const std::vector<std::string> &unwanted) {
+    if (has_declared_form(reader, payload)) {
+        return {};
+    }
+    std::vector<std::string> unknown, missing;
+    std::string record;
+    visit_skipped(&reader, payload, [&](const Skipped &field) {
+        const std::string name = reader.name_in_class(field.place);
+        const std::string own = field.place.substr(0, field.place.rfind('.') + 1);
+        const auto is_retired = [&](const std::string &each) {
+            return has_name(retired, reader.name_in_class(own + each));
+        };
+        if (std::ranges::all_of(field.missing, is_retired) || field.is_nil() || has_name(retired, name) ||
+            has_name(unwanted, name) ||
+            (!unknown.empty() && (own != record || std::ranges::count(unknown, excerpt(name)) > 0))) {
+            return;
+        }
+        for (size_t at = 0; unknown.empty() && at < field.missing.size(); ++at) {
+            missing.push_back(excerpt(reader.name_in_class(own + field.missing[at])));
+        }
+        record = own;
+        constexpr size_t kMostNamed = 20;
+        if (unknown.size() < kMostNamed) {
+            unknown.push_back(excerpt(name));
+        }
+    });
+    return unknown.empty()
+               ? ""
+               : "it has " + listed(unknown) + ", which this program does not know, and lacks " + listed(missing) +
+                     ". That looks like a rename. Give a renamed field its former name; if its old values "
+                     "may be erased, list their field in durable.retired-fields";
+}
+
+std::string describe_misreading(const Schema &reader, Bytes payload, const std::vector<std::string> &retired) {
+    const std::string renaming = describe_renaming(reader, payload, retired);
+    const Status fits = renaming.empty() ? check_payload(reader, payload) : Status();
+    return fits.ok() ? renaming : fits.message();
+}
+
+void Releases::add(ClassSchema found) {
+    const Schema &schema = *found.schema;
+    const std::lock_guard lock(mutex_);
+    for (auto [each, end] = known_.equal_range(schema.name); each != end; ++each) {
+        if (each->second.is_hosted >= found.is_hosted && each->second.schema->canonical == schema.canonical) {
+            return;
+        }
+    }
+    if (size_t &bytes = bytes_[found.is_hosted]; bytes + schema.json.size() <= kMaxCatalogSize) {
+        bytes += schema.json.size();
+        known_.emplace(schema.name, std::move(found));
+    }
+}
+
+std::vector<ClassSchema> Releases::named(std::string_view name) const {
+    std::vector<ClassSchema> found;
+    const std::lock_guard lock(mutex_);
+    for (auto [each, end] = known_.equal_range(name); each != end; ++each) {
+        found.push_back(each->second);
+    }
+    return found;
+}
+
+// If the defaults of two releases differ, the value may be meant, and so it counts. A caller's schema is asked only if
+// no host has had the field. Nil needs no schema, since it is the default of every optional field that has no other.
+bool Releases::is_default(std::string_view type, const Skipped &field) const {
+    const std::vector<ClassSchema> releases = field.value.empty() ? std::vector<ClassSchema>() : named(type);
+    std::optional<bool> agree[2];  // by is_hosted
+    for (const std::string &place : with_former_names(releases, field.place)) {
+        for (const auto &[schema, is_hosted] : releases) {
+            for (const Field *known : fields_at(*schema, place)) {
+                if (!known->required) {
+                    agree[is_hosted] = agree[is_hosted].value_or(true) && is_default_of(*schema, *known, field.value);
+                }
+            }
+        }
+    }
+    return agree[true].value_or(agree[false].value_or(field.is_nil()));
+}
+
+// One that has all fields is better than one that would skip their defaults.
+const Schema *Releases::find_host(std::string_view type, Bytes payload) const {
+    const Schema *found = nullptr;
+    for (const auto &[schema, is_hosted] : named(type)) {
+        if (!is_hosted || !check_payload(*schema, payload).ok()) {
+            continue;
+        }
+        bool skips = false, loses = false;
+        visit_skipped(schema.get(), payload, [&](const Skipped &field) {
+            skips = true;
+            loses = loses || !(field.value.empty() || is_default(type, field));
+        });
+        if (!skips) {
+            return schema.get();
+        }
+        found = loses ? found : schema.get();
+    }
+    return found;
+}
+
+bool Releases::has_other_host(std::string_view of_class, const Catalog &own) const {
+    const std::lock_guard lock(mutex_);
+    for (auto each = known_.lower_bound(of_class); each != known_.end() && each->first.starts_with(of_class); ++each) {
+        const auto &[schema, is_hosted] = each->second;
+        const Schema *same = own.find(schema->name);
+        if (is_hosted && schema->class_name() == of_class && (!same || same->canonical != schema->canonical)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+std::vector<std::string> Releases::retired_in(std::string_view of_class) const {
+    std::vector<std::string> all;
+    for (const auto &[schema, is_hosted] : named(std::string(of_class).append(Hosting::kSuffix))) {
+        if (schema->hosting) {
+            all.insert(all.end(), schema->hosting->retired.begin(), schema->hosting->retired.end());
+        }
+    }
+    return all;
+}
+
+bool Releases::may_yet_learn(const std::string &name, Nanos now) {
+    constexpr Nanos kMoment = 2 * kSecond, kRemembered = 600 * kSecond;
+    constexpr size_t kMostNames = 1024;
+    is_wished_.store(true);
+    const std::lock_guard lock(mutex_);
+    std::erase_if(met_, [now](const auto &each) { return now - each.second.second >= kRemembered; });
+    if (met_.size() == kMostNames && !met_.contains(stable_hash(name))) {
+        return false;
+    }
+    auto &[first, last] = met_.try_emplace(stable_hash(name), now, now).first->second;
+    last = now;
+    return now - first < kMoment;
+}
+
+}  // namespace motet::contract

@@ -1,0 +1,127 @@
+#include "core/local/actor/run_span.h"
+
+#include "core/local/actor/ask/call.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
+#include "core/local/actor/path.h"
+#include "core/local/message/fields.h"
+
+namespace motet {
+
+static bool is_rpc(SpanKind kind) { return kind == SpanKind::client || kind == SpanKind::server; }
+
+static void describe_span(Span &span, std::string_view type, const std::string &actor) {
+    if (is_rpc(span.kind)) {
+        span.set("rpc.system.name", std::string("motet"));
+        span.set("rpc.method", std::string(type));
+    } else if (span.kind != SpanKind::internal) {
+        const std::string operation = span.kind == SpanKind::producer ? "send" : "process";
+        span.set("messaging.system", std::string("motet"));
+        span.set("messaging.operation.name", operation);
+        span.set("messaging.operation.type", operation);
+        span.set("messaging.destination.name", std::string(type.substr(0, type.rfind('.'))));
+    }
+    if (const size_t slash = actor.find('/'); is_lasting_path(actor) && actor.rfind('/') == slash) {
+        span.set("motet.entity", actor);
+        span.set("motet.key", unescape_name(std::string_view(actor).substr(slash + 1)));
+    } else if (!actor.empty()) {
+        span.set("motet.actor", actor);
+    }
+}
+
+static void set_span_time(Span &span, const char *key, Nanos time) { span.set(key, std::max<Nanos>(time, 0) / 1000); }
+
+std::unique_ptr<Span> start_send(System &system, SpanKind kind, std::string_view type, const std::string &receiver,
+                                 const TraceContext &trace) {
+    const std::string name = (kind == SpanKind::client ? "call " : "send ") + std::string(type);
+    std::unique_ptr<Span> span = system.recorder().start(name, kind, trace, system.clock().now());
+    describe_span(*span, type, receiver);
+    return span;
+}
+
+void finish_with_outcome(System &system, std::unique_ptr<Span> span, Code code, std::string_view text) {
+    span->set("motet.outcome", std::string(code == Code::OK ? "ok" : code == Code::REFUSAL ? "refused" : "failed"));
+    if (code == Code::REFUSAL) {
+        span->set("motet.refusal", std::string(text));
+    }
+    if (is_rpc(span->kind)) {
+        span->set("rpc.status_code", std::string(code_name(code)));
+    }
+    system.recorder().finish(std::move(span), system.clock().now(), code, text);
+}
+
+// A caller feels the whole wait, so the span of a call includes it. Stored work can have waited for days.
+RunSpan::RunSpan(System &system, const Run &run) : system_(&system) {
+    const Now now = system.clock().now();
+    const Nanos earlier = run.kind == SpanKind::server ? std::max<Nanos>(run.waited, 0) : 0;
+    const Now start{now.mono - earlier, now.wall - earlier};
+    const std::string name = "process " + std::string(run.type);
+    SpanRecorder &recorder = system.recorder();
+    span_ = run.is_late ? recorder.start_later(name, run.kind, run.cause, start)
+                        : recorder.start_handler(name, run.kind, run.cause, start);
+    if (run.kind == SpanKind::consumer) {  // without a link, a service graph counts only the first attempt
+        span_->link = run.cause;
+    }
+    describe_span(*span_, run.type, run.actor);
+    span_->set("motet.attempt", int64_t{run.attempt});
+    if (run.waited >= 0) {
+        set_span_time(*span_, "motet.waiting_us", run.waited - run.loaded);
+    }
+    if (run.loaded > 0) {
+        set_span_time(*span_, "motet.loading_us", run.loaded);
+    }
+    begun_at_ = now.mono;
+}
+
+RunSpan::~RunSpan() {
+    if (!span_) {
+        return;
+    }
+    const Nanos now = system_->clock().mono();
+    set_span_time(*span_, "motet.running_us", (returned_at_ < 0 ? now : returned_at_) - begun_at_);
+    if (returned_at_ >= 0) {
+        set_span_time(*span_, "motet.committing_us", now - returned_at_);
+    }
+    const Code code = span_->code;
+    const std::string text = std::move(span_->message);
+    finish_with_outcome(*system_, std::move(span_), code, text);
+}
+
+void RunSpan::note_outcome(Code code, std::string_view text) {
+    if (span_->code == Code::OK && code != Code::OK) {
+        span_->code = code;
+        span_->message = text.substr(0, Span::kMaxText);
+    }
+}
+
+Run run_of_message(const Cell &actor, const Envelope &message) {
+    const char *type = actor.system().types().name(message.type());
+    const Call *call = Call::of(message.sender());
+    return {.kind = call ? SpanKind::server : SpanKind::internal,
+            .type = type ? type : "unknown",
+            .actor = actor.public_path(),
+            .cause = message.trace(),
+            .waited = call ? actor.system().clock().mono() - call->start() : -1};
+}
+
+// An entity starts and restarts as the engine sees fit, so its hooks do not belong to the story of a request.
+TraceContext begin_traced_handler(Cell &actor, const Envelope &message, std::shared_ptr<RunSpan> &span) {
+    const Props &props = actor.props();
+    const bool is_hook = is_lifecycle_signal(message.type());
+    if (actor.output_gate() && !is_hook) {
+        return actor.output_gate()->trace();
+    }
+    if (!props.has_program_handlers() || props.is_proxy || offload_of(actor) || is_task_attempt(message) ||
+        (is_hook && (actor.state().is_entity() || props.class_type != 0))) {
+        return message.trace();
+    }
+    span = std::make_shared<RunSpan>(actor.system(), run_of_message(actor, message));
+    return span->span().context;
+}
+
+bool is_task_attempt(const Envelope &message) {
+    return message.type() >= types::first_user && Call::of(message.sender()) &&
+           find_folded_field(message.payload(), "$task").is(Field::Kind::text);
+}
+
+}  // namespace motet

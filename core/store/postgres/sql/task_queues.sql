@@ -1,0 +1,157 @@
+-- The queue of each kind of tasks: its counts, its hosts, and the floors at which reads of the two indexes begin.
+--
+-- Only an exchange writes a queue, under a lock on its row in motet.task_kinds. Commits must not wait for that. So each
+-- transaction that changes tasks leaves a note instead, which the next exchange adds to the queue and deletes. Triggers
+-- write the notes, so no statement can make a count wrong, or hide a task below a floor.
+
+CREATE TYPE motet.task_tally AS (kind text, state text, is_failing bool, alarm bigint, count bigint);
+
+-- The lowest bigint, for the later columns of a floor.
+CREATE FUNCTION motet.lowest() RETURNS bigint IMMUTABLE RETURN -9223372036854775807 - 1;
+
+-- Returns by how much the clock of the server is ahead of that of a node. Due times, deadlines and leases are stored by
+-- the clock of the server, so that a node with a wrong one cannot fail a task.
+CREATE FUNCTION motet.clock_lead(now bigint) RETURNS bigint
+    RETURN floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint - now;
+
+-- It looks first, because an insert would wait for a transaction that pauses the kind.
+CREATE FUNCTION motet.add_task_kind(its_kind text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    IF NOT EXISTS (SELECT FROM motet.task_kinds WHERE kind = its_kind) THEN
+        INSERT INTO motet.task_kinds (kind) VALUES (its_kind) ON CONFLICT DO NOTHING;
+    END IF;
+END $$;
+
+CREATE FUNCTION motet.note_tasks() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+    tallies motet.task_tally[];
+BEGIN
+    IF TG_OP <> 'DELETE' THEN
+        tallies := ARRAY(SELECT (kind, state, failures > 0, min(alarm), count(*))::motet.task_tally FROM new_tasks
+            GROUP BY kind, state, failures > 0 ORDER BY kind);
+    END IF;
+    IF TG_OP = 'INSERT' THEN
+        PERFORM motet.add_task_kind(kind) FROM unnest(tallies);
+    ELSE
+        tallies := tallies || ARRAY(SELECT (kind, state, failures > 0, NULL, -count(*))::motet.task_tally FROM old_tasks
+            GROUP BY kind, state, failures > 0);
+    END IF;
+    IF cardinality(tallies) > 0 THEN
+        INSERT INTO motet.task_notes AS own (kind, xid, alarm, waiting, delayed, running, failing, parked)
+            SELECT kind, pg_current_xact_id(), min(alarm), sum(count * (state IN ('new', 'ready'))::int),
+                sum(count * (state = 'delayed')::int), sum(count * (state = 'running')::int),
+                sum(count * (is_failing AND state <> 'parked')::int), sum(count * (state = 'parked')::int)
+            FROM unnest(tallies) GROUP BY kind
+            ON CONFLICT (kind, xid) DO UPDATE SET alarm = least(own.alarm, excluded.alarm),
+                waiting = own.waiting + excluded.waiting, delayed = own.delayed + excluded.delayed,
+                running = own.running + excluded.running, failing = own.failing + excluded.failing,
+                parked = own.parked + excluded.parked;
+    END IF;
+    RETURN NULL;
+END $$;
+CREATE TRIGGER inserts AFTER INSERT ON motet.tasks REFERENCING NEW TABLE new_tasks EXECUTE FUNCTION motet.note_tasks();
+CREATE TRIGGER updates AFTER UPDATE ON motet.tasks REFERENCING OLD TABLE old_tasks NEW TABLE new_tasks
+    EXECUTE FUNCTION motet.note_tasks();
+CREATE TRIGGER deletes AFTER DELETE ON motet.tasks REFERENCING OLD TABLE old_tasks EXECUTE FUNCTION motet.note_tasks();
+
+-- Returns a queue with all notes added that this snapshot sees, and their places. Further notes can only come from the
+-- transactions that it does not see. In another era, as after a restore, those ids mean nothing.
+CREATE FUNCTION motet.read_queue(its_kind text, its_era text, OUT q motet.task_queues, OUT notes tid[])
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    n record;
+BEGIN
+    SELECT * INTO q FROM motet.task_queues WHERE kind = its_kind ORDER BY version DESC LIMIT 1;
+    IF NOT FOUND THEN
+        SELECT its_kind, 0, '{}', 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, motet.lowest(), 0
+            INTO q.kind, q.version, q.hosts, q.waiting, q.delayed, q.running, q.failing, q.parked, q.turn, q.last_start,
+                q.ready_turn, q.ready_due, q.ready_serial, q.alarm, q.alarm_serial;
+    END IF;
+    IF q.era IS DISTINCT FROM its_era THEN
+        SELECT its_era, '0', '{}' INTO q.era, q.next_xid, q.open_xids;
+    END IF;
+    FOR n IN SELECT ctid, * FROM motet.task_notes WHERE kind = its_kind AND xid >= q.next_xid
+            UNION ALL SELECT one.* FROM unnest(q.open_xids) open_xid, LATERAL (SELECT ctid, * FROM motet.task_notes
+                WHERE kind = its_kind AND xid = open_xid OFFSET 0) one WHERE open_xid < q.next_xid LOOP
+        notes := notes || n.ctid;
+        q.waiting := q.waiting + n.waiting;
+        q.delayed := q.delayed + n.delayed;
+        q.running := q.running + n.running;
+        q.failing := q.failing + n.failing;
+        q.parked := q.parked + n.parked;
+        IF n.alarm <= q.alarm THEN
+            q.alarm := n.alarm;
+            q.alarm_serial := motet.lowest();
+        END IF;
+    END LOOP;
+    SELECT pg_snapshot_xmax(seen), ARRAY(SELECT pg_snapshot_xip(seen)) || pg_current_xact_id_if_assigned()
+        INTO q.next_xid, q.open_xids FROM pg_current_snapshot() seen;
+END $$;
+
+CREATE FUNCTION motet.task_hosts() RETURNS TABLE (kind text, node text, expires bigint, is_failing bool)
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN QUERY SELECT k.kind::text COLLATE "default", h.node, h.expires, h.is_failing FROM motet.task_kinds k,
+        unnest((SELECT hosts FROM motet.task_queues q WHERE q.kind = k.kind ORDER BY version DESC LIMIT 1)) h;
+END $$;
+
+-- Raises the floor of the alarms to the first one, but not beyond a time: further on, a read could pass over the
+-- deadlines of many tasks that have ended.
+CREATE FUNCTION motet.raise_alarm_floor(INOUT q motet.task_queues, horizon bigint) LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    SELECT alarm, serial INTO q.alarm, q.alarm_serial FROM motet.tasks
+        WHERE kind = q.kind AND (alarm, serial) >= (q.alarm, q.alarm_serial) AND alarm < horizon
+        ORDER BY alarm, serial LIMIT 1;
+    IF NOT FOUND THEN
+        q.alarm := horizon;
+        q.alarm_serial := motet.lowest();
+    END IF;
+END $$;
+
+CREATE FUNCTION motet.has_ready_task(q motet.task_queues) RETURNS bool LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM motet.tasks WHERE state = 'ready' AND kind = q.kind
+        AND (turn, due, serial) >= (q.ready_turn, q.ready_due, q.ready_serial));
+END $$;
+
+-- Only the turn that has begun gets no further tasks, so this floor stops at the beginning of the next.
+CREATE FUNCTION motet.raise_ready_floor(INOUT q motet.task_queues) LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    SELECT turn, due, serial INTO q.ready_turn, q.ready_due, q.ready_serial FROM motet.tasks
+        WHERE state = 'ready' AND kind = q.kind AND (turn, due, serial) >= (q.ready_turn, q.ready_due, q.ready_serial)
+            AND turn <= q.turn ORDER BY turn, due, serial LIMIT 1;
+    IF NOT FOUND THEN
+        q.ready_turn := q.turn + 1;
+        q.ready_due := motet.lowest();
+        q.ready_serial := motet.lowest();
+    END IF;
+END $$;
+
+CREATE FUNCTION motet.survey_tasks(now bigint)
+RETURNS TABLE (kind text, waiting bigint, delayed bigint, running bigint, failing bigint, parked bigint, is_paused bool,
+    has_host bool, since bigint, oldest_path text, oldest_key bytea, failing_since bigint, failed_path text,
+    failed_key bytea, failures int, error bytea) LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+#variable_conflict use_column
+DECLARE
+    lead bigint := motet.clock_lead(now);
+    q motet.task_queues;
+BEGIN
+    FOR kind, is_paused IN SELECT kind, is_paused FROM motet.task_kinds ORDER BY kind LOOP
+        q := (motet.read_queue(kind, motet.era())).q;
+        SELECT q.waiting, q.delayed, q.running, q.failing, q.parked,
+                EXISTS (SELECT FROM unnest(q.hosts) WHERE expires > now + lead)
+            INTO waiting, delayed, running, failing, parked, has_host;
+        CONTINUE WHEN waiting + delayed + running + parked = 0 AND NOT has_host AND NOT is_paused;
+        SELECT due - lead, path, key INTO since, oldest_path, oldest_key FROM (
+            (SELECT due, path, key FROM motet.tasks WHERE state = 'ready' AND kind = q.kind
+                AND (turn, due, serial) >= (q.ready_turn, q.ready_due, q.ready_serial) ORDER BY turn, due, serial LIMIT 1)
+            UNION ALL (SELECT due, path, key FROM motet.tasks WHERE kind = q.kind AND alarm IS NOT NULL
+                AND (alarm, serial) >= (q.alarm, q.alarm_serial) ORDER BY alarm, serial LIMIT 1)) either
+            WHERE q.waiting > 0 LIMIT 1;
+        SELECT min(started) OVER (), path, key, failures, error INTO failing_since, failed_path, failed_key, failures, error
+            FROM (SELECT * FROM motet.tasks WHERE q.failing > 0 AND kind = q.kind AND failures > 0 AND state <> 'parked'
+                ORDER BY started, serial LIMIT 100) oldest ORDER BY failures < 2, started, serial LIMIT 1;
+        RETURN NEXT;
+    END LOOP;
+END $$;

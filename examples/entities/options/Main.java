@@ -1,0 +1,35 @@
+import dev.motet.*;
+import dev.motet.store.*;
+import java.time.Duration;
+import java.util.List;
+
+public class Main {
+    @EntityName("accounts")
+    interface Account {
+        void deposit(long amount);
+    }
+
+    static class AccountEntity extends Entity<Account> implements Account {
+        long balance;
+
+        public void deposit(long amount) {
+            balance += amount;
+        }
+    }
+
+    public static void main(String[] arguments) {
+        try (var system = ActorSystem.start(new Config().set("log.level", "error"))) {
+            Props accounts = Props.of(Account.class, AccountEntity::new);
+            Durable store = Durable.of().publishState().attempts(3);
+            Entities entities = Entities.of().passivateAfter(Duration.ofMinutes(1));
+            system.host(Props.durable(accounts, store), entities.openToClients("deposit"));
+            for (String key : List.of("acme/ada", "acme/bob", "other/eve")) {
+                system.entity(Account.class, key).deposit(10);
+            }
+
+            ListKeys request = new ListKeys("acme/", "", 1000);
+            KeyPage page = system.storedKeys("accounts", request).join();
+            page.keys().forEach(System.out::println);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+#include <motet/motet.hpp>
+
+#include <iostream>
+
+using namespace std::chrono_literals;
+
+struct Account : motet::Entity {
+    std::int64_t balance = 0;
+    MOTET_FIELDS(balance)
+
+    void deposit(std::int64_t amount) { balance += amount; }
+
+    MOTET_METHODS(Account, "accounts", (deposit, amount))
+};
+
+int main() {
+    motet::System system(motet::Config().set("log.level", "error"));
+    system.host<Account>({.entities = {.passivate_after = 1min, .open_to_clients = {"deposit"}},
+                          .store = {.attempts = 3, .publish_state = true}});
+    for (const std::string key : {"acme/ada", "acme/bob", "other/eve"}) {
+        system.entity<Account>(key).call<&Account::deposit>(10).ask().get();
+    }
+
+    motet::store::ListKeys request;
+    request.prefix = "acme/";
+    const auto page = system.stored_keys("accounts", request).get();
+    for (const std::string &key : page.keys) {
+        std::cout << key << "\n";
+    }
+}

@@ -1,0 +1,49 @@
+#include "core/base/trace/resource.h"
+
+#include <gtest/gtest.h>
+
+#include "core/base/config/otel_variables.h"
+#include "core/base/trace/baggage.h"
+
+namespace motet {
+namespace {
+
+TEST(ResourceTest, AProgramIsNamedAfterWhatItsInterpreterRuns) {
+    const auto name = [](std::string_view language, std::vector<std::string> command) {
+        return program_name(command, language);
+    };
+    EXPECT_EQ(name("go", {"/srv/wallets", "old.py"}), "wallets");
+    EXPECT_EQ(name("python", {"/usr/bin/python3", "-X", "dev", "-B", "app/shop.py", "8080"}), "shop");
+    EXPECT_EQ(name("python", {"python3", "-m", "shop.web"}), "shop.web");
+    EXPECT_EQ(name("python", {"python3", "/srv/shop/main.py"}), "shop");
+    EXPECT_EQ(name("python", {"python3", "-c", "print(1)"}), "python3");
+    EXPECT_EQ(name("java", {"java", "-Xmx1g", "-cp", "lib/*", "shop.Orders"}), "shop.Orders");
+    EXPECT_EQ(name("java", {"java", "-jar", "/srv/orders.jar"}), "orders");
+}
+
+TEST(ResourceTest, TheVariablesNameAnEndpointOnlyForHttp) {
+    setenv("OTEL_EXPORTER_OTLP_ENDPOINT", "http://all:4318/", 1);
+    setenv("OTEL_EXPORTER_OTLP_METRICS_ENDPOINT", "http://metrics/in", 1);
+    EXPECT_EQ(otlp_url("TRACES", "/v1/traces"), "http://all:4318/v1/traces");
+    EXPECT_EQ(otlp_url("METRICS", "/v1/metrics"), "http://metrics/in");
+    EXPECT_TRUE(environment_wants_spans());
+    for (const auto &[name, value] : {std::pair("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc"),
+                                      {"OTEL_SDK_DISABLED", "TRUE"},
+                                      {"OTEL_TRACES_EXPORTER", "none"}}) {
+        setenv(name, value, 1);
+        EXPECT_FALSE(environment_wants_spans()) << name;
+        EXPECT_EQ(describe_unusable_variables().empty(), std::string_view(value) != "grpc");
+        unsetenv(name);
+    }
+    unsetenv("OTEL_EXPORTER_OTLP_ENDPOINT");
+    unsetenv("OTEL_EXPORTER_OTLP_METRICS_ENDPOINT");
+}
+
+TEST(ResourceTest, ATracestateLosesOnlyMalformedAndSurplusEntries) {
+    const auto kept = [](const std::string &header) { return tracestate_in(tracestate_member(header)); };
+    EXPECT_EQ(kept("ot=th:8;rv:1 , ,bad,=x,a=\n,b=100%25"), "ot=th:8;rv:1,b=100%25");
+    EXPECT_EQ(kept("a=1,b=" + std::string(512, 'x') + ",c=3"), "a=1");
+}
+
+}  // namespace
+}  // namespace motet
