@@ -60,6 +60,7 @@ nav:
           - source/examples/apps/search/README.md
   - Actors:
       - Actors and messages:
+          - source/examples/actors/tour/README.md
           - actors.md
           - values.md
           - calls.md
