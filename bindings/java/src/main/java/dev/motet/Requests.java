@@ -100,8 +100,12 @@ final class Requests {
             Motet.dispatcher_answer(dispatcher, number, known.code().number(), known.getMessage());
         } else {
             String why = Handler.describe(cause);
-            Motet.dispatcher_answer(dispatcher, number, Code.FAILED.number(), why);
-            system.systemLog().write(System.Logger.Level.ERROR, () -> "a request of the engine failed: " + why, cause);
+            try { // The line comes first, because the answer can end the shutdown, and with it the JVM.
+                system.systemLog()
+                        .write(System.Logger.Level.ERROR, () -> "a request of the engine failed: " + why, cause);
+            } finally {
+                Motet.dispatcher_answer(dispatcher, number, Code.FAILED.number(), why);
+            }
         }
     }
 }
