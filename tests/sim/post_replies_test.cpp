@@ -244,6 +244,27 @@ TEST(PostReplies, BugFailsTheCallAtOnceAndLeavesItsIdUnused) {
     }
 }
 
+// One call waits when the post first fails, and one comes during a pause that is longer than its timeout.
+TEST(PostReplies, CallBehindAFailingPostKeepsItsOrderAndItsTimeoutNamesThePost) {
+    for (const char *key : {"a", "b", "c", "d"}) {
+        bool is_broken = true;
+        Notes notes(1, 2, [&](Turn &turn) {
+            return turn.text == "p" && is_broken ? std::optional(Code::FAILED) : append_and_reply(turn);
+        });
+        EXPECT_EQ(Notes::reply(notes.post({key, "p"}, "post").value()), "Posted");
+        for (const char *text : {"1", "2"}) {
+            const Status status = notes.begin_request({key, text}, text, 1, 3 * kSecond).value()->wait();
+            EXPECT_EQ(status.code(), Code::TIMEOUT);
+            EXPECT_NE(status.message().find("behind a stored test.DurableNote, which keeps failing"), std::string::npos)
+                << status.message();
+            notes.run_for(12 * kSecond);
+        }
+        is_broken = false;
+        notes.run_for(60 * kSecond);
+        EXPECT_EQ(notes.request({key, "1"}, "1") + " " + notes.request({key, "2"}, "2"), "p1 p12");
+    }
+}
+
 TEST(PostReplies, PostIsNotConfirmedWhileTheCallWithItsIdCanStillBeWithdrawn) {
     int runs = 0;
     Notes notes(1, 1, refuse_or_fail(runs));

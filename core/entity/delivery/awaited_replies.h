@@ -33,6 +33,14 @@ class AwaitedReplies {
     void fail(const std::string &key, const std::string &once, const std::string &why) MOTET_OUTWARD;
     void fail_all(const std::string &why) MOTET_OUTWARD { end_all(Code::OUTCOME_UNKNOWN, why, nullptr); }
 
+    // Note that a failing message holds up the later ones of its key, and that this has ended. The calls that wait
+    // behind it are made to repeat, so that their timeouts name the cause.
+    void hold_up(const std::string &key, const std::string &why) MOTET_OUTWARD;
+    void resume(const std::string &key) { held_up_.erase(key); }
+
+    // Does the same for a call that has come since, if its key is held up.
+    void explain_wait(const store::Receipt &receipt) MOTET_OUTWARD;
+
     // Fails the asks of one key, or with nullptr of all. With FAILED, their callers do not repeat them.
     void end_all(Code code, const std::string &why, const std::string *key) MOTET_OUTWARD;
 
@@ -52,6 +60,7 @@ class AwaitedReplies {
 
     WriterQueue &queue_;
     Waiters waiters_;
+    std::map<std::string, std::string> held_up_;  // why, by key. An outdated entry only costs one repetition
     std::unordered_set<uint64_t> failed_[2];  // the incarnations of asks: those of late, and of the period before
     int sweeps_ = 0;
 };

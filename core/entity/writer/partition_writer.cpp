@@ -25,6 +25,13 @@ void report_parked(Cell &actor, const Step &step) {
     actor.system().dead_letters().take(make_envelope(message), Code::UNHANDLED, actor, 0, why);
 }
 
+// It leaves out the error, because that is about the message of another sender, and the caller can be a client.
+std::string describe_holdup(const Step &step) {
+    return "it waits behind a stored " + printable(step.handled->type) + ", which " +
+           (step.awaits_release ? "needs a host of another release" : "keeps failing") +
+           "; `motet state messages` shows why";
+}
+
 void warn_of_failure(Cell &actor, const Step &step) {
     System &system = actor.system();
     if (const std::optional<std::string> more = system.log().admit("refused posts", system.clock().mono())) {
@@ -234,6 +241,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     Taken &taken = own.front();
     taken.actor = turn.actor;
     taken.wants_reply = wants_reply;
+    taken.is_repeated = is_repeated;
     taken.receipt = std::move(receipt);
     const bool is_new = !stored.once.empty() && ids_.add(key, stored.once);
     if (const store::Receipt *running = is_new ? nullptr : deliveries->find_unstored(key, stored.once)) {
@@ -320,6 +328,9 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
     }
     if (known.type.empty()) {
         replies.add(taken.receipt, *taken.post, *taken.actor, taken.wants_reply);
+        if (is_stored && taken.wants_reply && !taken.is_repeated) {
+            replies.explain_wait(taken.receipt);
+        }
     } else {
         AwaitedReplies::answer(known, *taken.post->sender(), *taken.actor, taken.post->trace());
     }
@@ -422,6 +433,11 @@ void PartitionWriter::confirmed(Cell &cell, const Step &step, Now now) {
     } else if (step.ignores_reply && !is_engines(step.handled->type)) {
         cell.system().dead_letters().take(make_envelope(*step.handled), Code::UNHANDLED, cell, 0,
                                           "it is the reply to a post of this actor, which does not handle it");
+    }
+    if (step.holds_up_key() && (step.awaits_release || step.handled->attempts >= 2)) {  // two repetitions take 0.3 s
+        replies.hold_up(step.handled->actor.key, describe_holdup(step));
+    } else if (step.handled) {
+        replies.resume(step.handled->actor.key);
     }
     if (deliveries) {
         deliveries->confirmed(*DurableActor::of(&cell), step, now);

@@ -107,6 +107,7 @@ class PartitionWriter {
         Ptr<Cell> actor;
         OwnedEnvelope post;
         bool wants_reply = false;
+        bool is_repeated = false;                 // by the ask of its caller
         store::Receipt receipt;                   // that it would get
         std::unique_ptr<store::Message> message;  // of an unstored one
     };
