@@ -84,6 +84,7 @@ nav:
           - production.md
           - kubernetes.md
           - stores.md
+          - tables.md
           - maintenance.md
           - security.md
           - shutdown.md
