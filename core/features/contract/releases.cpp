@@ -204,7 +204,7 @@ bool Releases::may_yet_learn(const std::string &name, Nanos now) {
     constexpr size_t kMostNames = 1024;
     is_wished_.store(true);
     const std::lock_guard lock(mutex_);
-    std::erase_if(met_, [now](const auto &each) { return now - each.second.second >= kRemembered; });
+    std::erase_if(met_, [since = now - kRemembered](const auto &each) { return each.second.second <= since; });
     if (met_.size() == kMostNames && !met_.contains(stable_hash(name))) {
         return false;
     }
