@@ -60,9 +60,9 @@ class AwaitedReplies {
 
     WriterQueue &queue_;
     Waiters waiters_;
-    std::map<std::string, std::string> held_up_;  // why, by key. An outdated entry only costs one repetition
     std::unordered_set<uint64_t> failed_[2];  // the incarnations of asks: those of late, and of the period before
     int sweeps_ = 0;
+    std::map<std::string, std::string> held_up_;  // why, by key. An outdated entry only costs one repetition
 };
 
 }  // namespace motet::durable
