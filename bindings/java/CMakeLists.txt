@@ -65,7 +65,8 @@ exec @Java_JAVA_EXECUTABLE@ -cp '@java_build@/lib/*:@programs_dir@' @program@ \"
 endforeach()
 
 if(MOTET_TESTS)
-    add_test(NAME java/unit COMMAND ${maven} test)
+    # The optimizing compiler of the JVM takes more time than it saves here. The suite jdk runs the same tests with it.
+    add_test(NAME java/unit COMMAND ${maven} test -Dmotet.jit=-XX:TieredStopAtLevel=1)
     add_test(NAME java/postgres COMMAND ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${maven} test -Dtest=SqlTest)
     set_tests_properties(java/postgres PROPERTIES LABELS postgres TIMEOUT 600 RESOURCE_LOCK maven)
     foreach(version 21 25)

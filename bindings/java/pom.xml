@@ -39,6 +39,7 @@
 
   <properties>
     <motet.build>${project.basedir}/../../build/dev/java</motet.build>
+    <motet.jit>-XX:TieredStopAtLevel=4</motet.jit>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -129,7 +130,7 @@
         <version>3.5.4</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>-Xcheck:jni --add-modules=java.sql --add-reads=dev.motet=java.sql</argLine>
+          <argLine>${motet.jit} -Xcheck:jni --add-modules=java.sql --add-reads=dev.motet=java.sql</argLine>
           <!-- Over a socket, so that what -Xcheck:jni prints is seen. -->
           <forkNode implementation="org.apache.maven.plugin.surefire.extensions.SurefireForkNodeFactory"/>
         </configuration>

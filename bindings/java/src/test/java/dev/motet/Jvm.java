@@ -39,6 +39,7 @@ final class Jvm {
                 place(Config.class).resolveSibling("test-classes").toString());
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.add("-XX:TieredStopAtLevel=1"); // These programs end before the optimizing compiler pays off.
         command.addAll(Arrays.asList(options));
         command.addAll(List.of("-Xcheck:jni", "--enable-native-access=ALL-UNNAMED", "-cp", path, program.getName()));
         return command;

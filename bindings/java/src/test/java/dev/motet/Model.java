@@ -66,7 +66,7 @@ final class Model implements Actor {
                 case PROCESS ->
                     system.spawn(Props.workerProcess(
                             Props.ofType("model.Model", null),
-                            WorkerProcess.of(Jvm.command(Model.class, "-XX:TieredStopAtLevel=1", "-Dbatch=" + batchSize)
+                            WorkerProcess.of(Jvm.command(Model.class, "-Dbatch=" + batchSize)
                                     .toArray(String[]::new))));
             };
             assertEquals(new Note("1"), ask("count", LONG).join());

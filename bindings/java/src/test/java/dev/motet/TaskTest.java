@@ -331,8 +331,7 @@ class TaskTest {
     void aWorkerProcessGetsTheIdAndTheAttempt() {
         try (ActorSystem parent = node()) {
             host(parent);
-            String[] command =
-                    Jvm.command(TaskTest.class, "-XX:TieredStopAtLevel=1").toArray(String[]::new);
+            String[] command = Jvm.command(TaskTest.class).toArray(String[]::new);
             Props worker = Props.workerProcess(Props.ofType("models", null), WorkerProcess.of(command));
             parent.serve(Model.class, worker, TaskServer.of(1));
             String id = start(charge(0).withTimeout(LONG), false);
