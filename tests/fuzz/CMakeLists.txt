@@ -25,4 +25,4 @@ endforeach()
 # Shows that the search works: it must find the fault of this decoder, and keep the input.
 add_test(NAME fuzz/self_test COMMAND sh -c "rm -f finding-self_test; ! \"$0\" \"$@\" && test -s finding-self_test"
     ${fuzz} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/self_test)
-set_tests_properties(fuzz/self_test PROPERTIES ENVIRONMENT MOTET_FUZZER=self_test)
+set_tests_properties(fuzz/self_test PROPERTIES LABELS extended ENVIRONMENT MOTET_FUZZER=self_test)
