@@ -221,8 +221,8 @@ TEST(Tasks, EndAtTheirTimeoutAlsoIfNoStepTakesThat) {
         tasks.options.timeout = 1000;
         tasks.send("+x");
         tasks.notes.run_for(5 * kSecond);
-        EXPECT_EQ(tasks.notes.rows().size(), code == Code::FAILED ? 1u : 0u);  // it is parked
-        EXPECT_EQ(tasks.stored(), code == Code::REFUSAL ? 0 : 1);              // or else the task is parked
+        EXPECT_EQ(tasks.notes.rows().size(), code ? 1u : 0u);  // it is parked
+        EXPECT_EQ(tasks.stored(), 1);                          // or else the task is parked
         EXPECT_TRUE(tasks.jobs.empty());
     }
 }

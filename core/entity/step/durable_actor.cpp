@@ -40,7 +40,8 @@ Status repeat_reminder(Step &step, store::Millis now) {
 // Any other message is repeated. Its failed attempt is written, so that the count survives a crash.
 //
 // A constraint refuses after the handler has ended. If no sender learns of that either, as with the outcome of a task,
-// the message is parked for an operator. That happens at once, so that it holds up no later one.
+// the message is parked for an operator. That happens at once, so that it holds up no later one. So is an outcome that
+// its own method refuses, because it can be a refund that nothing else remembers. Only a retired method may drop it.
 //
 // A message that this release does not understand has had no attempt. Neither has one that meets stored data which do
 // not fit, since some other release has written those.
@@ -52,7 +53,8 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
     const Origin origin = Origin::of(message);
     step.ignores_reply = !step.starts_instance && code == Code::UNHANDLED && origin.kind == Origin::Kind::reply;
     step.frees_id = origin.is_awaited() && code != Code::REFUSAL && (!step.is_excused || step.is_rejection);
-    const bool is_unnoticed = step.is_rejection && code == Code::REFUSAL && !reports_failure(message);
+    const bool is_outcome = origin.kind == Origin::Kind::outcome && !failure.message().starts_with("Retired: ");
+    const bool is_unnoticed = code == Code::REFUSAL && (step.is_rejection || is_outcome) && !reports_failure(message);
     if ((code == Code::REFUSAL && !is_unnoticed) || step.frees_id) {
         const bool keeps_code = is_declined(code) || (step.is_rejection && code == Code::NOT_STORED);
         const Code told = keeps_code ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
