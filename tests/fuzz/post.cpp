@@ -36,6 +36,7 @@ MOTET_FUZZER(post, data, size) {
     require(schema.ok(), "the schema is valid");
     (void)contract::hash_of_content(&schema.value(), body);
     (void)is_stored_failure(body);
+    (void)repetition_in(body);
 
     const Layout layout{.path = "/user/accounts", .count = 64, .is_keyed = true};
     Envelope *envelope = Envelope::certain(types::post, body, nullptr, {});

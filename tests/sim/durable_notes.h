@@ -137,7 +137,7 @@ class Notes final : public TroubledCluster {
     Result<Ptr<Future>> begin_request(const Note &note, const std::string &id, uint8_t node = 1,
                                       Nanos timeout = kTimeout, uint64_t client = 0) {
         const ByteVector bytes = note.bytes();
-        const ByteVector body = encode_post({"test.DurableNote", bytes, id, true, false, client});
+        const ByteVector body = encode_post({"test.DurableNote", bytes, id, true, 0, client});
         return Future::ask(*receiver_of(system(node), note, nullptr), types::post, body, timeout, {});
     }
     std::string request(const Note &note, const std::string &id, uint64_t client = 0) {

@@ -276,23 +276,46 @@ TEST(PostReplies, PostIsNotConfirmedWhileTheCallWithItsIdCanStillBeWithdrawn) {
     EXPECT_EQ(Notes::reply(call), "FAILED");
 }
 
-// The handler succeeds at its second run. So a repetition that runs after the caller has got the failure would count.
+// The handler fails just before its caller repeats the call, and succeeds at its second run. So a repetition that runs
+// after the caller has got the failure would count. That of a client can wait in a member, and reach the next host.
 TEST(PostReplies, CallThatHasFailedDoesNotRunThroughItsOwnRepetition) {
-    for (uint64_t seed = 1; seed <= 10; ++seed) {
+    for (uint64_t seed = 1; seed <= 40; ++seed) {
         std::set<std::string> failed;
-        Notes notes(seed, 2, [&](Turn &turn) -> std::optional<Code> {
+        const auto fail_once = [&](Turn &turn) -> std::optional<Code> {
             if (turn.text == "slow") {
-                return turn.take(990 * kMillisecond + static_cast<Nanos>(seed) * kMillisecond), Code::OK;
+                return turn.take(4800 * kMillisecond + static_cast<Nanos>(seed % 20) * 20 * kMillisecond), Code::OK;
             }
             return turn.text == "x" && failed.insert(turn.actor.id.key).second ? std::optional(Code::FAILED)
                                                                                : std::nullopt;
-        });
-        for (const char *key : {"a", "b", "c", "d"}) {
-            (void)notes.get(key);
+        };
+        Notes notes(seed, 3, fail_once, {{"entities.open-to-clients", "test.DurableNote"}});
+        notes.start_client(9);
+        std::map<std::string, Ptr<Future>> calls;
+        for (char key = 'a'; key <= 'p'; ++key) {
+            (void)notes.get(calls.emplace(std::string(1, key), nullptr).first->first);
+        }
+        for (auto &[key, call] : calls) {
+            const Note note{key, "x"};
+            const ByteVector bytes = note.bytes();
             (void)notes.ask({key, "slow"});
-            EXPECT_EQ(Notes::reply(notes.begin_request({key, "x"}, "x", 1, 5 * kSecond).value()), "FAILED");
-            notes.run_for(kSecond);
-            EXPECT_EQ(notes.get(key), "") << seed;
+            notes.run_for(kMillisecond);
+            call = Future::ask(*receiver_of(seed % 3 == 0 ? notes.system(3) : notes.client(), note, nullptr),
+                               types::post, encode_post({"test.DurableNote", bytes, "x", true}), 120 * kSecond, {})
+                       .value();
+        }
+        notes.run_for(4600 * kMillisecond + notes.some(400 * kMillisecond));
+        for (const uint32_t from : {1, 2, 3}) {
+            notes.simulation.network.delay(from, 9, 500 * kMillisecond);
+            notes.simulation.network.delay(9, from, notes.some(500 * kMillisecond));
+        }
+        notes.simulation.network.delay(3, 2, notes.some(500 * kMillisecond));
+        if (seed % 4 != 0) {
+            (void)notes.nodes[2]->close(30 * kSecond);
+        }
+        notes.run_for(60 * kSecond);
+        for (const auto &[key, call] : calls) {
+            const std::string outcome = Notes::reply(call) + " " + notes.get(key);
+            EXPECT_TRUE(outcome == "FAILED " || outcome == "Posted x") << outcome << ", seed " << seed;
         }
     }
 }
@@ -301,10 +324,10 @@ TEST(PostReplies, CallThatHasFailedDoesNotRunThroughItsOwnRepetition) {
 TEST(PostReplies, CopyOfACallThatHasEndedDoesNotRun) {
     Notes notes(1, 1);
     const Ref ended = notes.system().resolve(notes.system().address().text() + "/temp/$a#17").value();
-    for (const bool is_repeated : {false, true}) {
+    for (const int64_t repetition : {0, 1}) {
         const Note note{"a", "x"};
         const ByteVector bytes = note.bytes();
-        const ByteVector body = encode_post({"test.DurableNote", bytes, "id", true, is_repeated, 0});
+        const ByteVector body = encode_post({"test.DurableNote", bytes, "id", true, repetition, 0});
         (void)EntityRef::make(notes.system(), "notes", "a").value()->tell(types::post, body, ended.get(), {});
     }
     notes.run_for(5 * kSecond);
@@ -347,6 +370,25 @@ TEST(Callbacks, ExactlyOneArrivesAndAFailedCallNeverRuns) {
     EXPECT_EQ(durable::discard_and_tell(database->admin(), {.only_parked = true}, 0).value(), 1);
     notes.run_for(10 * kSecond);
     EXPECT_EQ(std::tuple(notes.get("a"), runs, notes.rows().size()), std::tuple(outcomes, 3, 0u));
+}
+
+// The refused outcome stands for a refund, which would otherwise be lost.
+TEST(Callbacks, OutcomeThatIsRefusedIsParkedAndHoldsUpNothing) {
+    int runs = 0;
+    bool refuses = true;
+    Notes notes(1, 2, [&, rest = call_with_callbacks(runs)](Turn &turn) {
+        return turn.text == "failed" && refuses ? std::optional(Code::REFUSAL) : rest(turn);
+    });
+    (void)notes.add("a", "call no");
+    (void)notes.add("a", "call 1");
+    notes.run_for(5 * kSecond);
+    EXPECT_EQ(notes.get("a"), "done 1;");
+    refuses = false;
+    const auto database = store::connect(notes.simulation.database);
+    ASSERT_TRUE(database->open("").ok());
+    EXPECT_EQ(database->admin().retry({.only_parked = true}).value(), 1);
+    notes.run_for(5 * kSecond);
+    EXPECT_EQ(notes.get("a"), "done 1;failed No: never;");
 }
 
 TEST(Callbacks, DiscardTellsEachSenderThatStillWaits) {

@@ -7,7 +7,7 @@
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
-#include "core/local/actor/ask/deferral.h"
+#include "core/local/message/post.h"
 
 namespace motet::durable {
 
@@ -34,14 +34,16 @@ Status AwaitedReplies::check_room(const store::Receipt &receipt) {
 }
 
 // An ask repeats its post when it has waited for long, and must not get two replies for that.
-void AwaitedReplies::add(const store::Receipt &receipt, const Envelope &post, Cell &receiver, bool wants_reply) {
+void AwaitedReplies::add(const store::Receipt &receipt, const Envelope &post, Cell &receiver, bool wants_reply,
+                         int64_t repetition) {
     if (!post.sender()) {
         return;
     }
     std::pair id(receipt.actor.key, receipt.once);
-    Waiter waiter{hold(post.sender()), Ptr<Cell>(&receiver), post.trace(), wants_reply};
+    Waiter waiter{hold(post.sender()), Ptr<Cell>(&receiver), post.trace(), wants_reply, repetition};
     for (auto [each, end] = waiters_.equal_range(id); each != end; ++each) {
         if (ActorRef::same(*each->second.ask, *waiter.ask)) {
+            waiter.repetition = std::max(repetition, each->second.repetition);
             each->second = std::move(waiter);
             return;
         }
@@ -65,15 +67,23 @@ std::vector<AwaitedReplies::Waiter> AwaitedReplies::take(std::pair<Waiters::iter
 
 void AwaitedReplies::answer(const store::Receipt &receipt) {
     for (const Waiter &each : take(waiters_.equal_range({receipt.actor.key, receipt.once}))) {
-        if (receipt.frees_id && !is_deferral(decode_failure(view_of(receipt.data)))) {
-            failed_[0].insert(each.ask->incarnation());
+        if (!receipt.frees_id) {
+            answer(each.wants_reply ? receipt : confirmation(), *each.ask, *each.receiver, each.trace);
+            continue;
         }
-        answer(each.wants_reply || receipt.frees_id ? receipt : confirmation(), *each.ask, *each.receiver, each.trace);
+        if (each.repetition > 0) {
+            failed_[0][each.ask->incarnation()] = each.repetition;
+        }
+        each.ask->deliver(Envelope::certain(types::failure, with_repetition(view_of(receipt.data), each.repetition),
+                                            each.receiver.get(), each.trace));
     }
 }
 
-bool AwaitedReplies::has_failed(const ActorRef *ask) const {
-    return ask && (failed_[0].contains(ask->incarnation()) || failed_[1].contains(ask->incarnation()));
+bool AwaitedReplies::is_overtaken(const ActorRef *ask, int64_t repetition) const {
+    return ask && std::ranges::any_of(failed_, [&](const auto &period) {
+               const auto found = period.find(ask->incarnation());
+               return found != period.end() && repetition < found->second;
+           });
 }
 
 void AwaitedReplies::answer(const store::Receipt &receipt, const ActorRef &ask, const Cell &receiver,

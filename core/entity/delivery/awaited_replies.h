@@ -4,7 +4,7 @@
 #pragma once
 
 #include <map>
-#include <unordered_set>
+#include <unordered_map>
 
 #include "core/entity/step/writer_queue.h"
 
@@ -17,17 +17,17 @@ class AwaitedReplies {
     // Returns QUEUE_FULL if there is no room for a further ask that waits for the post with this receipt.
     Status check_room(const store::Receipt &receipt);
 
-    // Notes the sender of a post. wants_reply: otherwise it gets a Posted.
-    void add(const store::Receipt &receipt, const Envelope &post, Cell &receiver, bool wants_reply);
+    // Notes the sender of a post. wants_reply: otherwise it gets a Posted. repetition: as in PostFields.
+    void add(const store::Receipt &receipt, const Envelope &post, Cell &receiver, bool wants_reply, int64_t repetition);
 
     // Ends the asks for a post that has its outcome.
     void answer(const store::Receipt &receipt) MOTET_OUTWARD;
     static void answer(const store::Receipt &receipt, const ActorRef &ask, const Cell &receiver,
                        const TraceContext &trace) MOTET_OUTWARD;
 
-    // Returns whether the sender of a post was told that it has failed. A repetition that was on its way must then not
-    // run, although the id is unused.
-    bool has_failed(const ActorRef *ask) const;
+    // Returns whether the sender of a post was told that a later copy of it has failed. This one must then not run,
+    // although the id is unused.
+    bool is_overtaken(const ActorRef *ask, int64_t repetition) const;
 
     // Make the callers repeat their posts. If such a call times out, its error has the last of these texts.
     void fail(const std::string &key, const std::string &once, const std::string &why) MOTET_OUTWARD;
@@ -53,6 +53,7 @@ class AwaitedReplies {
         Ptr<Cell> receiver;
         TraceContext trace;
         bool wants_reply;
+        int64_t repetition;  // the highest that has come
     };
     using Waiters = std::multimap<std::pair<std::string, std::string>, Waiter>;  // by key and idempotency key
 
@@ -60,7 +61,8 @@ class AwaitedReplies {
 
     WriterQueue &queue_;
     Waiters waiters_;
-    std::unordered_set<uint64_t> failed_[2];  // the incarnations of asks: those of late, and of the period before
+    // The repetitions that have failed, by the incarnation of their ask: those of late, and of the period before.
+    std::unordered_map<uint64_t, int64_t> failed_[2];
     int sweeps_ = 0;
     std::map<std::string, std::string> held_up_;  // why, by key. An outdated entry only costs one repetition
 };

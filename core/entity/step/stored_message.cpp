@@ -153,8 +153,8 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     return OpenedPost{{std::move(row.value()), std::move(origin.id), origin.expires, origin.digest, origin.client,
                        origin.is_awaited()},
                       call != nullptr,
-                      fields->is_repeated,
-                      fields->wants_reply && has_lost_caller(post, fields->is_repeated)};
+                      fields->repetition,
+                      fields->wants_reply && has_lost_caller(post, fields->repetition > 0)};
 }
 
 bool has_digest_in_other_release(const Contracts &contracts, const Envelope &post, int64_t digest) {

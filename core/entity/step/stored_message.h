@@ -37,7 +37,7 @@ Result<store::Message> make_post(const Layout &layout, std::optional<std::string
 struct OpenedPost {
     store::Post stored;
     bool wants_reply = false;
-    bool is_repeated = false;
+    int64_t repetition = 0;    // as in PostFields
     bool is_outdated = false;  // its caller has had an answer to another copy, which may say that it has had no effect
 };
 Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,

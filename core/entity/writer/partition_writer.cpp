@@ -220,16 +220,16 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     if (!opened.ok()) {
         return actor.posts().refuse(std::move(post), opened.status().code(), opened.status().message());
     }
-    auto &[stored, wants_reply, is_repeated, is_outdated] = opened.value();
+    auto &[stored, wants_reply, repetition, is_outdated] = opened.value();
     store::Receipt receipt{actor.id, stored.once, stored.expires,   stored.digest, stored.client,
                            {},       {},          stored.is_awaited};
     if (const Status room = wants_reply ? replies.check_room(receipt) : Status(); !room.ok()) {
         return actor.posts().refuse(std::move(post), room.code(), room.message());
     }
-    if (is_outdated || (is_repeated && replies.has_failed(post->sender()))) {
+    if (is_outdated || replies.is_overtaken(post->sender(), repetition)) {
         return actor.posts().release(std::move(post));
     }
-    const bool needs_row = !wants_reply || is_repeated || turn.has_row || layout.settings.attempts <= 1 ||
+    const bool needs_row = !wants_reply || repetition > 0 || turn.has_row || layout.settings.attempts <= 1 ||
                            store::row_size(stored.message) > kMaxUnstored ||
                            (!unsettled_.empty() && !unsettled_.front().message) || !deliveries->takes_unstored(key);
     turn.awaits_ids = !needs_row && await_ids(turn.actor);
@@ -241,7 +241,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     Taken &taken = own.front();
     taken.actor = turn.actor;
     taken.wants_reply = wants_reply;
-    taken.is_repeated = is_repeated;
+    taken.repetition = repetition;
     taken.receipt = std::move(receipt);
     const bool is_new = !stored.once.empty() && ids_.add(key, stored.once);
     if (const store::Receipt *running = is_new ? nullptr : deliveries->find_unstored(key, stored.once)) {
@@ -327,8 +327,8 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
         return incoming.confirm(std::move(taken.post));
     }
     if (known.type.empty()) {
-        replies.add(taken.receipt, *taken.post, *taken.actor, taken.wants_reply);
-        if (is_stored && taken.wants_reply && !taken.is_repeated) {
+        replies.add(taken.receipt, *taken.post, *taken.actor, taken.wants_reply, taken.repetition);
+        if (is_stored && taken.wants_reply && taken.repetition == 0) {
             replies.explain_wait(taken.receipt);
         }
     } else {

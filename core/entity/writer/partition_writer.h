@@ -107,7 +107,7 @@ class PartitionWriter {
         Ptr<Cell> actor;
         OwnedEnvelope post;
         bool wants_reply = false;
-        bool is_repeated = false;                 // by the ask of its caller
+        int64_t repetition = 0;                   // as in PostFields
         store::Receipt receipt;                   // that it would get
         std::unique_ptr<store::Message> message;  // of an unstored one
     };

@@ -14,12 +14,12 @@ struct PostFields {
     Bytes payload = {};
     std::string_view id = {};
     bool wants_reply = false;
-    bool is_repeated = false;  // its ask has sent it before
-    uint64_t client = 0;       // that has sent it; 0: a member has
+    int64_t repetition = 0;  // how often its ask has sent it before
+    uint64_t client = 0;     // that has sent it; 0: a member has
 
-    static constexpr std::string_view names[] = {"type", "payload", "id", "wants_reply", "repeated", "client"};
+    static constexpr std::string_view names[] = {"type", "payload", "id", "wants_reply", "repetition", "client"};
     static constexpr size_t kRequired = 2;
-    auto fields(auto use) { return use(type, payload, id, wants_reply, is_repeated, client); }
+    auto fields(auto use) { return use(type, payload, id, wants_reply, repetition, client); }
 };
 
 ByteVector encode_post(const PostFields &post);
@@ -27,5 +27,10 @@ ByteVector encode_post(const PostFields &post);
 // A stored failure is the outcome of its post, so a repetition would only get it again, whatever its code suggests.
 ByteVector encode_stored_failure(Code code, std::string_view text);
 bool is_stored_failure(Bytes body);
+
+// A failure that leaves the id of its post unused is the outcome only of the copies that its host has seen. So it names
+// the last of them. The second function returns nothing for any other failure.
+ByteVector with_repetition(Bytes stored_failure, int64_t repetition);
+std::optional<int64_t> repetition_in(Bytes failure);
 
 }  // namespace motet

@@ -392,13 +392,15 @@ static bool repeats_after(const Envelope &failure, Ask &ask, TypeId type, PostRe
         return false;
     }
     const Status error = decode_failure(failure.payload());
+    const std::optional<int64_t> copy = repeater ? repetition_in(failure.payload()) : std::nullopt;
+    const auto awaits_later_copy = [&] { return copy && repeater->awaits_later_copy(error, *copy); };
     if (!is_deferral(error)) {
-        return repeater && !is_stored_failure(failure.payload()) && repeater->overcomes(error);
+        return is_stored_failure(failure.payload()) ? awaits_later_copy() : repeater && repeater->overcomes(error);
     }
     const Nanos pause = std::min(std::clamp((ask.system().clock().mono() - ask.start()) / 4, kShortest, kSecond),
                                  ask.time_left() - kForAnswer);
     if (pause < kShortest || ask.system().guardians().closing()) {
-        return false;
+        return awaits_later_copy();
     }
     if (repeater) {
         return repeater->postpone(error, pause);

@@ -75,6 +75,13 @@ bool PostRepeater::overcomes(const Status &error) {
     return true;
 }
 
+bool PostRepeater::awaits_later_copy(const Status &failure, int64_t repetition) {
+    const std::lock_guard lock(mutex_);
+    last_error_ = failure.message();
+    is_stopped_ = is_stopped_ || repetition >= repetitions_;
+    return !is_stopped_;
+}
+
 bool PostRepeater::postpone(const Status &error, Nanos pause) {
     const std::lock_guard lock(mutex_);
     if (ask_) {
@@ -116,11 +123,13 @@ void PostRepeater::on_timer() {
     if (!has_failed && !has_left_node_()) {
         return;
     }
-    lock.lock();
-    ++repetitions_;
-    lock.unlock();
     PostFields post = decode<PostFields>(post_).value();
-    post.is_repeated = true;
+    lock.lock();
+    if (is_stopped_) {
+        return;
+    }
+    post.repetition = ++repetitions_;
+    lock.unlock();
     (void)target_->deliver(Envelope::certain(types::post, encode_post(post), ask.get(), trace_));
 }
 

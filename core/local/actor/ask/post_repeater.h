@@ -28,7 +28,11 @@ class PostRepeater final : public RefCounted {
     // Returns true if it will send the post again after this error, which the caller then does not see.
     bool overcomes(const Status &error);
 
-    // Does the same after this pause, for a post that waits for a host of another release.
+    // Returns true if it has sent a later copy than the one that has failed. That copy can still take effect, so its
+    // answer is the one that counts. Otherwise it sends no further copy.
+    bool awaits_later_copy(const Status &failure, int64_t repetition);
+
+    // Repeats the post after this pause, because it waits for a host of another release.
     bool postpone(const Status &error, Nanos pause);
 
     // Returns whether an error only means that the receiver cannot be reached now.
