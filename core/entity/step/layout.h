@@ -23,6 +23,9 @@ struct TaskSettings {
     int32_t cluster_limit = 0;  // this and the next: 0 for none
     double rate = 0;
     std::vector<std::string> former_kinds = {};
+
+    // Returns attempt_timeout, or its default.
+    Nanos longest_silence() const;
 };
 
 // See properties.def.

@@ -34,13 +34,9 @@ PartitionId partition_of_task(const store::Task &task) {
     return {task.path, store::partition_of_key(task.key, task.count)};
 }
 
-Nanos attempt_timeout_of(const TaskSettings &settings) {
-    return settings.attempt_timeout > 0 ? std::min(settings.attempt_timeout, kMaxDelay) : 3600 * kSecond;
-}
-
 // Returns for how long an attempt may have neither a result nor an item. A task with a timeout cannot hang for ever.
 Nanos longest_silence(const TaskSettings &settings, const store::Task &task) {
-    return settings.attempt_timeout == 0 && task.deadline != 0 ? kMaxDelay : attempt_timeout_of(settings);
+    return settings.attempt_timeout == 0 && task.deadline != 0 ? kMaxDelay : settings.longest_silence();
 }
 
 std::string name_of_task(const store::Task &task) {
@@ -302,7 +298,7 @@ void TaskAttempts::end_ask(Attempt &attempt) {
         const Nanos now = system_.clock().mono();
         const bool is_silent =
             ask->status() == Code::TIMEOUT && now < attempt.deadline && !attempt.server->has_only_waited(*ask);
-        const Nanos hangs_at = now + (is_silent ? kSecond : attempt_timeout_of(attempt.server->settings));
+        const Nanos hangs_at = now + (is_silent ? kSecond : attempt.server->settings.longest_silence());
         const auto done = [this, inbox = inbox_, server = attempt.server, child, serial = attempt.task.serial,
                            hangs_at](Status, Envelope *envelope) {
             const OwnedEnvelope own(envelope);

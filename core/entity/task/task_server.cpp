@@ -50,17 +50,6 @@ bool has_changed_property(const Props &props, std::string_view key) {
     return std::ranges::any_of(props.changed, [&](auto &each) { return each.property->setting.key == key; });
 }
 
-// All places share the workers, so the repetitions of a task that hangs would block one after the other. But unlike a
-// thread, a process can be replaced. Its handler first gets a moment to obey the cancel.
-void replace_hanging_workers(Props &props, Nanos attempt_timeout) {
-    if (attempt_timeout > 0 && has_changed_property(props, "process.command") &&
-        !has_changed_property(props, "process.handler-timeout")) {
-        const Module *const modules[] = {&kProcessModule};
-        (void)set_property(modules, props, "process.handler-timeout",
-                           std::to_string(attempt_timeout / kMillisecond + 1000) + "ms");
-    }
-}
-
 }  // namespace
 
 Result<std::shared_ptr<TaskServer>> TaskServer::spawn(Cell &parent, const Props &props, ActorName name,
@@ -80,7 +69,11 @@ Result<std::shared_ptr<TaskServer>> TaskServer::spawn(Cell &parent, const Props 
         (props.dispatcher == "default" || props.dispatcher == "blocking")) {
         of_children->dispatcher = "pinned";
     }
-    replace_hanging_workers(*of_children, settings.attempt_timeout);
+    // All places share the workers, so the repetitions of a task that hangs would block one after the other. But unlike
+    // a thread, a process can be replaced. Its handler first gets a moment to obey the cancel.
+    if (has_changed_property(props, "process.command") && !has_changed_property(props, "process.handler-timeout")) {
+        replace_hanging_workers(*of_children, settings.longest_silence() + kSecond);
+    }
     auto server = std::make_shared<TaskServer>(actor.value(), of_children, settings);
     Result<Ptr<Cell>> first = server->take();
     if (!first.ok()) {

@@ -89,6 +89,7 @@ class JobReports::Observer final : public HandlerObserver {
         return since > 0 ? now - since : 0;
     }
 
+    bool is_awaited() const { return is_open_here(ask().get()); }
     bool runs_signal() const { return busy_since_.load() == kInSignal; }
 
     // An actor that pauses before a restart is idle.
@@ -100,7 +101,7 @@ class JobReports::Observer final : public HandlerObserver {
         if (is_lifecycle || !first_ || first_ == &envelope) {
             first_ = &envelope;
             busy_since_.store(is_lifecycle ? kInSignal : reports_->clock_.mono());
-            set_stream(is_stream(envelope.sender()) ? hold(envelope.sender()) : nullptr);
+            set_ask(Call::of(envelope.sender()) ? hold(envelope.sender()) : nullptr);
         }
         if (envelope.type() == types::pre_restart) {  // also after a failure that was not that of a handler
             report_restart(JobReport::Kind::restarts);
@@ -115,7 +116,7 @@ class JobReports::Observer final : public HandlerObserver {
         if (first_ == &envelope) {
             first_ = nullptr;
             busy_since_.store(0);
-            set_stream(nullptr);
+            set_ask(nullptr);
         }
         const bool is_start = envelope.type() == types::pre_start || envelope.type() == types::post_restart;
         if (code != Code::OK && !is_declined(code)) {  // before the end of the job, after which the next one is given
@@ -135,13 +136,17 @@ class JobReports::Observer final : public HandlerObserver {
   private:
     static constexpr Nanos kInSignal = -1;
 
-    Ref stream() const {
+    Ref ask() const {
         const std::lock_guard lock(mutex_);
-        return stream_;
+        return ask_;
     }
-    void set_stream(Ref ask) {
+    Ref stream() const {
+        const Ref own = ask();
+        return is_stream(own.get()) ? own : nullptr;
+    }
+    void set_ask(Ref next) {
         const std::lock_guard lock(mutex_);
-        std::swap(stream_, ask);
+        std::swap(ask_, next);
     }
 
     // If the actor of the process is a pool, its other routees still work.
@@ -156,8 +161,8 @@ class JobReports::Observer final : public HandlerObserver {
     const Envelope *first_ = nullptr;   // of the messages that have begun; only compared
     std::atomic<Nanos> busy_since_{0};  // 0: idle
     mutable std::mutex mutex_;
-    Ref stream_ MOTET_GUARDED_BY(mutex_);  // the sender of first_, if that is a stream
-    mutable Stall items_;                  // only for the thread of the heartbeats
+    Ref ask_ MOTET_GUARDED_BY(mutex_);  // the sender of first_, if that is a call
+    mutable Stall items_;               // only for the thread of the heartbeats
 };
 
 class JobReports::Intake final : public Routing {
@@ -288,9 +293,11 @@ Nanos JobReports::longest_standstill() {
 void JobReports::send_heartbeat() {
     std::vector<int64_t> answered;
     Nanos age = 0;
+    bool is_awaited = false;
     {
         const std::lock_guard lock(mutex_);
         age = longest_standstill();
+        is_awaited = std::ranges::any_of(observers_, &Observer::is_awaited);
         for (const auto &[number, ask] : kept_) {
             if (!is_open_here(ask.get())) {
                 answered.push_back(number);
@@ -302,8 +309,8 @@ void JobReports::send_heartbeat() {
     }
     int64_t pages = 0;
     std::ifstream("/proc/self/statm") >> pages >> pages;  // the second number is the resident part
-    (void)channel_.send(
-        {"alive", std::to_string(arrived_.load()), std::to_string(age), std::to_string(pages * sysconf(_SC_PAGESIZE))});
+    (void)channel_.send({"alive", std::to_string(arrived_.load()), std::to_string(age),
+                         std::to_string(pages * sysconf(_SC_PAGESIZE)), is_awaited ? "1" : "0"});
 }
 
 void JobReports::close() {

@@ -145,6 +145,11 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
 
 }  // namespace
 
+void replace_hanging_workers(Props &props, Nanos silence) {
+    worker_of(props).handler_timeout = silence;
+    worker_of(props).spares_awaited = true;
+}
+
 constinit const Module kProcessModule{.properties = kProcessProperties, .extend = WorkerProcesses::extend};
 
 }  // namespace motet

@@ -8,4 +8,7 @@ namespace motet {
 
 extern const Module kProcessModule;
 
+// Replaces a worker process whose handler has been silent for this time, once its caller has given up.
+void replace_hanging_workers(Props &props, Nanos silence);
+
 }  // namespace motet

@@ -29,7 +29,8 @@ std::string WorkerHealth::failure() const {
         return "it has sent no heartbeat within process.heartbeat-timeout, " +
                in_milliseconds(settings_.heartbeat_timeout);
     }
-    if (settings_.handler_timeout > 0 && last_.handler_age >= settings_.handler_timeout) {
+    if (settings_.handler_timeout > 0 && last_.handler_age >= settings_.handler_timeout &&
+        !(settings_.spares_awaited && last_.is_awaited)) {
         return "a handler or the producer of a stream has not returned within process.handler-timeout, " +
                in_milliseconds(settings_.handler_timeout);
     }

@@ -10,9 +10,10 @@ namespace motet {
 
 // A thread of the worker's engine sends it, also while a handler hangs.
 struct WorkerHeartbeat {
-    int64_t arrived = 0;    // jobs since the start
-    Nanos handler_age = 0;  // of the oldest running handler, or of a standstill of streams; 0: neither
-    int64_t memory = 0;     // resident, in bytes
+    int64_t arrived = 0;      // jobs since the start
+    Nanos handler_age = 0;    // of the oldest running handler, or of a standstill of streams; 0: neither
+    int64_t memory = 0;       // resident, in bytes
+    bool is_awaited = false;  // the caller of a running handler still waits
 };
 
 class WorkerHealth {

@@ -193,9 +193,9 @@ void WorkerProcess::read_reports(int most) {
             channel_ = Channel();
         } else if (packet->empty()) {
             break;
-        } else if (is_packet(*packet, "alive", 3)) {
+        } else if (is_packet(*packet, "alive", 4)) {
             const auto number = [&packet](size_t word) { return parse_integer((*packet)[word]).value_or(0); };
-            health_.on_heartbeat({number(1), number(2), number(3)}, jobs_.given());
+            health_.on_heartbeat({number(1), number(2), number(3), number(4) != 0}, jobs_.given());
             send_log_levels();
         } else if (is_packet(*packet, "refresh", 0) && board_) {
             board_->refresh();

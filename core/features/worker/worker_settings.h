@@ -21,9 +21,10 @@ struct WorkerSettings {
     Nanos heartbeat_timeout = 10 * kSecond;  // 0 for this and the next three: no limit
     Nanos handler_timeout = 0;
     int64_t max_messages = 0;
-    int64_t max_memory = 0;     // bytes
-    int64_t max_in_flight = 0;  // 0: its Pace if is_plain, otherwise 1
-    int64_t max_streams = 0;    // 0: no limit
+    int64_t max_memory = 0;       // bytes
+    int64_t max_in_flight = 0;    // 0: its Pace if is_plain, otherwise 1
+    int64_t max_streams = 0;      // 0: no limit
+    bool spares_awaited = false;  // handler_timeout does not apply while the caller of a handler still waits
     bool affects_readiness = true;
     bool is_plain = false;   // it is not in a pool, and its props have no properties of the mailbox
     int index = 0;           // in its pool

@@ -86,6 +86,17 @@ TEST(WorkerHealth, OldHandlerFailsDespiteHeartbeats) {
     EXPECT_NE(health.failure().find("process.handler-timeout"), std::string::npos);
 }
 
+TEST(WorkerHealth, OldHandlerOfATaskFailsOnlyWhenItsCallerHasGivenUp) {
+    WorkerSettings settings;
+    settings.handler_timeout = kSecond;
+    settings.spares_awaited = true;
+    WorkerHealth health(settings, 0);
+    health.on_heartbeat({.handler_age = 5 * kSecond, .is_awaited = true}, 0);
+    EXPECT_EQ(health.failure(), "");
+    health.on_heartbeat({.handler_age = 5 * kSecond}, 0);
+    EXPECT_NE(health.failure(), "");
+}
+
 TEST(WorkerHealth, JobThatNeverArrivesFails) {
     const WorkerSettings settings;
     WorkerHealth health(settings, 0);
