@@ -69,6 +69,7 @@ class Order(motet.Entity, name="orders"):
 
 
 FORMER_RELEASE = """
+from __future__ import annotations
 import asyncio, motet, sys
 
 class Order(motet.Entity, name="orders"):
@@ -76,12 +77,14 @@ class Order(motet.Entity, name="orders"):
 
 class Till(motet.Entity, name="tills"):
     notes: list[str] = []
+    itself: Till | None = None
 
     async def note(self, text: str, is_loud: bool = True) -> None: ...  # only its schema shows that this is a default
     async def added(self, outcome: int) -> None: ...
 
     async def plan(self) -> str:
         self.notes.append("state")
+        self.itself = self.context.entity(Till, self.context.key)
         self.context.remind("next", self.note("reminder"), on_start=True)
         self.context.post(self.context.entity(Order, "ada").add(7), done=self.added(motet.OUTCOME))
         return "planned"
@@ -98,9 +101,13 @@ asyncio.run(main())
 
 class Register(motet.Entity, name="registers", was="tills"):
     notes: list[str] = []  # noqa: RUF012
+    itself: "Register | None" = None
 
     async def note(self, text: str) -> None:
         self.notes.append(text)
+
+    async def note_itself(self) -> None:
+        self.context.post(self.itself.note("through an old reference"))
 
     async def added(self, outcome: int) -> None:
         self.notes.append(f"outcome {outcome}")
@@ -283,6 +290,21 @@ class OfEachStore:
         await second.note("same")
         with self.assertRaisesRegex(motet.ConstraintViolation, "own_notes"):
             await third.note("same")
+
+    async def test_renamed_entities_wait_for_their_move_and_old_references_reach_them(self):
+        await asyncio.to_thread(
+            subprocess.check_call, [sys.executable, "-c", FORMER_RELEASE, self.url], cwd=self.folder
+        )
+        await self.host()
+        self.system.host(motet.durable(Register, publish_state=True))
+        first = self.system.entity(Register, "first")
+        with self.assertRaisesRegex(motet.Error, "run `motet state move tills registers`"):
+            await self.system.cluster.wait_up(PATIENCE)
+        await self.expect("motet state move", lambda: motet.call(first.note("early"), timeout=0.5))
+        await self.direct("state", "move", "tills", "registers")
+        await self.expect("['outcome 7', 'reminder', 'state']", first.read)
+        await motet.call(first.note_itself(), timeout=PATIENCE)
+        await self.expect("'through an old reference'", first.read)
 
     async def test_the_failed_time_of_a_repeating_reminder_can_be_retried(self):
         for is_first in True, False:

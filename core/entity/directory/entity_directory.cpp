@@ -9,6 +9,7 @@
 #include "core/entity/handover/remote_proxy.h"
 #include "core/entity/partition/partition_host.h"
 #include "core/entity/placement/store_agreement.h"
+#include "core/features/contract/contracts.h"
 #include "core/features/router/router.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
@@ -38,15 +39,29 @@ Status EntityDirectory::start(System &system) {
     return {};
 }
 
-// Any name in a message makes an entry, so those that nothing uses are removed whenever their number has doubled.
-Ptr<EntityRoute> EntityDirectory::route_of(std::string_view name) {
-    constexpr size_t kFew = 64;
+// A reference can be stored for longer than its class keeps its name, so a former name stands for the present one.
+Ptr<EntityGroup> EntityDirectory::group(std::string_view name) {
     {
         const Snapshot<Routes>::Reading taken = taken_.read();
         if (const auto found = taken->find(name); found != taken->end()) {
             return found->second;
         }
     }
+    const Ptr<EntityRoute> own = route_of(name);
+    const contract::Schema *state = Contracts::of(*shared_.system).reader_of(name);
+    if (!state || state->name == name || !check_entities_name(state->name).ok()) {
+        return own;
+    }
+    std::unique_lock lock(mutex_);
+    const auto entry = entries_.find(name);
+    const bool is_hosted = entry != entries_.end() && entry->second.is_hosted();
+    lock.unlock();
+    return is_hosted ? own : route_of(state->name);
+}
+
+// Any name in a message makes an entry, so those that nothing uses are removed whenever their number has doubled.
+Ptr<EntityRoute> EntityDirectory::route_of(std::string_view name) {
+    constexpr size_t kFew = 64;
     const std::lock_guard lock(mutex_);
     if (const auto found = entries_.find(name); found != entries_.end()) {
         return found->second.route;

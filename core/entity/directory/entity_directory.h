@@ -39,7 +39,7 @@ class EntityDirectory final : public EntityProvider {
     Result<Ptr<Cell>> host(const PartitionSettings &settings, Cell &user, const Props &props, const std::string &name);
 
     // EntityProvider
-    Ptr<EntityGroup> group(std::string_view name) override { return route_of(name); }
+    Ptr<EntityGroup> group(std::string_view name) override;
     bool is_open_to_clients(std::string_view name, std::string_view type) const override;
     bool lacks_store(const std::string &name) const override;
     bool shares_entities(const Address &node) const override { return nodes_->has_peer(node); }

@@ -30,7 +30,26 @@ struct WantedTables {
     std::string path;
     std::vector<store::TableRef> tables;
     std::vector<std::string> fields;  // the collections that are declared or retired
+    std::vector<std::string> former_names = {};
 };
+
+// A renamed class would give each key a new state, and the two states of a key could not be joined afterwards.
+Status check_moved(store::StoreQueries &store, const WantedTables &wanted) {
+    const size_t name_at = wanted.path.rfind('/') + 1;
+    for (const std::string &former : wanted.former_names) {
+        auto left = store.list_keys({wanted.path.substr(0, name_at) + former, ""}, 1);
+        auto own = store.list_keys({wanted.path, ""}, 1);
+        if (!left.ok() || !own.ok()) {
+            return std::move(left.ok() ? own.status() : left.status());
+        }
+        if (!left.value().empty() && own.value().empty()) {
+            return {Code::INVALID, "its states still have its former name. Stop the hosts of " + former +
+                                       ", and run `motet state move " + former + " " + wanted.path.substr(name_at) +
+                                       "`"};
+        }
+    }
+    return {};
+}
 
 // As with the fields of a state, a new collection beside one that is no longer declared looks like a renaming. It would
 // begin empty, and nothing could join its rows with the old ones afterwards.
@@ -94,6 +113,18 @@ Result<std::vector<std::string>> check_and_create(store::StoreQueries &store, co
     return dropped;
 }
 
+// INVALID has a clause that says why the path cannot run.
+Result<std::vector<std::string>> prepare_path(store::StoreQueries &store, const WantedTables &wanted) {
+    if (Status moved = check_moved(store, wanted); !moved.ok()) {
+        return moved;
+    }
+    Result<std::vector<std::string>> dropped = check_and_create(store, wanted);
+    if (!dropped.ok() && dropped.status().code() == Code::INVALID) {
+        return Status(Code::INVALID, "one of its tables cannot be used: " + dropped.status().message());
+    }
+    return dropped;
+}
+
 // One page of the search for the rows of a published state that have no state.
 struct OrphanQuery {
     store::TableRef table;
@@ -143,32 +174,35 @@ Result<Orphans> find_orphans(store::StoreQueries &store, const OrphanQuery &quer
 
 }  // namespace
 
-// `then` gets INVALID if a table cannot be created or used. It is not called after another error.
+// `then` gets INVALID if the path cannot run. It is not called after another error.
 void TableUpkeep::add_creation(Jobs &jobs, const Layout &layout, std::function<Status(Status)> then) {
     const Durability &declared = layout.settings;
     WantedTables wanted{layout.path, layout.tables, declared.row_lists};
     wanted.fields.insert(wanted.fields.end(), declared.row_maps.begin(), declared.row_maps.end());
     wanted.fields.insert(wanted.fields.end(), declared.retired_fields.begin(), declared.retired_fields.end());
-    jobs.add(Lane::in_turn, std::move(wanted), check_and_create,
-             [this, then = std::move(then)](const WantedTables &asked, auto dropped) {
-                 if (dropped.ok() && !dropped.value().empty()) {
-                     system_.log().warning(
-                         asked.path + " begins with an empty table " + joined(dropped.value(), " and ") +
-                         ": it was dropped, and its rows are lost unless you restore them from a backup");
-                 }
-                 Status &status = dropped.status();
-                 if (!status.ok() && status.code() != Code::INVALID) {
-                     return std::move(status);
-                 }
-                 const std::string refusal =
-                     status.ok()
-                         ? ""
-                         : asked.path + " does not run, because one of its tables cannot be used: " + status.message();
-                 if (queue_.set_refusal(asked.path, refusal) && !status.ok()) {
-                     system_.log().error(refusal);
-                 }
-                 return then(std::move(status));
-             });
+    const Contracts &contracts = Contracts::of(system_);
+    const std::string name = layout.path.substr(layout.path.rfind('/') + 1);
+    if (const contract::Schema *state = contracts.reader_of(name); state && state->name == name) {
+        std::ranges::copy_if(state->was, std::back_inserter(wanted.former_names),
+                             [&](const std::string &former) { return contracts.reader_of(former) == state; });
+    }
+    jobs.add(
+        Lane::in_turn, std::move(wanted), prepare_path,
+        [this, then = std::move(then)](const WantedTables &asked, auto dropped) {
+            if (dropped.ok() && !dropped.value().empty()) {
+                system_.log().warning(asked.path + " begins with an empty table " + joined(dropped.value(), " and ") +
+                                      ": it was dropped, and its rows are lost unless you restore them from a backup");
+            }
+            Status &status = dropped.status();
+            if (!status.ok() && status.code() != Code::INVALID) {
+                return std::move(status);
+            }
+            const std::string refusal = status.ok() ? "" : asked.path + " does not run, because " + status.message();
+            if (queue_.set_refusal(asked.path, refusal) && !status.ok()) {
+                system_.log().error(refusal);
+            }
+            return then(std::move(status));
+        });
 }
 
 void TableUpkeep::prepare_tables(Jobs &jobs, WriterQueue &queue) {
