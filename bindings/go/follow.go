@@ -12,17 +12,26 @@ import (
 // noTimeLimit is a timeout that never passes, and does not overflow.
 const noTimeLimit = 100 * 365 * 24 * time.Hour
 
-// FollowRows returns the committed rows of a RowList after a number, and then each new one. V is the type of their values:
+// FollowedRow is what a follower of a RowList gets.
+type FollowedRow[V any] struct {
+	ID    int64
+	Value V
+
+	// Cursor is a short text of ASCII, with which a later stream resumes after this row.
+	Cursor string
+}
+
+// FollowRows returns the committed rows of a RowList after a cursor or number, and then each new one. V is the type of their values:
 //
 //	lines, err := motet.FollowRows[Line](ctx, chat, "lines", 0)
 //
-// With 0 it begins at the first row that exists, and with -20 at the last 20 numbers. The stream has no gap and no repetition, even
+// With 0 or "" it begins at the first row that exists, and with -20 at the last 20 numbers. The stream has no gap and no repetition, even
 // if the entity moves or its host crashes. It lasts until ctx ends or Items.Close is called.
 //
 // Items.Err is ErrUntrusted unless the host has the name in DurableOptions.Followed. It is ErrNotFound if the next rows are gone,
-// or if the list has not reached this number.
-func FollowRows[V, T any](ctx context.Context, target EntityRef[T], name string, after int64) (*Items[Row[int64, V]], error) {
-	return follow(ctx, target, Follow{What: name, After: after, Reader: readerOf[Row[int64, V]]()}, decodeAs[Row[int64, V]])
+// if the list has not reached this number, or if the row of the cursor was erased or lost in a restore.
+func FollowRows[V, T any, After int | int64 | string](ctx context.Context, target EntityRef[T], name string, after After) (*Items[FollowedRow[V]], error) {
+	return follow(ctx, target, Follow{What: name, Cursor: fmt.Sprint(after), Reader: readerOf[Row[int64, V]]()}, decodeAs[FollowedRow[V]])
 }
 
 // FollowState returns the committed state of an entity, and then later ones. A slow reader skips to the latest. S is the struct of

@@ -701,6 +701,9 @@ type Follow struct {
 	// Reader is the schema with which the program reads an item, so that the stream fails at a renamed field. Empty:
 	// the declared one, if there is any.
 	Reader string `msgpack:"reader"`
+	// Cursor is for rows, the cursor of the last one that the caller has, or a number as in after. Unless it is empty,
+	// it replaces after.
+	Cursor string `msgpack:"cursor"`
 }
 
 // ContractMismatch reports that this node and another one declare a message type in ways that do not match. Subscribers

@@ -34,7 +34,7 @@ struct BuiltIn {
 
     BuiltIn() {
         constexpr std::string_view members[] = {
-            R"(follow(what: text, after: i64 = 0, task: text = ""))",
+            R"(follow(what: text, after: i64 = 0, cursor: text = "", task: text = ""))",
             "rows(id: optional any, after: optional any, before: optional any, limit: i32 = 100)",
             "progress(task: text)"};
         const Declarations all = std::move(Declarations::parse("request", members).value());
@@ -45,7 +45,7 @@ struct BuiltIn {
     }
 };
 
-// Turns the schema of {value} into that of {id, value}, or of a page with a list of those.
+// Turns the schema of {value} into that of {id, value, cursor}, or of a page with a list of {id, value}.
 std::unique_ptr<const Schema> with_ids(const Schema &row, bool as_page) {
     auto made = std::make_unique<Schema>(row);
     made->records[row.type.record].fields.push_back({.name = "id", .key = "id"});
@@ -53,6 +53,8 @@ std::unique_ptr<const Schema> with_ids(const Schema &row, bool as_page) {
         made->records.push_back(
             {"page", {{.name = "value", .key = "value", .type = {contract::Kind::list, {row.type}}}}});
         made->type.record = made->records.size() - 1;
+    } else {
+        made->records[row.type.record].fields.push_back({.name = "cursor", .key = "cursor"});
     }
     return made;
 }

@@ -342,6 +342,12 @@ static void using_rows(const world_t *world) {
     const motet_value_t *row = NULL;
     CHECK_OK(motet_request_wait(sales, &row));
     CHECK(motet_value_int(row, "id") == 3 && motet_value_int(motet_value_part(row, "value"), "amount") == 30);
+    CHECK_CODE(4, number_of(to_till(world, "tills.write_row", 40)));
+    motet_request_t *resumed = motet_request_follow(world->system, "tills.sales", "a b");
+    motet_value_set_text(motet_request_arguments(resumed), "cursor", motet_value_text(row, "cursor"));
+    CHECK_OK(motet_request_wait(resumed, &row));
+    CHECK(motet_value_int(row, "id") == 4);
+    motet_request_free(resumed);
     motet_request_free(sales);
 }
 

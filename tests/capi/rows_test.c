@@ -54,6 +54,10 @@ static void check_reply(motet_future_t *future, const char *expected) {
     for (size_t i = 0; i < motet_bytes_size(json) && i + 1 < sizeof text; ++i) {
         text[i] = motet_bytes_data(json)[i] == '"' ? '\'' : (char)motet_bytes_data(json)[i];
     }
+    char *cursor = strstr(text, ",'cursor':'"); /* it is random */
+    if (cursor != NULL) {
+        memcpy(cursor, ",cursor}", sizeof ",cursor}");
+    }
     CHECK_TEXT(expected, text);
     motet_bytes_free(json);
     motet_future_free(future);
@@ -162,9 +166,9 @@ static void following(const world_t *world) {
     run(world, chat, append_two, "{}");
     motet_stream_t *lines = follow(chat, "\x82\xa4what\xa5lines\xa5"
                                          "after\x01");
-    check_reply(next_of(lines), "{'id':2,'value':'b'}");
+    check_reply(next_of(lines), "{'id':2,'value':'b',cursor}");
     run(world, chat, append_two, "{}");
-    check_reply(next_of(lines), "{'id':3,'value':'a'}");
+    check_reply(next_of(lines), "{'id':3,'value':'a',cursor}");
     motet_stream_free(lines);
 
     motet_stream_t *states = follow(chat, "\x81\xa4what\xa5state");

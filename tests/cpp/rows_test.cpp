@@ -193,11 +193,13 @@ TEST_F(CppRows, FollowerContinuesAfterACrashOfTheHost) {
     say("b");
     const motet::System caller = kit.start(config(), 2);
     auto lines = motet::follow<&Chat::lines>(caller.entity<Chat>("lobby"), 1);
-    EXPECT_EQ(text_of(lines.next().get().value()), "2b");
+    const motet::FollowedRow<Line> second = lines.next().get().value();
+    EXPECT_EQ(text_of({second.id, second.value}), "2b");
     kit.crash(1);
     host();
     say("c");
-    EXPECT_EQ(text_of(lines.next().get().value()), "3c");
+    EXPECT_EQ(text_of({3, lines.next().get()->value}), "3c");
+    EXPECT_EQ(motet::follow<&Chat::lines>(caller.entity<Chat>("lobby"), second.cursor).next().get()->id, 3);
     EXPECT_PRED2(contains, error_of([&] { motet::follow<Line>(lobby, "lines", 9).next().get(); }), "NOT_FOUND");
     EXPECT_PRED2(contains, error_of([&] { motet::follow<int>(lobby, "member_ages").next().get(); }), "UNTRUSTED");
 }

@@ -25,7 +25,7 @@ async def read(events, count):
 
 
 def numbers(events):
-    return [int(event["id"]) for event in events]
+    return [int(event["id"].partition(".")[0]) for event in events]
 
 
 class Chat(unittest.IsolatedAsyncioTestCase):
@@ -82,7 +82,7 @@ class Chat(unittest.IsolatedAsyncioTestCase):
         await self.say(servers[0], "Ada", ["Hello"])
         for tab in tabs:
             (event,) = await read(tab, 1)
-            self.assertEqual((event["id"], json.loads(event["data"])), ("1", {"user": "Ada", "text": "Hello"}))
+            self.assertEqual((numbers([event]), json.loads(event["data"])), ([1], {"user": "Ada", "text": "Hello"}))
         await self.say(servers[1], "Bob", range(24))
         for server in servers:
             server.terminate()

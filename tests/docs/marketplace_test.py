@@ -56,7 +56,7 @@ class Server:
 
 def next_event(stream):
     number, data, _ = (stream.readline().decode().partition(": ")[2] for _ in range(3))
-    return int(number), json.loads(data).partition(":")[0]
+    return int(number.partition(".")[0]), json.loads(data).partition(":")[0]
 
 
 class Marketplace(unittest.TestCase):

@@ -161,7 +161,8 @@ def events(response):
         name, _, value = text.decode().partition(": ")
         fields[name] = value
         if text == b"\n" and "data" in fields:
-            yield int(fields["id"]) if "id" in fields else fields["event"].strip(), json.loads(fields.pop("data"))
+            name = int(fields["id"].partition(".")[0]) if "id" in fields else fields["event"].strip()
+            yield name, json.loads(fields.pop("data"))
 
 
 def first_words(answer):

@@ -70,6 +70,7 @@ class Follow {
             const Ptr<Future> item = std::exchange(next_, nullptr);
             has_ended_ = !item->reply();
             const Bytes payload = has_ended_ ? Bytes() : item->reply()->payload();
+            cursor = decode_field<std::string>(payload, "cursor").value_or(cursor);
             text += (has_ended_              ? code_name(item->status().code())
                      : decode<Item>(payload) ? decode<Item>(payload)->text()
                                              : "[" + decode<Note>(payload).value_or(Note()).text + "]") +
@@ -77,6 +78,8 @@ class Follow {
         }
         return text;
     }
+
+    std::string cursor;  // of the last row that was taken
 
   private:
     Ptr<Stream> stream_;

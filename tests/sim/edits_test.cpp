@@ -178,6 +178,21 @@ TEST_F(EditsTest, SlowFollowerIsToldThatItsListWasErased) {
     EXPECT_EQ(later.take(), "4000=x ");
 }
 
+TEST_F(EditsTest, FollowerThatResumesIsToldThatItsListWasErased) {
+    notes.add("a", "fill");
+    Follow before(notes.system(), "a", {"lines", -2});
+    (void)take_for_a_while(notes, before);
+    notes.add("a", "fill");
+    Follow resumed(notes.system(), "a", {.what = "lines", .cursor = before.cursor});
+    EXPECT_TRUE(take_for_a_while(notes, resumed).starts_with("4001=x 4002=x "));
+    admin.erase("a");
+    admin.finish("a");
+    notes.add("a", "fill");
+    notes.add("a", "fill");
+    Follow after(notes.system(), "a", {.what = "lines", .cursor = before.cursor});
+    EXPECT_EQ(take_for_a_while(notes, after), "NOT_FOUND ");
+}
+
 // The last host of the list has never seen the follower, or the erasure.
 TEST(Follow, ErasureIsNoticedAfterAllHostsHaveRestarted) {
     const auto fill = [](Turn &turn) -> std::optional<Code> {

@@ -222,12 +222,19 @@ func TestFollowersContinueAfterTheHostRestarts(t *testing.T) {
 
 		c.say("a", "b")
 		lines := opened(motet.FollowRows[line](endless, c.lobby, "lines", 1))
-		c.is("[{2 {b}}]")(take(lines, 1))
+		next := func(items *motet.Items[motet.FollowedRow[line]]) (int64, line) {
+			row := take(items, 1)[0].(motet.FollowedRow[line])
+			return row.ID, row.Value
+		}
+		c.is("2 {b}")(next(lines))
+		cursor := lines.Value().Cursor
 		c.must(host.Close(c.ctx))
 		c.hostOn(startMember(c, c.ctx))
 		c.kit.Advance(2 * motet.DefaultStreamTimeout)
 		c.say("c", "d")
-		c.is("[{3 {c}} {4 {d}}]")(take(lines, 2))
+		c.is("3 {c}")(next(lines))
+		c.is("4 {d}")(next(lines))
+		c.is("3 {c}")(next(opened(motet.FollowRows[line](endless, c.lobby, "lines", cursor))))
 	})
 }
 
@@ -238,7 +245,7 @@ func TestFollowReportsAGapAndWhatIsNotOffered(t *testing.T) {
 		first := func(name string, after int64) any {
 			return take(opened(motet.FollowRows[line](c.ctx, c.lobby, name, after)), 1)[0]
 		}
-		c.is("{3 {c}}")(first("lines", 0))
+		c.is("3")(first("lines", 0).(motet.FollowedRow[line]).ID)
 		c.fails(first("lines", 1).(error), motet.ErrNotFound, "")
 		c.fails(first("people", 0).(error), motet.ErrUntrusted, "")
 		type renamed struct{ Body *string }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import shutil
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 
@@ -274,7 +275,8 @@ def test_followers_continue_when_the_host_crashes():
             for text in "abc":
                 await chat.say(text)
             rows = motet.follow(chat.lines, after=1)
-            assert await anext(rows) == Row(2, Line("b"))
+            row = await anext(rows)
+            assert (row.id, row.value) == (2, Line("b"))
             assert (await anext(motet.follow(chat.lines, after=-1))).id == 3
             async with motet.System(MEMBER) as second:
                 await second.cluster.wait_up()
@@ -282,13 +284,42 @@ def test_followers_continue_when_the_host_crashes():
                 second.host(motet.durable(Chat, followed=["lines", "state"]), partitions=2)
                 await motet.call(chat.say("d"), idempotency_key="d", timeout=120)
                 await chat.rename("old")
-                assert [await anext(rows), await anext(rows)] == [Row(3, Line("c")), Row(4, Line("d"))]
+                later = [await anext(rows), await anext(rows)]
+                assert [(each.id, each.value) for each in later] == [(3, Line("c")), (4, Line("d"))]
+                assert await anext(motet.follow(chat.lines, after=row.cursor)) == later[0]
                 while (state := await anext(states)).title != "old":
                     pass
                 assert type(state) is Chat
 
     kit = TestKit(1)
     kit.run(story())
+
+
+def test_a_follower_that_resumes_after_a_restore_fails_if_its_last_row_was_lost(tmp_path):
+    def run(texts, after=-1):
+        """Returns the next row, after it has said these texts."""
+
+        async def story():
+            async with motet.System({"store.url": f"sqlite:{tmp_path}/live/store.db", "log.level": "off"}) as system:
+                system.host(motet.durable(Chat, followed=["lines"]), partitions=1)
+                chat = system.entity(Chat, "lobby")
+                for text in texts:
+                    await chat.say(text)
+                return await anext(motet.follow(chat.lines, after=after))
+
+        return asyncio.run(story())
+
+    (tmp_path / "live").mkdir()
+    kept = run("a")
+    shutil.copytree(tmp_path / "live", tmp_path / "backup")
+    lost = run("b")
+    shutil.rmtree(tmp_path / "live")
+    shutil.move(tmp_path / "backup", tmp_path / "live")
+    assert run("bc", kept.cursor).id == lost.id == 2
+    for after, code in (lost.cursor, Code.NOT_FOUND), ("2.none", Code.INVALID):
+        with pytest.raises(motet.Error) as raised:
+            run("", after)
+        assert raised.value.code is code
 
 
 # Only real nodes have keys, by which a member knows a client. One host has all keys, so the other one forwards.

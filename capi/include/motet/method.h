@@ -150,10 +150,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_request_t *motet_request_new(motet_sy
 
 /* Returns a stream without a timeout that follows an entity (docs/follow.md). Free it with motet_request_free().
  *
- *   what              its items                       its arguments
- *   "chats.lines"     {id, value} for each row        after: the last row that you have; -20: begin with the last 20
+ *   what              its items                         its arguments
+ *   "chats.lines"     {id, value, cursor} for each row  cursor: that of the last row that you have, as a text. Or
+ *                                                       after: the number of a row; -20: begin with the last 20
  *   "chats.state"     the fields, after each change
- *   "chats.progress"  {kind, value} for each event    task: its name
+ *   "chats.progress"  {kind, value} for each event      task: its name
  *
  * Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_request_t *motet_request_follow(motet_system_t *system, const char *what,

@@ -9,7 +9,7 @@
  * ids. There the id of a list is an integer.
  *
  * To follow a list, open a stream (motet/call.h) to the entity with a MOTET_TYPE_FOLLOW. Each item is {"id": ID,
- * "value": X}. docs/follow.md describes that.
+ * "value": X, "cursor": TEXT}. docs/follow.md describes that.
  *
  * The changes are a part of the step, and have the errors of motet/durable.h. All functions also fail with INVALID if
  * the actor has no such collection, or if an id does not fit it.

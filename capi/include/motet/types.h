@@ -578,6 +578,8 @@
  *   task    text: for progress, the name of the task
  *   reader  text: the schema with which the program reads an item, so that the stream fails at a renamed field. Empty:
  *           the declared one, if there is any
+ *   cursor  text: for rows, the cursor of the last one that the caller has, or a number as in after. Unless it is
+ *           empty, it replaces after
  */
 #define MOTET_TYPE_FOLLOW 87
 

@@ -3,6 +3,7 @@
 #include <msgpack.hpp>
 
 #include "core/base/assertion.h"
+#include "core/base/config/value.h"
 #include "core/base/hash.h"
 #include "core/base/random.h"
 #include "core/entity/step/stored_message.h"
@@ -12,6 +13,14 @@
 namespace motet::durable {
 
 namespace {
+
+constexpr size_t kMarkDigits = 8;
+
+// Returns what follows the number in a cursor.
+std::string_view marks_in(std::string_view cursor) {
+    const size_t dot = cursor.find('.');
+    return dot == cursor.npos ? "" : cursor.substr(dot + 1);
+}
 
 int64_t size_in_memory(const std::string &item) { return std::ssize(item) + int64_t{sizeof item}; }
 
@@ -44,6 +53,19 @@ void fill_page(News &news, auto first, auto last) {
 
 }  // namespace
 
+Status resolve_cursor(FollowFields &fields) {
+    const std::string_view text = fields.cursor, digits = text.substr(0, text.find('.')), marks = marks_in(text);
+    const std::optional<int64_t> number = text.empty() ? fields.after : parse_integer(digits);
+    const bool has_marks = (marks.size() == kMarkDigits || marks.size() == 2 * kMarkDigits) &&
+                           marks.find_first_not_of("0123456789abcdef") == marks.npos;
+    if (!number || (digits != text && (!has_marks || *number <= 0 || digits != std::to_string(*number)))) {
+        return {Code::INVALID, "a follower resumes after the cursor of a row, or a number, and not " + excerpt(text)};
+    }
+    fields.after = *number;
+    fields.cursor.resize(has_marks ? text.size() : 0);
+    return {};
+}
+
 int64_t ListFeed::resolve(const FollowFields &cursor) const {
     if (cursor.after < 0) {
         return std::max(counter_->last + cursor.after, counter_->trimmed);
@@ -54,13 +76,45 @@ int64_t ListFeed::resolve(const FollowFields &cursor) const {
 // A list that has never had a row has no incarnation yet, so its followers accept whichever comes.
 uint64_t ListFeed::mark() const { return counter_->last == 0 ? 0 : static_cast<uint64_t>(counter_->incarnation) | 1; }
 
+std::string ListFeed::cursor_of(int64_t number, std::string_view row) const {
+    return std::to_string(number) + '.' + hex(mark(), kMarkDigits) + hex(stamp_of(row));
+}
+
+std::string ListFeed::item_of(int64_t number, std::string_view row) const {
+    std::string item = make_item(number, row);
+    ByteSink entry;
+    BodyPacker(entry).pack("cursor").pack(cursor_of(number, row));
+    ++item[0];  // the size of the map
+    return item.append(entry.bytes.begin(), entry.bytes.end());
+}
+
+bool ListFeed::is_of_erased_list(const FollowFields &cursor) const {
+    return (cursor.mark != 0 && cursor.mark != mark()) ||
+           (!cursor.cursor.empty() && !cursor.cursor.starts_with(cursor_of(cursor.after)));
+}
+
+bool ListFeed::needs_comparison(const FollowFields &cursor) { return marks_in(cursor.cursor).size() > kMarkDigits; }
+
+// A row that has been replaced or removed tells nothing, and that is far more common than a restore.
+News ListFeed::compare(FollowFields &cursor, const store::FoundRows &found) {
+    const bool exists = !found.rows.empty() && found.rows.front().id == store::RowId(cursor.after);
+    if (exists && !cursor.cursor.ends_with(hex(stamp_of(found.rows.front().data)))) {
+        return {.kind = News::Kind::gap,
+                .type = "the row " + std::to_string(cursor.after) +
+                        " is not the one that the follower has had; the store may have been restored, so begin again "
+                        "at 0"};
+    }
+    cursor.cursor.resize(cursor.cursor.size() - kMarkDigits);
+    return {};
+}
+
 News ListFeed::news(const FollowFields &cursor) const {
     if (!counter_) {
         return {News::Kind::needs_store};
     }
     if (is_of_erased_list(cursor)) {
         return {.kind = News::Kind::gap,
-                .type = "they were erased after the follower had got the row " + std::to_string(cursor.after) +
+                .type = "they were erased or lost after the follower had got the row " + std::to_string(cursor.after) +
                         ", and their numbers begin at 1 again; begin again at 0"};
     }
     const int64_t last = counter_->last, trimmed = counter_->trimmed;
@@ -78,7 +132,7 @@ News ListFeed::news(const FollowFields &cursor) const {
                 .type = "the rows up to " + std::to_string(trimmed) + " were removed, but the follower has had only " +
                         std::to_string(news.after) + "; begin again at 0"};
     }
-    if (!is_in_memory) {
+    if (!is_in_memory || needs_comparison(cursor)) {
         news.kind = News::Kind::needs_store;
     } else if (news.after < last) {
         fill_page(news, items_.end() - (last - news.after), items_.end());
@@ -89,6 +143,9 @@ News ListFeed::news(const FollowFields &cursor) const {
 store::RowRange ListFeed::range(const FollowFields &cursor) const {
     if (!counter_ || is_of_erased_list(cursor)) {
         return {};
+    }
+    if (needs_comparison(cursor)) {
+        return {{}, {}, cursor.after, cursor.after, false, 1, kMaxPageBytes};
     }
     return {{}, {}, std::min(resolve(cursor), counter_->last) + 1, counter_->last, false, kMaxPageItems, kMaxPageBytes};
 }
@@ -102,7 +159,7 @@ News ListFeed::take(const store::RowRange &range, const store::FoundRows &found)
     News news{.kind = News::Kind::page, .after = std::get<int64_t>(*range.last), .mark = mark(), .type = type_};
     int64_t bytes = 0;
     for (const auto &[id, data] : found.rows) {
-        news.items.push_back(make_item(id, data));
+        news.items.push_back(item_of(std::get<int64_t>(id), data));
         bytes += std::ssize(data);
     }
     if (std::ssize(found.rows) >= range.most || bytes >= range.most_bytes) {
@@ -113,12 +170,14 @@ News ListFeed::take(const store::RowRange &range, const store::FoundRows &found)
 
 // Any change but an append empties the memory, so the followers that are behind read the store.
 void ListFeed::confirmed(const StepRows &rows, size_t table) {
-    if (!counter_) {  // the one that a read is about to bring can be older than that of the step
-        const auto counter = rows.counters.find(table);
-        counter_ = counter == rows.counters.end() ? counter_ : counter->second;
+    const std::optional<store::Counter> before = counter_;
+    if (const auto counter = rows.counters.find(table); counter != rows.counters.end()) {
+        counter_ = counter->second;  // the one that a read is about to bring can be older
+    }
+    if (!before) {
         return;
     }
-    int64_t last = counter_->last;
+    int64_t last = before->last;
     for (auto each = rows.changes.lower_bound({table, 0}); each != rows.changes.end() && each->first.first == table;
          ++each) {
         const int64_t number = std::get<int64_t>(each->first.second);
@@ -126,12 +185,9 @@ void ListFeed::confirmed(const StepRows &rows, size_t table) {
             shrink(0);
         }
         if (number > last && each->second) {
-            bytes_ += size_in_memory(items_.emplace_back(make_item(number, each->second->data)));
+            bytes_ += size_in_memory(items_.emplace_back(item_of(number, each->second->data)));
             last = number;
         }
-    }
-    if (const auto counter = rows.counters.find(table); counter != rows.counters.end()) {
-        counter_ = counter->second;
     }
     if (last != counter_->last) {
         shrink(0);

@@ -25,6 +25,12 @@ struct News {
     std::vector<std::string> items = {};
 };
 
+// Sets `after` from the cursor that a program has given. A mere number leaves nothing to compare, so it is removed.
+// Errors: INVALID.
+Status resolve_cursor(FollowFields &fields);
+
+// The cursor of a row is its number, a dot, and two marks in hexadecimal: that of its list, and its own stamp. A row
+// that was replaced has lost its stamp.
 class ListFeed {
   public:
     explicit ListFeed(std::string type) : type_(std::move(type)) {}
@@ -36,16 +42,24 @@ class ListFeed {
     store::RowRange range(const FollowFields &cursor) const;
     News take(const store::RowRange &range, const store::FoundRows &found);
 
+    // A follower that resumes gets no page until the store has read its last row. Returns whether it waits for that.
+    static bool needs_comparison(const FollowFields &cursor);
+
+    // Takes a read that begins at that row. Returns a gap if the row is not the one that the follower has had.
+    static News compare(FollowFields &cursor, const store::FoundRows &found);
+
     void confirmed(const StepRows &rows, size_t table);
 
     // Keeps at most this many bytes, and returns how many it has.
     int64_t shrink(int64_t most);
 
   private:
-    // These three require the counter.
+    // These require the counter.
     int64_t resolve(const FollowFields &cursor) const;
     uint64_t mark() const;
-    bool is_of_erased_list(const FollowFields &cursor) const { return cursor.mark != 0 && cursor.mark != mark(); }
+    std::string cursor_of(int64_t number, std::string_view row = {}) const;
+    std::string item_of(int64_t number, std::string_view row) const;
+    bool is_of_erased_list(const FollowFields &cursor) const;
 
     const std::string type_;
     std::optional<store::Counter> counter_;

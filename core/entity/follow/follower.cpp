@@ -197,6 +197,7 @@ class Follower final : public RefCounted {
         cursor.after = page->fields.after;
         cursor.mark = page->fields.mark;
         cursor.continues = true;
+        cursor.cursor.clear();
         failures_ = 0;
         page_ = page;
         sent_ = 0;
@@ -350,8 +351,11 @@ void Crowds::recount_soon(Crowd &crowd) {
 void follow(Ref entity, Envelope *request) {
     OwnedEnvelope own(request);
     std::optional<FollowFields> fields = decode<FollowFields>(own->payload());
-    if (!fields) {
-        Ask::fail(*own, Code::INVALID, "a Follow has the text `what`, and can have `after` and `task`", nullptr);
+    const Status valid =
+        fields ? resolve_cursor(*fields)
+               : Status(Code::INVALID, "a Follow has the text `what`, and can have `after`, `cursor` and `task`");
+    if (!valid.ok()) {
+        Ask::fail(*own, valid.code(), valid.message(), nullptr);
         return;
     }
     hold_ask(*own);

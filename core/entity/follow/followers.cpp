@@ -271,7 +271,7 @@ void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Nee
     auto *list = std::get_if<ListFeed>(&entry.feed);
     auto *progress = std::get_if<ProgressFeed>(&entry.feed);
     const size_t others = needs.size();
-    std::optional<std::tuple<int64_t, uint64_t, bool>> last;
+    std::optional<std::tuple<int64_t, uint64_t, bool, std::string>> last;
     News news;
     ByteVector page;
     const auto is_served = [&](const Waiter &waiter) {
@@ -283,7 +283,9 @@ void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Nee
             }
             return is_known;
         }
-        if (const std::tuple own(cursor.after, cursor.mark, cursor.continues); std::exchange(last, own) != own) {
+        if (const auto own = std::tie(cursor.after, cursor.mark, cursor.continues, cursor.cursor);
+            !last || *last != own) {
+            last = own;
             news = list       ? list->news(cursor)
                    : progress ? progress->news(cursor, now >= complete_at_)
                               : std::get<StateFeed>(entry.feed).news(cursor);
@@ -294,9 +296,7 @@ void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Nee
                 {name, list ? std::optional(list->range(cursor)) : std::nullopt, question, std::make_shared<char>()});
             entry.need = needs.back().ticket;
         } else if (news.kind == News::Kind::gap) {
-            refuse(*question, Code::NOT_FOUND,
-                   "the " + name.second + " of " + name_in_text({layout_.path, name.first}) +
-                       " have a gap: " + news.type);
+            report_gap(*question, name, news);
             return true;
         } else if (news.kind == News::Kind::page || (news.kind == News::Kind::none && now >= until)) {
             answer(*question, types::follow_page, page);
@@ -312,6 +312,11 @@ void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Nee
         needs.back().range->table = layout_.tables[entry.table];
         needs.back().range->key = name.first;
     }
+}
+
+void Followers::report_gap(const Question &question, const Name &name, const News &gap) const {
+    refuse(question, Code::NOT_FOUND,
+           "the " + name.second + " of " + name_in_text({layout_.path, name.first}) + " have a gap: " + gap.type);
 }
 
 // Returns nullptr if the feed has ended or changed since it has asked.
@@ -335,10 +340,18 @@ void Followers::take_rows(const Need &need, const store::FoundRows &found) {
     ListFeed &list = std::get<ListFeed>(entry.feed);
     const News news = found.error.empty() ? list.take(*need.range, found) : News();
     const ByteVector page = encode_page(news, load_.contracts);
-    load_.waiters -= static_cast<int64_t>(entry.waiters.remove_if([&](const Waiter &waiter) {
+    load_.waiters -= static_cast<int64_t>(entry.waiters.remove_if([&](Waiter &waiter) {
         if (!found.error.empty()) {
             refuse(*waiter.question, Code::FAILED, found.error);
             return true;
+        }
+        if (ListFeed::needs_comparison(waiter.cursor)) {
+            const bool is_read = need.range->first == store::RowId(waiter.cursor.after);
+            const News gap = is_read ? ListFeed::compare(waiter.cursor, found) : News();
+            if (gap.kind == News::Kind::gap) {
+                report_gap(*waiter.question, need.feed, gap);
+            }
+            return gap.kind == News::Kind::gap;
         }
         const bool is_its = news.kind == News::Kind::page &&
                             (waiter.question == need.question || list.range(waiter.cursor).first == need.range->first);

@@ -90,6 +90,7 @@ class Followers {
     Status add_progress(const Question &question, Nanos now);
     void add_waiter(const Name &name, Waiter waiter, Nanos now);
     void serve(const Name &name, Entry &entry, Nanos now, std::vector<Need> &needs);
+    void report_gap(const Question &question, const Name &name, const News &gap) const;
     Entry *find_needy(const Need &need);
     void account(Entry &entry, int64_t bytes);
     void count(const Name &name, Entry &entry, int64_t followers);

@@ -71,7 +71,7 @@ void answer_read(const Question &question, const store::FoundRows &found) {
     std::vector<std::string> items;
     for (const auto &[id, data] : rows) {
         items.push_back(make_item(id, data));
-        if (const std::string why = schema ? check_row(question, *schema, id, data) : ""; !why.empty()) {
+        if (const std::string why = schema ? check_row(question, *schema, id, without_stamp(data)) : ""; !why.empty()) {
             const std::string error = name + " cannot be read: " + why;
             if (read.unknown) {
                 read.unknown->note_unreadable(error);

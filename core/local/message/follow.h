@@ -1,5 +1,5 @@
-// The payloads with which a node follows an entity. A program writes the first three fields of a Follow and its reader,
-// and its node then asks for one page after the other.
+// The payloads with which a node follows an entity. A program writes the fields that docs/messages.md lists, and its
+// node then asks for one page after the other.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,13 @@ struct FollowFields {
     int64_t after = 0;
     std::string task = {};
     uint64_t mark = 0;
-    bool continues = false;  // `after` and `mark` are from a page, so the answer can wait until there is news
-    int64_t followers = 1;   // that share this ask
+    bool continues = false;   // `after` and `mark` are from a page, so the answer can wait until there is news
+    int64_t followers = 1;    // that share this ask
+    std::string cursor = {};  // of the row `after`, until the host has compared it with that row
 
-    static constexpr std::string_view names[] = {"what", "after", "task", "mark", "continues", "followers"};
+    static constexpr std::string_view names[] = {"what", "after", "task", "mark", "continues", "followers", "cursor"};
     static constexpr size_t kRequired = 1;
-    auto fields(auto use) { return use(what, after, task, mark, continues, followers); }
+    auto fields(auto use) { return use(what, after, task, mark, continues, followers, cursor); }
 
     // Returns the call that a host must open to clients for this.
     std::string as_call_of(std::string_view entities) const {

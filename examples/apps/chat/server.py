@@ -36,11 +36,11 @@ app = FastAPI(lifespan=lifespan)
 
 
 @app.get("/{key}/lines", response_class=EventSourceResponse)
-async def listen(key: str, last_event_id: Annotated[int, Header()] = -20):
+async def listen(key: str, last_event_id: Annotated[str, Header()] = "-20"):
     room = app.state.system.entity(Room, key)
     try:
         async for row in motet.follow(room.lines, after=last_event_id):
-            yield ServerSentEvent(id=str(row.id), data=row.value)
+            yield ServerSentEvent(id=row.cursor, data=row.value)
     except motet.Error as error:
         if error.code != motet.Code.NOT_FOUND:
             raise

@@ -61,9 +61,9 @@ async def stop(key: str):
 
 
 @app.get("/{key}/lines", response_class=EventSourceResponse)
-async def lines(key: str, last_event_id: Annotated[int, Header()] = 0):
+async def lines(key: str, last_event_id: Annotated[str, Header()] = "0"):
     async for row in motet.follow(app.state.system.entity(Chat, key).lines, after=last_event_id):
-        yield ServerSentEvent(id=str(row.id), data=row.value)
+        yield ServerSentEvent(id=row.cursor, data=row.value)
 
 
 @app.get("/{key}/answer", response_class=EventSourceResponse)

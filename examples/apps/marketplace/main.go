@@ -14,7 +14,6 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -187,7 +186,7 @@ func report(db *sql.DB, query string) http.HandlerFunc {
 // live sends the events of an order. When it ends, the browser reconnects to any server with Last-Event-ID.
 func live(system *motet.System) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		after, _ := strconv.ParseInt(r.Header.Get("Last-Event-ID"), 10, 64)
+		after := r.Header.Get("Last-Event-ID")
 		events, err := motet.FollowRows[string](r.Context(), Orders.Get(system, r.FormValue("key")), "events", after)
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
@@ -195,7 +194,7 @@ func live(system *motet.System) http.HandlerFunc {
 		}
 		w.Header().Set("Content-Type", "text/event-stream")
 		for w.(http.Flusher).Flush(); events.Next(); w.(http.Flusher).Flush() {
-			fmt.Fprintf(w, "id: %d\ndata: %s\n\n", events.Value().ID, must(json.Marshal(events.Value().Value)))
+			fmt.Fprintf(w, "id: %s\ndata: %s\n\n", events.Value().Cursor, must(json.Marshal(events.Value().Value)))
 		}
 		if errors.Is(events.Err(), motet.ErrNotFound) {
 			fmt.Fprint(w, "event: reload\ndata:\n\n")

@@ -84,7 +84,7 @@ public class Main {
         Order order = system.entity(Order.class, id);
         order.place(new Cart("tea", count, card, 450 * count));
         try (var rows = Feed.follow(order, "history", String.class, 0).stream()) {
-            var history = rows.map(Row::value).takeWhile(event -> !event.equals("end"));
+            var history = rows.map(FollowedRow::value).takeWhile(event -> !event.equals("end"));
             System.out.println(id + ": " + String.join(", ", history.toList()));
         }
     }

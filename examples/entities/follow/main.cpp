@@ -16,7 +16,7 @@ struct Chat : motet::Entity {
     MOTET_METHODS(Chat, "chats", (say, author, text))
 };
 
-void print(const motet::Row<Line> &row) {
+void print(const motet::FollowedRow<Line> &row) {
     std::cout << row.id << " " << row.value.author << ": " << row.value.text << "\n";
 }
 

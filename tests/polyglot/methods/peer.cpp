@@ -157,7 +157,7 @@ void call(const motet::System &system, const std::string &prefix) {
     auto history = motet::follow<&Wallet::history>(a);
     std::cout << "followed";
     for (int count = 0; count < 2; ++count) {
-        const motet::Row<Entry> row = history.next().get().value();
+        const motet::FollowedRow<Entry> row = history.next().get().value();
         std::cout << " " << row.id << ":" << row.value.amount_paid;
     }
     std::cout << "\n";

@@ -54,17 +54,33 @@ Stream<Item> follow(const Ref &entity, const store::Follow &wanted, typename Str
 
 }  // namespace detail
 
-// Follows the committed rows of a list, each once and in order: follow<Line>(chat, "lines").
+// What a follower of a list gets.
+template <class Value> struct FollowedRow {
+    std::int64_t id{};
+    Value value{};
+    std::string cursor{};  // a short text of ASCII, with which a later stream resumes after this row
+    MOTET_FIELDS(id, value, cursor)
+};
+
+// Follows the committed rows of a list, each once and in order: follow<Line>(chat, "lines", cursor).
 //
-// after: the number of the last row that the caller has. 0: all that exist; -20: the last 20 numbers, and all later
-// ones. The stream fails with Code::not_found at a gap: if rows that the caller lacks were trimmed or deleted.
-template <class Value> Stream<Row<Value>> follow(const Ref &entity, const std::string &list, std::int64_t after = 0) {
-    return detail::follow<Row<Value>>(entity, {list, after, "", detail::reader_of<Row<Value>>()},
-                                      &detail::followed_item<Row<Value>>);
+// after: the cursor of the last row that the caller has, or a number as below. Empty: all that exist. The stream fails
+// with Code::not_found at a gap: if rows that the caller lacks were removed, or its last one was erased or lost.
+template <class Value>
+Stream<FollowedRow<Value>> follow(const Ref &entity, const std::string &list, const std::string &after) {
+    return detail::follow<FollowedRow<Value>>(entity, {list, 0, "", detail::reader_of<Row<Value>>(), after},
+                                              &detail::followed_item<FollowedRow<Value>>);
+}
+
+// after: the number of a row. 0: all that exist; -20: the last 20 numbers, and all later ones.
+template <class Value>
+Stream<FollowedRow<Value>> follow(const Ref &entity, const std::string &list, std::int64_t after = 0) {
+    return follow<Value>(entity, list, std::to_string(after));
 }
 
 // Does the same for a RowList that the class declares, so that the compiler checks it: follow<&Chat::lines>(chat).
-template <auto list, class Class> auto follow(const RefTo<Class> &entity, std::int64_t after = 0) {
+template <auto list, class Class, class After = std::int64_t>
+auto follow(const RefTo<Class> &entity, const After &after = 0) {
     using Value = typename detail::MemberAt<list>::value_type;
     constexpr std::string_view name = detail::RowsOf<Class>::template name_of<list>();
     static_assert(!name.empty() && std::is_same_v<detail::MemberAt<list>, RowList<Value>>,
@@ -77,7 +93,7 @@ template <auto list, class Class> auto follow(const RefTo<Class> &entity, std::i
 // Fields: the class of the entity, or a struct with some of its fields. It needs a constructor without arguments, whose
 // values stay in the fields that the state lacks.
 template <class Fields> Stream<Fields> follow_state(const Ref &entity) {
-    return detail::follow<Fields>(entity, {"state", 0, "", detail::reader_of<detail::State<Fields>>()},
+    return detail::follow<Fields>(entity, {"state", 0, "", detail::reader_of<detail::State<Fields>>(), ""},
                                   &detail::followed_state<Fields>);
 }
 
@@ -98,7 +114,7 @@ template <class Item> struct ProgressEvent {
 // Follows the items that the task with this name yields: first those so far, and then each new one.
 template <class Item> Stream<ProgressEvent<Item>> follow_progress(const Ref &entity, const std::string &task) {
     using Event = ProgressEvent<Item>;
-    return detail::follow<Event>(entity, {"progress", 0, task, detail::reader_of<Event>()},
+    return detail::follow<Event>(entity, {"progress", 0, task, detail::reader_of<Event>(), ""},
                                  &detail::followed_item<Event>);
 }
 

@@ -1,4 +1,4 @@
-// Row: a value with its id, as a read of rows (motet/rows.hpp) or a follower (motet/follow.hpp) gets it.
+// Row: a value with its id, as a read of rows (motet/rows.hpp) gets it.
 //
 //     for (const motet::Row<Line> &row : co_await lines.last(20)) {
 //         std::cout << row.id << " " << row.value.text << "\n";

@@ -847,13 +847,16 @@ struct KeyPage {
 //   task    for progress, the name of the task
 //   reader  the schema with which the program reads an item, so that the stream fails at a renamed field. Empty: the
 //           declared one, if there is any
+//   cursor  for rows, the cursor of the last one that the caller has, or a number as in after. Unless it is empty, it
+//           replaces after
 struct Follow {
     std::string what;
     std::int64_t after = 0;
     std::string task;
     std::string reader;
-    MOTET_FIELDS(what, after, task, reader)
-    MOTET_DEFAULTS(what, after, task, reader)
+    std::string cursor;
+    MOTET_FIELDS(what, after, task, reader, cursor)
+    MOTET_DEFAULTS(what, after, task, reader, cursor)
 };
 
 }  // namespace motet::store

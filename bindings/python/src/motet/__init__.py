@@ -35,7 +35,7 @@ from motet._base.codes import Code
 from motet._base.config import parse_arguments
 from motet._base.errors import ClosedError, ConstraintViolation, Error, FailedError, InvalidError, Refusal, TimeoutError
 from motet._entities.entity import Entity, blocking
-from motet._entities.follow import ProgressEvent, follow, follow_progress, follow_state
+from motet._entities.follow import FollowedRow, ProgressEvent, follow, follow_progress, follow_state
 from motet._entities.rows import RowList, RowMap
 from motet._entities.tasks import Attempt, RetryAfter, Tasks, attempt, task
 from motet._features.discovery import Discovery
@@ -96,6 +96,7 @@ __all__ = [
     "FailedError",
     "Fallback",
     "Float32",
+    "FollowedRow",
     "Int16",
     "Int32",
     "Int64",

@@ -104,3 +104,6 @@ class Follow(Signal):
     #: The schema with which the program reads an item, so that the stream fails at a renamed field. Empty: the declared
     #: one, if there is any.
     reader: str = ""
+    #: For rows, the cursor of the last one that the caller has, or a number as in after. Unless it is empty, it
+    #: replaces after.
+    cursor: str = ""

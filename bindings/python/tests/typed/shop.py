@@ -90,7 +90,7 @@ class Chat(motet.Entity, name="typed-chats"):
 async def followed(system: motet.System, chat: Chat) -> None:
     system.serve(Bank, limit=4)
     motet.task(Account)  # wrong
-    assert_type(await anext(motet.follow(chat.lines, after=5)), motet.Row[int, Greeting])
+    assert_type(await anext(motet.follow(chat.lines, after=5)), motet.FollowedRow[Greeting])
     assert_type((await anext(motet.follow_state(chat))).title, str)
     assert_type((await anext(motet.follow_progress(chat, "count", int))).value, int | None)
     motet.follow(chat.counts)  # wrong

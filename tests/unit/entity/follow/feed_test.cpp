@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "core/entity/step/stored_message.h"
+#include "core/local/message/decode.h"
 
 namespace motet::durable {
 
@@ -15,7 +16,9 @@ FollowFields cursor_after(int64_t after, uint64_t mark = 0) { return {"lines", a
 std::vector<std::string> items_numbered(int64_t first, int64_t last) {
     std::vector<std::string> items;
     for (int64_t number = first; number <= last; ++number) {
-        items.push_back(make_item(number, kRowOfFeed));
+        const std::string cursor = std::to_string(number) + ".00000001";
+        items.push_back("\x83" + make_item(number, kRowOfFeed).substr(1) + "\xa6" + "cursor" +
+                        static_cast<char>(0xa0 + cursor.size()) + cursor);
     }
     return items;
 }
@@ -93,6 +96,42 @@ TEST(ListFeed, ReportsAGapForACursorFromAnErasedList) {
     for (const store::Counter later : {store::Counter(), {9, 0, 200}, {20, 0, 200}, {20, 0, 0}}) {
         EXPECT_EQ(list_with(later).news(cursor).kind, News::Kind::gap) << later.last;
         EXPECT_EQ(list_with(later).range(cursor).most, 0) << later.last;
+    }
+}
+
+TEST(ListFeed, ComparesTheLastRowOfAFollowerThatResumes) {
+    const auto stored = [](std::optional<uint32_t> stamp) {
+        store::FoundRows found{{{5, kRowOfFeed}}, {9, 0, 100}};
+        if (stamp) {
+            add_stamp(found.rows[0].data, *stamp);
+        }
+        EXPECT_EQ(without_stamp(found.rows[0].data), kRowOfFeed);
+        return found;
+    };
+    ListFeed feed = list_with({9, 0, 100});
+    const News page = feed.take(feed.range(cursor_after(4)), stored(7));
+    FollowFields resumed{.what = "lines",
+                         .cursor = decode_field<std::string>(view_of(page.items[0]), "cursor").value()};
+    ASSERT_TRUE(resolve_cursor(resumed).ok());
+    EXPECT_EQ(feed.news(resumed).kind, News::Kind::needs_store);
+    EXPECT_EQ(feed.range(resumed).first, store::RowId(5));
+    EXPECT_EQ(list_with({9, 0, 200}).news(resumed).kind, News::Kind::gap);
+    EXPECT_EQ(ListFeed::compare(resumed, stored(8)).kind, News::Kind::gap);
+    for (const store::FoundRows &found : {stored(7), stored(std::nullopt), store::FoundRows()}) {
+        FollowFields cursor = resumed;
+        EXPECT_EQ(ListFeed::compare(cursor, found).kind, News::Kind::none);
+        EXPECT_EQ(feed.range(cursor).first, store::RowId(6));
+    }
+}
+
+TEST(ListFeed, TakesACursorOrANumberAndNothingElse) {
+    const auto resolved = [](const char *text) {
+        FollowFields fields{.what = "lines", .after = 3, .cursor = text};
+        return resolve_cursor(fields).ok() ? std::to_string(fields.after) + " " + fields.cursor : "INVALID";
+    };
+    EXPECT_EQ(resolved("") + resolved("-20") + resolved("7.0000abcd"), "3 -20 7 7.0000abcd");
+    for (const char *text : {"x", "7.", ".0000abcd", "7.abcd", "7.0000abcx", "-7.0000abcd", "07.0000abcd", "1.5"}) {
+        EXPECT_EQ(resolved(text), "INVALID") << text;
     }
 }
 

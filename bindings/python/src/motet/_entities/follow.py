@@ -6,7 +6,6 @@ Knows the types of their items. Must never resume a stream, which the engine doe
 from __future__ import annotations
 
 import dataclasses
-import functools
 import math
 from collections.abc import Callable
 from typing import Any, Generic, Literal, TypeVar
@@ -16,7 +15,7 @@ from motet._entities.rows import RowList
 from motet._messages import methods
 from motet._messages.classes import is_computed
 from motet._messages.messages import completed
-from motet._messages.pages import Row, read_row, read_value
+from motet._messages.pages import read_row, read_value
 from motet._messages.values import fold
 from motet._refs.invocations import untyped
 from motet._refs.streams import Stream
@@ -25,6 +24,17 @@ from motet.store import Follow
 _T = TypeVar("_T")
 _E = TypeVar("_E", bound=Entity)
 _Item = TypeVar("_Item", covariant=True)
+
+
+@dataclasses.dataclass(frozen=True)
+class FollowedRow(Generic[_Item]):
+    """What a follower of a `RowList` gets."""
+
+    #: The number of the row.
+    id: int
+    value: _Item
+    #: A short text of ASCII, with which a later stream resumes after this row.
+    cursor: str
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,24 +49,32 @@ class ProgressEvent(Generic[_Item]):
     value: _Item | None = None
 
 
-def follow(rows: RowList[_T], /, *, after: int = 0) -> Stream[Row[int, _T]]:
+def follow(rows: RowList[_T], /, *, after: str | int = 0) -> Stream[FollowedRow[_T]]:
     """Returns the endless stream of the rows that an entity appends to a list, each when it has been committed.
 
-        async for row in motet.follow(chat.lines, after=last_seen):
+        async for row in motet.follow(chat.lines, after=cursor):
             print(row.id, row.value)
+            cursor = row.cursor
 
     The stream continues without a gap or a repetition when the entity moves or its host dies.
 
-    after: the number of the last row that the caller has. 0: all that exist; -20: the last 20, and all later ones.
+    after: the `cursor` of the last row that the caller has, or a number, which can also be a text. 0: all that exist;
+        -20: the last 20, and all later ones.
 
     Reading raises motet.Error with Code.UNTRUSTED unless the list is in the option `followed` of `motet.durable`.
-    It raises Code.NOT_FOUND at a gap: rows were trimmed, the entity was deleted, or `after` is beyond its last number.
+    It raises Code.NOT_FOUND at a gap: rows were trimmed, the entity was deleted, or the row `after` was lost.
     """
     if not isinstance(rows, RowList):
         raise TypeError(f"a RowList of a reference is expected, as in motet.follow(chat.lines), not {rows!r}")
     collection = rows._collection
-    request = Follow(collection.name, after, "", completed(collection.row, declare=False).schema)
-    return _open(rows._owner, request, functools.partial(read_row, collection.row))
+
+    def read(item: dict[str, Any]) -> FollowedRow[_T]:
+        cursor = item.pop("cursor", "")
+        row = read_row(collection.row, item)
+        return FollowedRow(row.id, row.value, cursor)
+
+    schema = completed(collection.row, declare=False).schema
+    return _open(rows._owner, Follow(collection.name, 0, "", schema, str(after)), read)
 
 
 def follow_state(entity: _E, /) -> Stream[_E]:
@@ -86,7 +104,7 @@ def follow_state(entity: _E, /) -> Stream[_E]:
         vars(made).update({name: None for name, keys in computed.items() if stored.isdisjoint(keys)})
         return made
 
-    return _open(entity, Follow("state", 0, "", description.state.schema), read)
+    return _open(entity, Follow("state", 0, "", description.state.schema, ""), read)
 
 
 def follow_progress(entity: Entity, name: str, item: type[_T], /) -> Stream[ProgressEvent[_T]]:
@@ -102,7 +120,7 @@ def follow_progress(entity: Entity, name: str, item: type[_T], /) -> Stream[Prog
         kind = event.pop("kind")
         return ProgressEvent(kind, read_value(known, event) if kind == "item" else None)
 
-    return _open(entity, Follow("progress", 0, name, known.schema), read)
+    return _open(entity, Follow("progress", 0, name, known.schema, ""), read)
 
 
 def _open(entity: Any, request: Follow, read: Callable[[Any], Any]) -> Stream[Any]:

@@ -30,15 +30,24 @@ public final class Feed<T> implements Flow.Publisher<T> {
 
     /**
      * Follows the committed rows of a {@link RowList}, without a gap or a repetition. It fails with {@link Code#NOT_FOUND} if it
-     * has missed rows that were trimmed or deleted with their entity, or if {@code after} is beyond the last number.
+     * has missed rows that were trimmed or deleted with their entity, or if the row {@code after} was erased or lost.
      *
      * @param list the name of the field
-     * @param after the number of the last row that the caller has. 0: all that exist; -20: the last 20 numbers, and all later ones
+     * @param after the {@link FollowedRow#cursor} of the last row that the caller has, or a number. Empty or null: all that exist
      */
-    public static <V> Feed<Row<Long, V>> follow(Object entity, String list, Class<V> type, long after) {
+    public static <V> Feed<FollowedRow<V>> follow(Object entity, String list, Class<V> type, String after) {
         ActorRef target = refOf(entity);
         RowDecoder<Long, V> rows = RowDecoder.of(target.system(), list, type);
-        return new Feed<>(target, new Follow(list, after, "", rows.schema()), rows::row);
+        return new Feed<>(target, new Follow(list, 0, "", rows.schema(), after == null ? "" : after), rows::row);
+    }
+
+    /**
+     * Does the same from a number.
+     *
+     * @param after the number of a row. 0: all that exist; -20: the last 20 numbers, and all later ones
+     */
+    public static <V> Feed<FollowedRow<V>> follow(Object entity, String list, Class<V> type, long after) {
+        return follow(entity, list, type, Long.toString(after));
     }
 
     /**
@@ -66,7 +75,7 @@ public final class Feed<T> implements Flow.Publisher<T> {
     }
 
     private static <S> Feed<S> ofState(ActorRef target, String reader, Function<byte[], S> decode) {
-        return new Feed<>(target, new Follow("state", 0, "", reader), payload -> {
+        return new Feed<>(target, new Follow("state", 0, "", reader, ""), payload -> {
             try {
                 return decode.apply(payload);
             } catch (TypeMismatch mismatch) {
@@ -83,7 +92,7 @@ public final class Feed<T> implements Flow.Publisher<T> {
     public static <V> Feed<ProgressEvent<V>> followProgress(Object entity, String task, Class<V> item) {
         ActorRef target = refOf(entity);
         RowDecoder<Long, V> events = RowDecoder.of(target.system(), task, item);
-        return new Feed<>(target, new Follow("progress", 0, task, events.schema()), events::event);
+        return new Feed<>(target, new Follow("progress", 0, task, events.schema(), ""), events::event);
     }
 
     /** Begins to follow, and returns a stream that waits for each item. Close it, for example with try-with-resources. */

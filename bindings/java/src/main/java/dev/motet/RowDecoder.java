@@ -33,12 +33,13 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
         });
     }
 
-    Row<I, V> row(byte[] payload) {
-        return decode(payload, in -> readRow(in, "id"));
+    FollowedRow<V> row(byte[] payload) {
+        Item<I, V> row = decode(payload, in -> readItem(in, "id"));
+        return new FollowedRow<>((Long) row.id(), row.value(), row.cursor());
     }
 
     ProgressEvent<V> event(byte[] payload) {
-        Row<I, V> event = decode(payload, in -> readRow(in, "kind"));
+        Item<I, V> event = decode(payload, in -> readItem(in, "kind"));
         String kind = String.valueOf(event.id()).toUpperCase(Locale.ROOT);
         return new ProgressEvent<>(ProgressEvent.Kind.valueOf(kind), event.value());
     }
@@ -51,7 +52,8 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
             }
             List<Row<I, V>> rows = new ArrayList<>();
             while (rows.size() < size) {
-                rows.add(readRow(in, "id"));
+                Item<I, V> row = readItem(in, "id");
+                rows.add(new Row<>(row.id(), row.value()));
             }
             return rows;
         });
@@ -69,15 +71,20 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
         }
     }
 
+    private record Item<I, V>(I id, V value, String cursor) {}
+
     /** idKey: the key of the entry beside the value. */
     @SuppressWarnings("unchecked")
-    private Row<I, V> readRow(Decoder in, String idKey) {
+    private Item<I, V> readItem(Decoder in, String idKey) {
         Object id = null;
+        String cursor = "";
         Object value = null;
         for (int left = in.expectMap(0); left > 0; left--) {
             Object key = in.skip(DEPTH);
             if (idKey.equals(key)) {
                 id = in.read(DEPTH);
+            } else if ("cursor".equals(key)) {
+                cursor = String.valueOf(in.read(DEPTH));
             } else if ("value".equals(key)) {
                 try {
                     value = values.read(in, DEPTH);
@@ -88,6 +95,6 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
                 in.skip(DEPTH);
             }
         }
-        return new Row<>((I) id, (V) value);
+        return new Item<>((I) id, (V) value, cursor);
     }
 }

@@ -220,8 +220,11 @@ class RowsTest {
             lobby.say("a");
             lobby.say("b");
             Chat remote = member().entity(Chat.class, "lobby", LONG);
-            try (Stream<Row<Long, Line>> feed = Feed.follow(remote, "lines", Line.class, 1).stream()) {
-                Iterator<Row<Long, Line>> rows = feed.iterator();
+            try (Stream<FollowedRow<Line>> feed = Feed.follow(remote, "lines", Line.class, 1).stream()) {
+                List<String> cursors = new ArrayList<>();
+                Iterator<Row<Long, Line>> rows = feed.peek(row -> cursors.add(row.cursor()))
+                        .map(row -> new Row<>(row.id(), row.value()))
+                        .iterator();
                 assertEquals(line(2, "b"), rows.next());
                 system.close();
                 host();
@@ -230,6 +233,10 @@ class RowsTest {
                 kit.advance(Duration.ofSeconds(90)); // Other streams end after a minute.
                 lobby.say("d");
                 assertEquals(line(4, "d"), rows.next());
+                try (var resumed = Feed.follow(remote, "lines", Line.class, cursors.get(0)).stream()) {
+                    assertEquals(
+                            cursors.get(1), resumed.findFirst().orElseThrow().cursor());
+                }
             }
         });
     }

@@ -133,7 +133,7 @@ class TaskTest {
                 Entities.of().partitions(1));
         job = system.entity(Job.class, "a", LONG);
         outcomes = Feed.follow(job, "outcomes", String.class, 0).stream()
-                .map(Row::value)
+                .map(FollowedRow::value)
                 .iterator();
     }
 

@@ -12,5 +12,7 @@ package dev.motet.store;
  * @param task for progress, the name of the task
  * @param reader the schema with which the program reads an item, so that the stream fails at a renamed field. Empty:
  * the declared one, if there is any
+ * @param cursor for rows, the cursor of the last one that the caller has, or a number as in after. Unless it is empty,
+ * it replaces after
  */
-public record Follow(String what, long after, String task, String reader) {}
+public record Follow(String what, long after, String task, String reader, String cursor) {}
