@@ -51,7 +51,7 @@ class Provider(motet.Tasks, name="providers"):
         if task == "kill":
             os.kill(os.getpid(), signal.SIGKILL)
         try:
-            await asyncio.sleep({"hang": 1000, "slow": 10, "beside": 0.05}.get(task, 0))
+            await asyncio.sleep({"hang": 1000, "slow": 10, "a while": 1, "beside": 0.05}.get(task, 0))
         except asyncio.CancelledError:
             self.log.append("canceled")
             raise
@@ -93,6 +93,10 @@ class Order(motet.Entity, name="orders"):
         return self.context.start(
             name, work, done=done, failed=failed, timeout=timeout, attempts=2, delay=delay, retry_of=retry_of
         )
+
+    async def begin_once(self, name: str, task: str) -> str:
+        done, failed = self.worked(name, motet.OUTCOME), self.failed(name, motet.OUTCOME)
+        return self.context.start(name, motet.task(Provider).work(task), done=done, failed=failed, attempts=1)
 
     async def begin_for(self, tenant: str) -> str:
         return self.context.start("work", motet.task(Provider).work("slow"), group=tenant)
@@ -505,6 +509,18 @@ async def test_a_worker_process_is_replaced_if_its_task_hangs_but_not_while_it_h
         assert len((await outcome_of("answer"))[1]) == 35
         assert not await succeeds("freeze")
         await await_until(succeeds, PATIENCE)
+
+
+async def test_the_wait_for_a_worker_process_does_not_shorten_an_attempt():
+    async with motet.System({"cluster.url": "memory", "log.level": "off"}) as system:
+        system.host(Order, partitions=1)
+        command, folder = [sys.executable, "-c", WORKER], os.path.dirname(__file__)
+        worker = motet.worker_process(motet.Props.of_type("Provider"), command, directory=folder, max_in_flight=1)
+        system.serve(worker, limit=8, name="providers", attempt_timeout=6)
+        order = system.entity(Order, "first")
+        ids = [await motet.call(order.begin_once(f"job {n}", "a while"), timeout=PATIENCE) for n in range(8)]
+        for number, id in enumerate(ids):
+            assert await outcome_of(f"job {number}") == (id, id)
 
 
 async def test_a_task_that_kills_its_worker_process_fails_alone(tmp_path):

@@ -120,10 +120,12 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
         });
     };
     const Nanos silence = longest_silence(attempt.server->settings, task);
+    // The clock of an attempt starts again with each item, and when a worker process takes it.
+    const bool restarts_clock = attempt.terms.is_stream || attempt.server->has_workers();
     AskOptions options =
-        AskOptions(std::min(attempt.deadline - now, attempt.terms.is_stream ? kMaxDelay : silence)).without_caller();
+        AskOptions(std::min(attempt.deadline - now, restarts_clock ? kMaxDelay : silence)).without_caller();
+    options.silence = restarts_clock ? silence : 0;
     if (attempt.terms.is_stream) {
-        options.silence = silence;
         options.window = 1024;
         options.on_item = [this, post](Envelope *envelope) {
             const OwnedEnvelope own(envelope);
@@ -311,7 +313,7 @@ void TaskAttempts::end_ask(Attempt &attempt) {
         };
         if (Ask::send(system_, *child, types::identify, {}, AskOptions(kMaxDelay).without_caller(), {}, done).ok()) {
             attempt.server->note_given_up(hangs_at);
-            if (is_silent) {
+            if (is_silent && !attempt.server->has_workers()) {  // a worker is replaced instead
                 hanging_.insert(attempt.task.serial);
             }
             return;

@@ -31,8 +31,10 @@ std::string WorkerHealth::failure() const {
     }
     if (settings_.handler_timeout > 0 && last_.handler_age >= settings_.handler_timeout &&
         !(settings_.spares_awaited && last_.is_awaited)) {
-        return "a handler or the producer of a stream has not returned within process.handler-timeout, " +
-               in_milliseconds(settings_.handler_timeout);
+        return settings_.spares_awaited
+                   ? "a task has exceeded tasks.attempt-timeout, and has not obeyed its cancel"
+                   : "a handler or the producer of a stream has not returned within process.handler-timeout, " +
+                         in_milliseconds(settings_.handler_timeout);
     }
     return missing_ >= kArrivalTimeout ? "a message has not reached it within " + in_milliseconds(kArrivalTimeout) : "";
 }

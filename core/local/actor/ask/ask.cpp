@@ -57,12 +57,10 @@ Ptr<Ask> Ask::make(System &system, Kind kind, const ActorRef &target, TypeId typ
     const Nanos inherited = left > 0 ? left : kMaxDelay;  // without time, follow() ends it with the right code
     const Nanos now = system.clock().mono();              // later, so that the outer call times out first
     const Nanos own = std::clamp<Nanos>(options.timeout, 0, kMaxDelay) - elapsed;
-    auto reader =
-        !options.on_item
-            ? nullptr
-            : std::make_unique<Reader>(Reader{StreamWindow(static_cast<uint64_t>(options.window)),
-                                              std::make_shared<const std::function<void(Envelope *)>>(options.on_item),
-                                              options.silence, now});
+    auto reader = !options.on_item ? nullptr
+                                   : std::make_unique<Reader>(Reader{
+                                         StreamWindow(static_cast<uint64_t>(options.window)),
+                                         std::make_shared<const std::function<void(Envelope *)>>(options.on_item)});
     auto ask = Ptr<Ask>::adopt(new Ask(system, kind, target, type, now - elapsed, now + std::min(own, inherited),
                                        std::move(done), std::move(reader), hold(follows ? options.within : nullptr)));
     ask->inherits_deadline_ = inherited < own;
@@ -161,6 +159,8 @@ Status Ask::open(const AskOptions &options) {
         return refused;
     }
     const std::lock_guard lock(mutex_);
+    silence_ = options.silence;
+    active_at_ = start();
     set_timer(start());
     return {};
 }
@@ -311,6 +311,7 @@ void Ask::sent_to(AskHolder &node, uint64_t time, SharedIo *input) {
     std::lock_guard lock(mutex_);
     if (done_) {
         sent_.push_back({Ptr<AskHolder>(&node), time, input, Sent::Role::holder});
+        active_at_ = silence_ > 0 ? system_->clock().mono() : active_at_;
     }
 }
 
@@ -490,7 +491,7 @@ std::optional<OpenCall> Ask::as_open_call() {
     OpenCall call(*this);
     const Nanos now = system_->clock().mono();
     const std::lock_guard lock(mutex_);
-    call.is_unread = reader_ && !reader_->window.is_empty() && now - reader_->active_at >= kLongestPause;
+    call.is_unread = reader_ && !reader_->window.is_empty() && now - active_at_ >= kLongestPause;
     return call;
 }
 
@@ -511,7 +512,7 @@ Code Ask::deliver_item(Envelope *item) {
     const bool is_open = reader_ != nullptr;
     const bool is_mixed = is_open && !reader_->window.is_producer(item->sender() ? item->sender()->incarnation() : 0);
     if (is_open && !is_mixed && reader_->window.receive(item->payload().size())) {
-        reader_->active_at = now;
+        active_at_ = now;
         const auto on_item = reader_->on_item;
         lock.unlock();
         (*on_item)(item);
@@ -575,7 +576,7 @@ void Ask::read(uint64_t count) {
     if (!reader_) {
         return;
     }
-    reader_->active_at = now;
+    active_at_ = now;
     const std::optional<Credit> credit = reader_->window.read(count);
     lock.unlock();
     if (credit) {
@@ -597,31 +598,17 @@ void Ask::send_credit(Credit credit) {
 
 // ---- Timeouts, which first find out where the message is
 
-namespace {
-
-struct Expiry {
-    Nanos at;
-    Nanos inquire_at;  // other nodes are then asked where the message is
-};
-
-// reader: of a stream, or nullptr.
-Expiry expiry_of(Nanos start, Nanos deadline, const auto *reader, Nanos now) {
+Ask::Expiry Ask::expiry(Nanos now) const {
     constexpr Nanos kTimeForReports = 500 * kMillisecond;
-    if (reader && reader->silence > 0) {
-        if (const Nanos since = reader->window.is_empty() ? reader->active_at : now;
-            reader->silence < deadline - since) {
-            start = since;
-            deadline = since + reader->silence;
-        }
-    }
-    return {deadline, deadline - std::clamp<Nanos>((deadline - start) / 4, 0, kTimeForReports)};
+    const Nanos since = reader_ && !reader_->window.is_empty() ? now : active_at_;
+    const bool is_silence_first = silence_ > 0 && silence_ < deadline() - since;
+    const Nanos from = is_silence_first ? since : start(), at = is_silence_first ? since + silence_ : deadline();
+    return {at, at - std::clamp<Nanos>((at - from) / 4, 0, kTimeForReports)};
 }
-
-}  // namespace
 
 // A stream also repeats its credit, which can be lost.
 void Ask::set_timer(Nanos now) {
-    const Expiry next = expiry_of(start(), deadline(), reader_.get(), now);
+    const Expiry next = expiry(now);
     const Nanos due = now < next.inquire_at ? next.inquire_at : next.at;
     const auto work = [](RefCounted &object, int64_t, uint64_t) { static_cast<Ask &>(object).on_timer(); };
     system_->timers().schedule_at(timer_, reader_ ? std::min(due, now + kSecond) : due, {work, Ptr<RefCounted>(this)});
@@ -633,7 +620,7 @@ void Ask::on_timer() {
     if (!done_) {
         return;
     }
-    const Expiry next = expiry_of(start(), deadline(), reader_.get(), now);
+    const Expiry next = expiry(now);
     if (now >= deadline()) {
         lock.unlock();
         close(Code::TIMEOUT,
@@ -645,9 +632,9 @@ void Ask::on_timer() {
         return;
     }
     if (now >= next.at) {
-        const Nanos silence = reader_->silence;
         lock.unlock();
-        close(Code::TIMEOUT, time_out("no item of the stream for", silence), nullptr);
+        close(Code::TIMEOUT, time_out(is_stream() ? "no item of the stream for" : "no answer within", silence_),
+              nullptr);
         return;
     }
     set_timer(now);

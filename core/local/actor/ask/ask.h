@@ -48,6 +48,9 @@ struct AskOptions {
     // For a stream; see motet_ref_stream(). on_item takes each item, on any thread, and rarely one after the end.
     std::function<void(Envelope *)> on_item;
     int64_t window = 0;
+
+    // It also times out after this time without an item or answer; 0: no limit. That time begins again when the message
+    // is sent to another process, so a wait for a worker process does not shorten it.
     Nanos silence = 0;
 };
 
@@ -181,8 +184,6 @@ class Ask final : public ActorRef, public Call, public Pooled {
     struct Reader {
         StreamWindow window;
         std::shared_ptr<const std::function<void(Envelope *)>> on_item;
-        Nanos silence;
-        Nanos active_at;  // of the last item, or of the last read
     };
 
     static Ptr<Ask> make(System &system, Kind kind, const ActorRef &target, TypeId type, const AskOptions &options,
@@ -197,6 +198,11 @@ class Ask final : public ActorRef, public Call, public Pooled {
     AskDone take_done(Code state, std::string_view error = {}) MOTET_OUTWARD;
 
     // For timeouts.
+    struct Expiry {
+        Nanos at;
+        Nanos inquire_at;  // other nodes are then asked where the message is
+    };
+    Expiry expiry(Nanos now) const MOTET_REQUIRES(mutex_);
     void set_timer(Nanos now) MOTET_REQUIRES(mutex_);
     void on_timer();
     Status time_out(std::string_view what, Nanos time);
@@ -218,6 +224,8 @@ class Ask final : public ActorRef, public Call, public Pooled {
     AskDone done_ MOTET_GUARDED_BY(mutex_);  // empty once it has ended
     Ref within_ MOTET_GUARDED_BY(mutex_);    // the call that it follows, until then
     Timer timer_ MOTET_GUARDED_BY(mutex_);
+    Nanos silence_ = 0;                             // constant once the ask is open
+    Nanos active_at_ MOTET_GUARDED_BY(mutex_) = 0;  // of the last item or read, or when the message was sent
     SentList sent_ MOTET_GUARDED_BY(mutex_);
     std::unique_ptr<Reader> reader_ MOTET_GUARDED_BY(mutex_);  // of a stream, until its end
 };
