@@ -7,6 +7,7 @@ import dataclasses
 import shutil
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
+from pathlib import Path
 
 import pytest
 
@@ -320,6 +321,13 @@ def test_a_follower_that_resumes_after_a_restore_fails_if_its_last_row_was_lost(
         with pytest.raises(motet.Error) as raised:
             run("", after)
         assert raised.value.code is code
+
+
+def test_a_closed_node_has_released_its_files(tmp_path):
+    with motet.System({"cluster.url": f"sqlite:{tmp_path}/chat.db", "log.level": "off"}) as system:
+        system.host(Chat, partitions=1)
+        system.run(motet.call(system.entity(Chat, "lobby").say("a"), timeout=60))
+    assert [each for each in Path("/proc/self/fd").iterdir() if each.resolve().is_relative_to(tmp_path)] == []
 
 
 # Only real nodes have keys, by which a member knows a client. One host has all keys, so the other one forwards.

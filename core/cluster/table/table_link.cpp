@@ -19,7 +19,12 @@ class TableThread final : public TableLink {
     explicit TableThread(std::unique_ptr<MemberTable> table) : table_(std::move(table)) {}
     ~TableThread() override { close(0); }
 
-    bool exists() const override { return table_->exists(); }
+    bool exists() const override {
+        std::unique_lock lock(mutex_);
+        const std::shared_ptr<MemberTable> table = table_;
+        lock.unlock();
+        return table && table->exists();
+    }
 
     void run(TableRound round, Answer answer) override { add(&MemberTable::run, std::move(round), std::move(answer)); }
 
@@ -27,6 +32,7 @@ class TableThread final : public TableLink {
         add(&MemberTable::read_keys, std::move(round), std::move(answer));
     }
 
+    // It also releases the files of the table, because a language with a garbage collector frees a node much later.
     void close(Nanos within) override {
         std::unique_lock lock(mutex_);
         changed_.wait_for(lock, std::chrono::nanoseconds(within),
@@ -34,9 +40,12 @@ class TableThread final : public TableLink {
         is_closed_ = true;
         std::deque<Request> dropped = std::exchange(requests_, {});
         std::thread thread = std::move(thread_);
+        const std::shared_ptr<MemberTable> table = std::move(table_);
         changed_.notify_all();
         lock.unlock();
-        table_->interrupt();
+        if (table) {
+            table->interrupt();
+        }
         if (thread.joinable()) {
             thread.join();
         }
@@ -48,13 +57,6 @@ class TableThread final : public TableLink {
     template <typename Value, typename Round>
     void add(Result<Value> (MemberTable::*call)(const Round &), Round round,
              std::function<void(Result<Value>)> answer) {
-        Request request = [this, call, round = std::move(round), answer] {
-            Result<Value> result = (*table_.*call)(round);
-            if (!result.ok()) {
-                result = Status(result.status().code(), table_->name() + ": " + result.status().message());
-            }
-            answer(std::move(result));
-        };
         std::unique_lock lock(mutex_);
         if (is_closed_) {
             return;
@@ -67,7 +69,13 @@ class TableThread final : public TableLink {
             }
             thread_ = std::move(thread.value());
         }
-        requests_.push_back(std::move(request));
+        requests_.push_back([table = table_, call, round = std::move(round), answer] {
+            Result<Value> result = (*table.*call)(round);
+            if (!result.ok()) {
+                result = Status(result.status().code(), table->name() + ": " + result.status().message());
+            }
+            answer(std::move(result));
+        });
         changed_.notify_all();
     }
 
@@ -91,8 +99,8 @@ class TableThread final : public TableLink {
         return true;
     }
 
-    const std::unique_ptr<MemberTable> table_;
-    std::mutex mutex_;
+    mutable std::mutex mutex_;
+    std::shared_ptr<MemberTable> table_ MOTET_GUARDED_BY(mutex_);  // until close()
     std::condition_variable changed_;
     std::thread thread_ MOTET_GUARDED_BY(mutex_);
     std::deque<Request> requests_ MOTET_GUARDED_BY(mutex_);  // at most a round, a read of the keys, and the leave
