@@ -93,18 +93,19 @@ bool ListFeed::is_of_erased_list(const FollowFields &cursor) const {
            (!cursor.cursor.empty() && !cursor.cursor.starts_with(cursor_of(cursor.after)));
 }
 
-bool ListFeed::needs_comparison(const FollowFields &cursor) { return marks_in(cursor.cursor).size() > kMarkDigits; }
-
-// A row that has been replaced or removed tells nothing, and that is far more common than a restore.
+// A row that has since been replaced or removed tells nothing, and that is far more common than a restore. But no row
+// gains a stamp, so one that has any must have had it in the cursor.
 News ListFeed::compare(FollowFields &cursor, const store::FoundRows &found) {
     const bool exists = !found.rows.empty() && found.rows.front().id == store::RowId(cursor.after);
-    if (exists && !cursor.cursor.ends_with(hex(stamp_of(found.rows.front().data)))) {
+    const std::string stamp = exists ? hex(stamp_of(found.rows.front().data)) : "";
+    const std::string_view marks = marks_in(cursor.cursor);
+    if (!stamp.empty() && (marks.size() != 2 * kMarkDigits || !marks.ends_with(stamp))) {
         return {.kind = News::Kind::gap,
                 .type = "the row " + std::to_string(cursor.after) +
                         " is not the one that the follower has had; the store may have been restored, so begin again "
                         "at 0"};
     }
-    cursor.cursor.resize(cursor.cursor.size() - kMarkDigits);
+    cursor.cursor.clear();
     return {};
 }
 
@@ -114,8 +115,8 @@ News ListFeed::news(const FollowFields &cursor) const {
     }
     if (is_of_erased_list(cursor)) {
         return {.kind = News::Kind::gap,
-                .type = "they were erased or lost after the follower had got the row " + std::to_string(cursor.after) +
-                        ", and their numbers begin at 1 again; begin again at 0"};
+                .type = "the follower's row " + std::to_string(cursor.after) +
+                        " is of another list, such as one that was erased; begin again at 0"};
     }
     const int64_t last = counter_->last, trimmed = counter_->trimmed;
     News news{.after = resolve(cursor), .mark = mark(), .type = type_};

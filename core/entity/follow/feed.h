@@ -29,8 +29,8 @@ struct News {
 // Errors: INVALID.
 Status resolve_cursor(FollowFields &fields);
 
-// The cursor of a row is its number, a dot, and two marks in hexadecimal: that of its list, and its own stamp. A row
-// that was replaced has lost its stamp.
+// The cursor of a row is its number, a dot, and two marks in hexadecimal: that of its list, and its own stamp. The
+// second is missing if the row has none, as after it was replaced.
 class ListFeed {
   public:
     explicit ListFeed(std::string type) : type_(std::move(type)) {}
@@ -43,7 +43,7 @@ class ListFeed {
     News take(const store::RowRange &range, const store::FoundRows &found);
 
     // A follower that resumes gets no page until the store has read its last row. Returns whether it waits for that.
-    static bool needs_comparison(const FollowFields &cursor);
+    static bool needs_comparison(const FollowFields &cursor) { return !cursor.cursor.empty(); }
 
     // Takes a read that begins at that row. Returns a gap if the row is not the one that the follower has had.
     static News compare(FollowFields &cursor, const store::FoundRows &found);

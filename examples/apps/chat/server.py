@@ -42,7 +42,7 @@ async def listen(key: str, last_event_id: Annotated[str, Header()] = "-20"):
         async for row in motet.follow(room.lines, after=last_event_id):
             yield ServerSentEvent(id=row.cursor, data=row.value)
     except motet.Error as error:
-        if error.code != motet.Code.NOT_FOUND:
+        if error.code not in (motet.Code.NOT_FOUND, motet.Code.INVALID):
             raise
         yield ServerSentEvent(event="gap", data=error.message)
 

@@ -117,6 +117,9 @@ TEST(ListFeed, ComparesTheLastRowOfAFollowerThatResumes) {
     EXPECT_EQ(feed.range(resumed).first, store::RowId(5));
     EXPECT_EQ(list_with({9, 0, 200}).news(resumed).kind, News::Kind::gap);
     EXPECT_EQ(ListFeed::compare(resumed, stored(8)).kind, News::Kind::gap);
+    FollowFields of_replaced = resumed;
+    of_replaced.cursor.resize(resumed.cursor.size() - 8);
+    EXPECT_EQ(ListFeed::compare(of_replaced, stored(7)).kind, News::Kind::gap);
     for (const store::FoundRows &found : {stored(7), stored(std::nullopt), store::FoundRows()}) {
         FollowFields cursor = resumed;
         EXPECT_EQ(ListFeed::compare(cursor, found).kind, News::Kind::none);

@@ -49,7 +49,7 @@ class ProgressEvent(Generic[_Item]):
     value: _Item | None = None
 
 
-def follow(rows: RowList[_T], /, *, after: str | int = 0) -> Stream[FollowedRow[_T]]:
+def follow(rows: RowList[_T], /, *, after: str | int | None = 0) -> Stream[FollowedRow[_T]]:
     """Returns the endless stream of the rows that an entity appends to a list, each when it has been committed.
 
         async for row in motet.follow(chat.lines, after=cursor):
@@ -58,8 +58,8 @@ def follow(rows: RowList[_T], /, *, after: str | int = 0) -> Stream[FollowedRow[
 
     The stream continues without a gap or a repetition when the entity moves or its host dies.
 
-    after: the `cursor` of the last row that the caller has, or a number, which can also be a text. 0: all that exist;
-        -20: the last 20, and all later ones.
+    after: the `cursor` of the last row that the caller has, or a number, which can also be a text. 0 or None: all that
+        exist; -20: the last 20, and all later ones.
 
     Reading raises motet.Error with Code.UNTRUSTED unless the list is in the option `followed` of `motet.durable`.
     It raises Code.NOT_FOUND at a gap: rows were trimmed, the entity was deleted, or the row `after` was lost.
@@ -74,7 +74,7 @@ def follow(rows: RowList[_T], /, *, after: str | int = 0) -> Stream[FollowedRow[
         return FollowedRow(row.id, row.value, cursor)
 
     schema = completed(collection.row, declare=False).schema
-    return _open(rows._owner, Follow(collection.name, 0, "", schema, str(after)), read)
+    return _open(rows._owner, Follow(collection.name, 0, "", schema, str(after or 0)), read)
 
 
 def follow_state(entity: _E, /) -> Stream[_E]:
