@@ -598,17 +598,29 @@ void Ask::send_credit(Credit credit) {
 
 // ---- Timeouts, which first find out where the message is
 
-Ask::Expiry Ask::expiry(Nanos now) const {
+namespace {
+
+struct Expiry {
+    Nanos at;
+    Nanos inquire_at;  // other nodes are then asked where the message is
+};
+
+// reader: of a stream, or nullptr. While it has unread items, the stream is not silent.
+Expiry expiry_of(Nanos start, Nanos deadline, Nanos silence, Nanos active_at, const auto *reader, Nanos now) {
     constexpr Nanos kTimeForReports = 500 * kMillisecond;
-    const Nanos since = reader_ && !reader_->window.is_empty() ? now : active_at_;
-    const bool is_silence_first = silence_ > 0 && silence_ < deadline() - since;
-    const Nanos from = is_silence_first ? since : start(), at = is_silence_first ? since + silence_ : deadline();
-    return {at, at - std::clamp<Nanos>((at - from) / 4, 0, kTimeForReports)};
+    if (const Nanos since = reader && !reader->window.is_empty() ? now : active_at;
+        silence > 0 && silence < deadline - since) {
+        start = since;
+        deadline = since + silence;
+    }
+    return {deadline, deadline - std::clamp<Nanos>((deadline - start) / 4, 0, kTimeForReports)};
 }
+
+}  // namespace
 
 // A stream also repeats its credit, which can be lost.
 void Ask::set_timer(Nanos now) {
-    const Expiry next = expiry(now);
+    const Expiry next = expiry_of(start(), deadline(), silence_, active_at_, reader_.get(), now);
     const Nanos due = now < next.inquire_at ? next.inquire_at : next.at;
     const auto work = [](RefCounted &object, int64_t, uint64_t) { static_cast<Ask &>(object).on_timer(); };
     system_->timers().schedule_at(timer_, reader_ ? std::min(due, now + kSecond) : due, {work, Ptr<RefCounted>(this)});
@@ -620,7 +632,7 @@ void Ask::on_timer() {
     if (!done_) {
         return;
     }
-    const Expiry next = expiry(now);
+    const Expiry next = expiry_of(start(), deadline(), silence_, active_at_, reader_.get(), now);
     if (now >= deadline()) {
         lock.unlock();
         close(Code::TIMEOUT,

@@ -198,11 +198,6 @@ class Ask final : public ActorRef, public Call, public Pooled {
     AskDone take_done(Code state, std::string_view error = {}) MOTET_OUTWARD;
 
     // For timeouts.
-    struct Expiry {
-        Nanos at;
-        Nanos inquire_at;  // other nodes are then asked where the message is
-    };
-    Expiry expiry(Nanos now) const MOTET_REQUIRES(mutex_);
     void set_timer(Nanos now) MOTET_REQUIRES(mutex_);
     void on_timer();
     Status time_out(std::string_view what, Nanos time);
