@@ -71,7 +71,9 @@ void answer_read(const Question &question, const store::FoundRows &found) {
     std::vector<std::string> items;
     for (const auto &[id, data] : rows) {
         items.push_back(make_item(id, data));
-        if (const std::string why = schema ? check_row(question, *schema, id, without_stamp(data)) : ""; !why.empty()) {
+        const std::string bare = stamp_of(data).empty() ? "" : without_stamp(data);  // other rows need no copy
+        const std::string_view row = bare.empty() ? data : std::string_view(bare);
+        if (const std::string why = schema ? check_row(question, *schema, id, row) : ""; !why.empty()) {
             const std::string error = name + " cannot be read: " + why;
             if (read.unknown) {
                 read.unknown->note_unreadable(error);
