@@ -198,7 +198,8 @@ TEST_F(CppRows, FollowerContinuesAfterACrashOfTheHost) {
     kit.crash(1);
     host();
     say("c");
-    EXPECT_EQ(text_of({3, lines.next().get()->value}), "3c");
+    const motet::FollowedRow<Line> third = lines.next().get().value();
+    EXPECT_EQ(text_of({third.id, third.value}), "3c");
     EXPECT_EQ(motet::follow<&Chat::lines>(caller.entity<Chat>("lobby"), second.cursor).next().get()->id, 3);
     EXPECT_PRED2(contains, error_of([&] { motet::follow<Line>(lobby, "lines", 9).next().get(); }), "NOT_FOUND");
     EXPECT_PRED2(contains, error_of([&] { motet::follow<int>(lobby, "member_ages").next().get(); }), "UNTRUSTED");

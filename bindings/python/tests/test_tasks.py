@@ -469,6 +469,12 @@ with motet.System() as system:
 """
 
 
+def one_worker():
+    """Returns a worker process that runs one task at a time."""
+    command, folder = [sys.executable, "-c", WORKER], os.path.dirname(__file__)
+    return motet.worker_process(motet.Props.of_type("Provider"), command, directory=folder, max_in_flight=1)
+
+
 async def test_a_task_that_hangs_keeps_one_thread_and_no_place():
     class Hook(motet.Entity, name="hooks"):
         async def send(self) -> None:
@@ -493,9 +499,7 @@ async def test_a_task_that_hangs_keeps_one_thread_and_no_place():
 async def test_a_worker_process_is_replaced_if_its_task_hangs_but_not_while_it_has_progress():
     async with motet.System({"cluster.url": "memory", "log.level": "off"}) as system:
         system.host(Order, partitions=1)
-        command, folder = [sys.executable, "-c", WORKER], os.path.dirname(__file__)
-        worker = motet.worker_process(motet.Props.of_type("Provider"), command, directory=folder, max_in_flight=1)
-        system.serve(worker, limit=2, name="providers", attempt_timeout=1)
+        system.serve(one_worker(), limit=2, name="providers", attempt_timeout=1)
         order = system.entity(Order, "first")
 
         async def succeeds(task=""):  # a slow machine can use up the attempts
@@ -514,9 +518,7 @@ async def test_a_worker_process_is_replaced_if_its_task_hangs_but_not_while_it_h
 async def test_the_wait_for_a_worker_process_does_not_shorten_an_attempt():
     async with motet.System({"cluster.url": "memory", "log.level": "off"}) as system:
         system.host(Order, partitions=1)
-        command, folder = [sys.executable, "-c", WORKER], os.path.dirname(__file__)
-        worker = motet.worker_process(motet.Props.of_type("Provider"), command, directory=folder, max_in_flight=1)
-        system.serve(worker, limit=8, name="providers", attempt_timeout=6)
+        system.serve(one_worker(), limit=8, name="providers", attempt_timeout=6)
         order = system.entity(Order, "first")
         ids = [await motet.call(order.begin_once(f"job {n}", "a while"), timeout=PATIENCE) for n in range(8)]
         for number, id in enumerate(ids):
