@@ -87,10 +87,10 @@ type ClassOptions struct {
 	// parameters such as pay(note), and methods such as nudge(). Otherwise work that would lose such a value waits for
 	// another release (docs/changes.md).
 	Retired []string
-	// Attempts: how often the method of a post or reminder may fail or end its process, before that call is parked.
-	// Accepted: 1 to 1000000. Default: 20.
+	// Attempts: how often the method of a post or reminder may fail or end its process, before Motet gives that call
+	// up. Accepted: 1 to 1000000. Default: 20.
 	Attempts int
-	// RememberIDs: the least time for which the idempotency key of a call is remembered, with its result. Default:
+	// RememberIDs: for how long after the end of a call its idempotency key is remembered, with its result. Default:
 	// 168h.
 	RememberIDs *time.Duration
 	// MaxBacklog: posts from outside are refused when the stored calls that wait for one key have this size, such as
@@ -219,6 +219,9 @@ type ServeOptions struct {
 	// ClusterLimit: how many of these tasks run at once on all nodes together. Without it, only the limit of each node
 	// applies. Accepted: 1 to 1000000.
 	ClusterLimit int
+	// GroupLimit: how many tasks of one group run at once on all nodes together. Without it, a group can take all
+	// places while no other waits. Accepted: 1 to 1000000.
+	GroupLimit int
 	// Rate: how many attempts begin in a second on all nodes together, at even gaps, such as 0.5. Repetitions count
 	// too. Accepted: 0.00001 to 1000000.
 	Rate float64
@@ -228,6 +231,7 @@ func (options ServeOptions) properties() property.Set {
 	return property.Set{}.
 		Put("tasks.attempt-timeout", options.AttemptTimeout).
 		Put("tasks.cluster-limit", options.ClusterLimit).
+		Put("tasks.group-limit", options.GroupLimit).
 		Put("tasks.rate", options.Rate)
 }
 

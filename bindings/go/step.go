@@ -114,7 +114,7 @@ func (s *durableStep) dropIfInterrupted(ctx *Context) {
 	switch {
 	case s == nil || s.life == nil:
 	case s.life != ctx.cell.life.Load():
-		s.drop("its node has lost the quorum lease, or the method has outlasted the grace period of a move")
+		s.drop("its node has lost the quorum lease, or the method has outlasted its time limit or a grace period")
 	case s.watched.Load() && s.life.Err() != nil:
 		s.drop("the system has canceled the context of the method, because it closes")
 	}

@@ -35,6 +35,7 @@ Message live_message_in(const auto &row, std::string path) {
             .trace = row.bytes("trace"),
             .origin = row.bytes("origin"),
             .sender = {row.bytes("sender_path"), row.bytes("sender_key")},
+            .line = row.number("line"),
             .nonce = row.number("nonce"),
             .stored = row.number("stored"),
             .starts = row.small("starts"),
@@ -43,9 +44,8 @@ Message live_message_in(const auto &row, std::string path) {
 
 StoredMessage message_in(const auto &row) {
     Message message = live_message_in(row, row.bytes("path"));
-    message.is_final = row.flag("is_final");
     message.is_discarded = row.flag("is_discarded");
-    MessageId id{message.actor.path, row.small("part"), row.number("backlog"), message.due, message.id};
+    MessageId id{message.actor.path, row.small("part"), row.number("backlog"), message.due, message.id, message.line};
     return {std::move(id), std::move(message)};
 }
 
@@ -79,7 +79,8 @@ Task task_in(const auto &row) {
             .attempts = row.small("attempts"),
             .crashes = row.small("crashes"),
             .failures = row.small("failures"),
-            .error = row.bytes("error")};
+            .error = row.bytes("error"),
+            .group_id = row.number("group_id")};
 }
 
 KeyView::Task viewed_task_in(const auto &row, const ActorId &actor) {
@@ -119,19 +120,21 @@ TaskHost task_host_in(const auto &row) {
 }
 
 TasksOfKind tasks_of_kind_in(const auto &row) {
-    return {.kind = row.bytes("kind"),
-            .waiting = row.number("waiting"),
-            .running = row.number("running"),
-            .since = row.number("since"),
-            .failing = row.number("failing"),
-            .failing_since = row.number("failing_since"),
-            .error = row.bytes("error"),
-            .has_host = row.flag("has_host"),
-            .oldest = {row.bytes("oldest_path"), row.bytes("oldest_key")},
-            .failed = {row.bytes("failed_path"), row.bytes("failed_key"), row.small("failures")},
-            .delayed = row.number("delayed"),
-            .parked = row.number("parked"),
-            .is_paused = row.flag("is_paused")};
+    return {
+        .kind = row.bytes("kind"),
+        .waiting = row.number("waiting"),
+        .running = row.number("running"),
+        .since = row.number("since"),
+        .failing = row.number("failing"),
+        .failing_since = row.number("failing_since"),
+        .error = row.bytes("error"),
+        .has_host = row.flag("has_host"),
+        .oldest = {row.bytes("oldest_path"), row.bytes("oldest_key")},
+        .failed = {row.bytes("failed_path"), row.bytes("failed_key"), row.small("failures"), row.bytes("failed_name")},
+        .delayed = row.number("delayed"),
+        .parked = row.number("parked"),
+        .is_paused = row.flag("is_paused"),
+        .return_reason = row.bytes("return_reason")};
 }
 
 Table table_in(const auto &row, const std::string &path) {
@@ -140,10 +143,6 @@ Table table_in(const auto &row, const std::string &path) {
 
 template <typename Row> RecordedSchema recorded_schema_in(const Row &row) {
     return {row.bytes("class"), row.bytes("fingerprint"), row.flag("is_hosted"), row.bytes("json")};
-}
-
-template <typename Row> Deferred deferred_in(const Row &row) {
-    return {{row.bytes("path"), row.bytes("key")}, row.bytes("error"), row.number("count")};
 }
 
 }  // namespace motet::store

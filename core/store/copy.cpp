@@ -35,23 +35,26 @@ std::vector<TablePlan> private_plans() {
         {"formats", "format:- needs:- motet_version:-"},
         {"commits", "writer:- number:- node:- made:-"},
         {"nodes", "node:- expires:-"},
-        {"task_hosts", "node:- kind:- expires:- places:- cluster_limit:- spacing:- is_failing:-"},
+        {"task_hosts",
+         "node:- kind:- expires:- places:- cluster_limit:- spacing:- is_failing:- group_limit:- groups:-"},
+        {"task_groups", "kind:- barred:- turn:- id:-"},
         {"edits", "number:- path:- part:- owner:- key:- is_erased:-"},
         {"claims", "path:t part:n count:n owner:- is_suspended:- cluster:- node:-", postgres_sql::copy_claims},
         {"states", "path:t key:b type:b version:n data:b saved:n", postgres_sql::copy_states},
         {"schemas", "number:- class:t fingerprint:t is_hosted:n json:b", postgres_sql::copy_schemas},
         {"messages",
          "path:t key:h count:n id:n due:n part:n backlog:n size:n nonce:n stored:n attempts:n starts:n is_alone:n "
-         "is_of_task:n is_final:n is_discarded:n name:b schedule:b error:b type:b trace:b origin:b sender_path:t "
+         "is_of_task:n line:n is_discarded:n name:b schedule:b error:b type:b trace:b origin:b sender_path:t "
          "sender_key:b data:b resumes:n",
          postgres_sql::copy_messages},
-        {"backlogs", "path:t id:n part:n due:n count:n size:n key:b", postgres_sql::copy_backlogs},
+        {"backlogs", "path:t id:n key_backlog:n part:n due:n count:n size:n key:b", postgres_sql::copy_backlogs},
         {"receipts", "path:t key:b once:b expires:n digest:n client:n is_awaited:n type:b data:b",
          postgres_sql::copy_receipts},
         {"task_kinds", "kind:t is_paused:n turn:- last_start:- waiting:- delayed:- running:- failing:- parked:-",
          postgres_sql::copy_task_kinds},
         {"tasks",
-         "serial:n state:t node:- run:- kind:t started:n due:n deadline:n alarm:- line:n turn:- runs:n attempts:n "
+         "serial:n state:t node:- run:- kind:t started:n due:n deadline:n alarm:- group_id:n barred:- turn:- runs:n "
+         "attempts:n "
          "crashes:n failures:n error:b path:t key:h count:n name:b group_name:b type:b trace:b terms:b on_failure:b "
          "late:b data:b",
          postgres_sql::copy_tasks, "state <> 'canceled'"},

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/base/hash.h"
+#include "core/base/random.h"
 #include "core/base/status.h"
 #include "core/store/store.h"
 
@@ -31,19 +32,46 @@ inline int32_t partition_of_key(std::string_view key, int32_t count) {
     return static_cast<int32_t>(stable_hash(key) % static_cast<uint64_t>(std::max(count, 1)));
 }
 
-// Returns the number of the backlog of a key, which is above 0. Two keys with the same one would share a backlog. They
-// would then wait for each other, but keep their order.
+// The id of a message for programs and operators, such as "1042-5f0c9d3e7a1b8264". The number alone would come again
+// after a failover, after a restore and in another store, but the nonce does not.
+std::string public_id(const Message &message);
+std::optional<std::pair<int64_t, int64_t>> parse_public_id(std::string_view text);
+
+// Returns the number of the backlog of a key, which is odd and above 0. Two keys with the same one would share a
+// backlog. They would then wait for each other, but keep their order.
 inline int64_t backlog_of(std::string_view key) { return static_cast<int64_t>((stable_hash(key) & INT64_MAX) | 1); }
 
-// The tasks of one group and kind stand in one line. Two lines with the same number would only share their turns.
-inline int64_t line_of(const Task &task) {
+// Returns the number of the line in which the posts of one sender to one key keep their order. It is even and above 0.
+// All posts from outside have the sender without a path.
+inline int64_t line_of(std::string_view key, const ActorId &sender) {
+    const uint64_t hash =
+        Random::mix(Random::mix(stable_hash(key) + stable_hash(sender.path)) + stable_hash(sender.key));
+    return static_cast<int64_t>(hash >> 3 << 2 | 2);
+}
+
+// Returns the line in which a message waits after a failure. One that has no order with others gets a line of its own.
+inline int64_t line_of(const Message &message) {
+    return message.line != 0 ? message.line : line_of(message.actor.key, {"#", public_id(message)});
+}
+
+// Returns the number of the group of a task, which is not negative. Two groups with the same one would only share their
+// places.
+inline int64_t group_of(const Task &task) {
     return static_cast<int64_t>(
-        stable_hash(task.kind + '\0' + (task.group.empty() ? task.path + '\0' + task.key : task.group)));
+        stable_hash(task.kind + '\0' + (task.group.empty() ? task.path + '\0' + task.key : task.group)) >> 1);
 }
 
 inline MessageId row_of(const Message &message) {
-    const ActorId &actor = message.actor;
-    return {actor.path, partition_of_key(actor.key, message.count), backlog_of(actor.key), message.due, message.id};
+    const auto &[path, key] = message.actor;
+    return {path, partition_of_key(key, message.count), backlog_of(key), message.due, message.id, message.line};
+}
+
+// Returns the change that moves a message into its line, which is then due at this time.
+inline Attempt yielding_of(const Message &message, int32_t attempts, std::string error, Millis due) {
+    Attempt change{row_of(message), Attempt::Then::yields, attempts, std::move(error)};
+    change.message.line = line_of(message);
+    change.due = due;
+    return change;
 }
 
 // Returns the word that the SQL of both stores has for it.
@@ -54,11 +82,6 @@ inline std::string_view name_of(Attempt::Then then) {
 
 // Returns the latest Message::due of the reminders and backlogs that are due.
 inline Millis last_due(Millis now) { return std::clamp(now, kOverdue, kAtClaim - 1); }
-
-// The id of a message for programs and operators, such as "1042-5f0c9d3e7a1b8264". The number alone would come again
-// after a failover, after a restore and in another store, but the nonce does not.
-std::string public_id(const Message &message);
-std::optional<std::pair<int64_t, int64_t>> parse_public_id(std::string_view text);
 
 // Returns how many expired receipts a batch deletes at most. That is more than it adds, so they cannot pile up.
 int64_t purge_limit(const Batch &batch);

@@ -27,6 +27,9 @@ constexpr Millis kOverdue = 1;              // what a claim makes of kAtClaim
 constexpr Millis kAtClaim = INT64_MAX - 1;  // a reminder that is due after the next claim of its partition
 constexpr Millis kParked = INT64_MAX;
 
+// The expiry of a receipt whose post is still stored.
+constexpr Millis kNever = INT64_MAX;
+
 // The right to write for the actors of one partition. A singleton or plain actor is partition 0 of 1.
 struct Claim {
     std::string path;  // of the spawn, such as "/user/accounts"
@@ -82,16 +85,14 @@ struct Message {
     std::string trace;        // any bytes
     std::string origin = {};  // any bytes, which say where the reply to a post goes
     ActorId sender = {};      // the actor that gets this reply; without a path, none
+    int64_t line = 0;         // see line_of(). A message that has no order with others has none until it fails
 
-    int64_t nonce = 0;       // Batch::nonce of its commit. With the id, it is unique for ever
-    Millis stored = 0;       // Batch::now of its commit
-    int32_t starts = 0;      // that were recorded and have had no outcome, because the process has ended
-    bool is_alone = false;   // no other suspect ran beside the last of these; see Suspects
-    Millis backlog_due = 0;  // of the backlog from which it was read; 0: it is in none
-
-    // With either of these, it is parked and can never run again.
-    bool is_final = false;      // its sender knows that
-    bool is_discarded = false;  // its sender must still be told; see StoreAdmin::discard()
+    int64_t nonce = 0;          // Batch::nonce of its commit. With the id, it is unique for ever
+    Millis stored = 0;          // Batch::now of its commit
+    int32_t starts = 0;         // that were recorded and have had no outcome, because the process has ended
+    bool is_alone = false;      // no other suspect ran beside the last of these; see Suspects
+    Millis backlog_due = 0;     // of the backlog from which it was read; 0: it is in none
+    bool is_discarded = false;  // it is parked until its sender has been told; see StoreAdmin::discard()
 
     // An actor has at most one reminder with each name, and one message for each of its tasks.
     bool has_name_of(const Message &other) const { return name == other.name && is_of_task == other.is_of_task; }
@@ -101,9 +102,10 @@ struct Message {
 struct MessageId {
     std::string path;
     int32_t partition = 0;
-    int64_t backlog = 0;  // backlog_of() its key. In a batch, it also names the row while that is in no backlog
+    int64_t backlog = 0;  // in a batch: backlog_of() its key, although the row can be in its line or in no backlog
     Millis due = 0;
     int64_t id = 0;
+    int64_t line = 0;
 };
 
 struct Save {
@@ -116,8 +118,8 @@ struct Save {
 struct Attempt {
     enum class Then : uint8_t {
         stays,
-        waits,   // it moves into the backlog of its key
-        yields,  // it leaves its backlog and becomes a reminder, so later messages pass it
+        waits,   // it moves into the backlog of its key, unless it is in its line
+        yields,  // it moves into its line, so the messages of all other lines pass it
         parks,
     };
     MessageId message;
@@ -126,33 +128,36 @@ struct Attempt {
     std::string error = {};
     int32_t starts = 0;
     bool is_alone = false;
-    bool is_final = false;  // only if it parks
-    Millis due = 0;         // only if it yields
+    Millis due = 0;  // of the line, if it yields. With kAtClaim, the line waits for the next claim
 };
 
-// A backlog holds the messages of one key that cannot be handled now, because an earlier one is slow or has failed.
-// Reads of the other keys do not pass over these. It has one due time for all of them, and knows their number and size.
+// A backlog holds messages of one key that cannot be handled now, so that reads no longer pass over them. It has one
+// due time for all of them, and knows their number and size. There are two kinds. The backlog of the key itself takes
+// all its messages while it is slow. A line takes a message that has failed, and the later posts of the same sender.
+// No line is read while the backlog of its key is not due.
 //
-// This sets that time, and creates the backlog if there is none. With kAtClaim, the owner holds it until it sets
-// another time. A backlog that is not held ends as soon as it is empty.
+// This sets that time. The backlog of a key is created if there is none and the time is kAtClaim, with which the owner
+// holds it until it sets another. Any other backlog ends as soon as it is empty.
 struct Backlog {
     ActorId actor;
     int32_t partition = 0;
     Millis due = 0;
+    int64_t line = 0;  // 0: that of the key
 };
 
-// Takes the first due reminders and the first posts of a partition that are in no backlog, and moves those whose keys
-// have one there. Senders never do that, so only the owner of a partition writes its backlogs.
+// Moves messages to where they belong: from no backlog into that of their key or else their line, and from that of a
+// key into their line. Senders never do that, so only the owner of a partition writes its backlogs.
 struct Gather {
     std::string path;
     int32_t partition = 0;
-    int32_t most = 0;  // posts, and as many reminders
+    int32_t most = 0;     // it looks at this many of the first posts, and as many due reminders
+    int64_t backlog = 0;  // in which it looks
 };
 
 struct Post {
     Message message;
     std::string once;  // at most 512 bytes. Unless empty, the post is left out if its actor has had one with this value
-    Millis expires = 0;  // the store remembers `once` until then, in a Receipt with these fields
+    Millis expires = kNever;  // the store remembers `once` until then, in a Receipt with these fields
     int64_t digest = 0;
     int64_t client = 0;
     bool is_awaited = false;
@@ -169,7 +174,8 @@ struct Receipt {
     std::string data = {};
     bool is_awaited = false;  // its first sender waits for the reply, so the post is withdrawn if its handler fails
     int32_t partition = 0;    // of its receiver, which the store does not keep
-    bool frees_id = false;    // in a batch: the store forgets the receipt with this id, expiry and is_awaited instead
+    bool frees_id =
+        false;  // in a batch: the store forgets the receipt instead, if its post is_awaited and has not ended
 };
 
 struct Recall {
@@ -199,7 +205,7 @@ struct Reminder {
         cancel,   // without a name: all reminders of the actor
         replace,  // the row gets a new id and no attempts
         renew,    // as replace; but a row with the same schedule only gets type, data and trace, unless it is parked or
-                  // Deferred
+                  // its line waits for the next claim
     };
     Change change = Change::replace;
     Message message;
@@ -216,7 +222,7 @@ struct Batch {
     std::vector<Attempt> attempts;
     std::vector<Backlog> backlogs;
     std::vector<Reminder> reminders;  // in their order
-    std::vector<Receipt> receipts;    // each replaces the stored one, unless that expires later
+    std::vector<Receipt> receipts;    // each replaces the stored one
     std::vector<Post> posts;          // ids rise in this order. Several can have the same `once`
     std::vector<Gather> gathers;
     RowChanges rows;
@@ -310,15 +316,19 @@ struct Due {
     // The first due reminders by due and id, then the first posts by id; first those outside of backlogs, and then
     // those of each backlog that is due. Of a backlog, none follows a message that has failed or has starts.
     std::vector<Message> messages = {};
-    std::vector<Skipped> skipped = {};   // the posts of busy keys without a backlog at which it has looked
-    int32_t strays = 0;                  // those whose keys have a backlog; see Gather
-    std::vector<std::string> full = {};  // keys
-    bool has_more = false;               // it has reached a limit
-    bool has_backlogs = false;           // also if none of them is due
+    std::vector<Skipped> skipped = {};  // the posts of busy keys without a backlog at which it has looked
+    int32_t strays = 0;                 // the messages outside of backlogs that belong in one; see Gather
+    std::vector<int64_t> mixed = {};    // the backlogs of keys in which it has met posts that belong in a line
+    std::vector<int64_t> full = {};     // backlogs of either kind
+    bool has_more = false;              // it has reached a limit
+    bool has_backlogs = false;          // of keys, also if none of them is due
 };
 
 // The due messages of one partition, with those in its backlogs.
 struct Waiting {
+    static constexpr int64_t kMaxCounted = 1000;  // backlogs, by their due times
+    static constexpr int64_t kMaxSearched = 100;  // of these, for the oldest message
+
     int64_t count = 0;
     int64_t size = 0;
     Millis since = 0;  // of the oldest: when a post was stored, or a reminder was due. 0: none has such a time
@@ -326,19 +336,13 @@ struct Waiting {
     std::string error = {};
 };
 
-// The reminders and outcomes of one path that are due kAtClaim because they have an error.
-struct Deferred {
-    ActorId actor;  // this and the error: of one of them
-    std::string error;
-    int64_t count = 0;
-};
-
 struct Survey {
-    int64_t parked = 0;  // in the whole store
+    static constexpr int64_t kMaxParked = 10'000;
+
+    int64_t parked = 0;  // in the whole store, up to that limit
     std::vector<Waiting> partitions = {};
     int64_t cost = 0;  // about how many rows it has read
     std::vector<TasksOfKind> tasks = {};
-    std::vector<Deferred> deferred = {};  // in the whole store, by path
 };
 
 // A schema that a release has declared for a class. The store keeps each for ever, since work can wait for that long.
@@ -594,7 +598,8 @@ class StoreAdmin {
     virtual Result<KeyView> view_key(const KeyQuery &query) = 0;
 
     // Replaces a state, and suspends the claim of its partition. Returns the former one; nullptr if there is none, and
-    // then it changes nothing. Errors that leave the store open: as for commit().
+    // then it changes nothing. The lines of the actor become due, since they may have waited for a state that its host
+    // can read. Errors that leave the store open: as for commit().
     virtual Result<std::shared_ptr<const State>> put(const Put &put) = 0;
 
     // Deletes the state, rows, messages and tasks of an actor, replaces its stored replies, and suspends the claim of
@@ -609,13 +614,13 @@ class StoreAdmin {
     virtual Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) = 0;
 
     // Makes the selected messages due if they are parked, and may still run. Each keeps its id, and loses its attempts
-    // and its error. A reminder becomes kOverdue, unless fork() has parked it. Returns their number, with that of
-    // the parked tasks, which a selection without an id resumes.
+    // and its error. A reminder becomes kOverdue, unless fork() has parked it. A selection without an id also resumes
+    // the parked tasks, and the lines that wait for the next claim. Returns the number of all these.
     virtual Result<int64_t> retry(const Selection &selection) = 0;
 
     // Deletes the selected messages, and returns their number. One that is not parked can be in the memory of its
-    // owner, so the same transaction revokes the claim of its partition. A message with an origin, whose sender
-    // can still be waiting, is parked with is_discarded instead. A commit must then replace it by its outcome.
+    // owner, so the same transaction revokes the claim of its partition. A message with an origin
+    // is parked with is_discarded instead. A commit must then replace it by its outcome.
     // A selection without an id also deletes and counts the parked tasks.
     virtual Result<int64_t> discard(const Selection &selection) = 0;
 
@@ -626,7 +631,8 @@ class StoreAdmin {
     virtual Result<std::vector<ListedTask>> list_tasks(const TaskQuery &query) = 0;
 
     // Gives those of these tasks that are parked new attempts, and ends the pauses that follow errors. Any other delay
-    // stays, because a program has asked for it. Returns how many it has changed.
+    // stays, because a program has asked for it. The releases that have given a task back may take it again. Returns
+    // how many it has changed.
     virtual Result<int64_t> retry_tasks(std::span<const int64_t> serials, Millis now) = 0;
 
     // Cancels tasks, and returns how many had not ended yet. Their actors get a post with the type, data, time and

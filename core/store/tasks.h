@@ -11,7 +11,8 @@
 
 namespace motet::store {
 
-// One exchange gives turns to this many tasks of a kind, beyond those for which it has room.
+// One exchange makes this many due tasks of a kind ready, beyond those for which it has room. It also stops when it has
+// met this many groups whose ready tasks are gone.
 constexpr int32_t kMostSorted = 256;
 
 // A node that comes this many microseconds too late for a start that the rate has allowed can still make up for it.
@@ -45,6 +46,7 @@ struct Task {
     int32_t crashes = 0;    // runs during which its process has ended
     int32_t failures = 0;   // runs in a row that have ended with an error
     std::string error = {};
+    int64_t group_id = 0;  // from the store; see group_of()
 };
 
 // Ends the task with the name of this one; without a name, all tasks of its actor. Then it adds this one, if it has a
@@ -55,15 +57,16 @@ struct TaskEnd {
     enum class Then : uint8_t {
         succeeds,  // it counts whichever node has the task by now. The others count only for their run
         fails,
-        waits,  // for its next run
-        parks,  // until an operator retries it
+        waits,    // for its next run
+        parks,    // until an operator retries it
+        returns,  // it is due again, but no offer of this release gets it. Its error counts as no failure
     };
     Then then = Then::waits;
     int64_t serial = 0;
     int64_t run = 0;
 
-    // For one that waits or is parked.
-    int64_t due = 0;       // 0: it was interrupted, and gets the next turn
+    // For one that stays in the store.
+    int64_t due = 0;       // 0: it was interrupted, and is due at once
     int32_t attempts = 0;  // this and the next are added
     int32_t crashes = 0;
     std::string error = {};  // without one, only an interrupted task keeps its last
@@ -72,18 +75,27 @@ struct TaskEnd {
     std::string type = {};
     std::string data = {};
     std::string origin = {};
+
+    std::string release = {};  // for one that returns
 };
 
 // One transaction, in the order of these fields. It can be repeated with a new nonce.
 struct TaskExchange {
-    // The strictest limit and spacing of all TaskHosts hold, so a node that lacks them cannot defeat them.
+    // The strictest limits and spacing of all TaskHosts hold, so a node that lacks them cannot defeat them.
+    //
+    // Each place goes to the group with the fewest running tasks among those that have ready ones. Equal groups take
+    // turns, and the tasks of a group begin in the order in which they have become ready.
     struct Offer {
         std::string kind;
-        int32_t room = 0;           // it takes at most this many tasks, in the order of their turns
+        int32_t room = 0;           // it takes at most this many tasks
         int32_t places = 0;         // that are busy on this node, also with attempts that it has given up
         int32_t cluster_limit = 0;  // of the places of all nodes; 0: none
         int64_t spacing = 0;        // the microseconds from one start to the next, in the whole cluster
         bool is_failing = false;
+        int32_t group_limit = 0;    // of the running tasks of each group, on all nodes; 0: none
+        std::string release = "-";  // a word that differs between servers that understand different tasks
+        int32_t unused_starts = 0;  // it has given this many tasks back without a run, so the rate has them again
+        std::vector<int64_t> groups = {};  // of each task that runs on this node. The store adds those that it takes
     };
 
     std::string node;
@@ -97,7 +109,7 @@ struct TaskExchange {
     // Other nodes. If one has TaskHosts and none of them lasts, its tasks are orphans. Without tasks, it is forgotten.
     std::vector<std::string> lost = {};
 
-    // For each of these kinds, it ends the late tasks, gives turns to those that are due, and takes some.
+    // For each of these kinds, it ends the late tasks, makes those that are due ready, and takes some.
     std::vector<Offer> offers = {};  // each kind once, which has a TaskHost afterwards
     bool tends = false;              // it does the first two also for all kinds without a TaskHost that lasts
     std::string failure_type = {};   // of the post for a late task
@@ -123,7 +135,7 @@ struct ExchangedTasks {
     std::vector<Task> orphans;      // by node, and without their data. They stay until they get their TaskEnds
     std::vector<Task> late;         // that it has ended, also without their data
     std::vector<Task> taken;
-    std::vector<std::string> backlogged;  // the kinds that are not paused, and have further tasks with turns
+    std::vector<std::string> backlogged;  // the kinds that are not paused, and have further groups for this offer
     int64_t next_due = 0;  // when a task of these kinds is due or late, or the rate allows another; 0: not soon
     std::vector<Own> own;  // all tasks that the node has afterwards
     std::vector<TaskHost> hosts;
@@ -152,6 +164,7 @@ struct TasksOfKind {
         std::string path;  // this and the next: of its actor
         std::string key;
         int32_t attempts = 0;
+        std::string name = {};
     };
 
     std::string kind;
@@ -167,6 +180,7 @@ struct TasksOfKind {
     int64_t delayed = 0;
     int64_t parked = 0;
     bool is_paused = false;
+    std::string return_reason = {};  // the error of `oldest`, if a release has given it back
 
     const char *status() const { return is_paused ? "paused" : has_host ? "served" : "unserved"; }
     int64_t wait(int64_t now) const {

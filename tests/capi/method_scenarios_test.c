@@ -161,6 +161,12 @@ METHOD(receive) {
                                                                            : MOTET_OK;
 }
 
+METHOD(hang) {
+    add(self, 1);
+    motet_request_t *call = motet_request_new(now.node, "nobodies.pay", "bob");
+    return motet_context_call(context, with_option(call, "timeout", "1h"), run);
+}
+
 METHOD(count) { return note("count"); }
 METHOD(got) { return note("got %d", (int)motet_value_int(in, "outcome")); }
 METHOD(ended) { return note("ended"); }
@@ -183,6 +189,7 @@ static motet_member_t subject[] = {
     {"run(words: text)", run},
     {"plus(amount: i64) -> i64", plus},
     {"count() -> stream of i64", count},
+    {"hang()", hang},
     {"got(outcome: i64)", got},
     {"ended(outcome: any)", ended},
     {"served(outcome: Dish)", served},
@@ -329,6 +336,7 @@ static motet_system_t *start_node(int32_t number) {
     motet_config_t *config = motet_config_new();
     CHECK_OK(motet_config_set(config, "cluster.url", "sqlite:test.db"));
     CHECK_OK(motet_config_set(config, "log.level", "off"));
+    CHECK_OK(motet_config_set(config, "health.stalled-after", "2m"));
     CHECK_OK(motet_testkit_start(now.kit, number, config, &system));
     motet_config_free(config);
     return system;
@@ -338,6 +346,7 @@ static void start(int release) {
     now.node = start_node(1);
     subject[0].declaration = now.is_durable ? "option followed = state" : "option durable = off";
     CHECK_OK(motet_system_declare_class(now.node, "cooks", COOK, NULL, NULL));
+    CHECK_OK(motet_system_declare_class(now.node, "nobodies", TILLS[0], NULL, NULL));
     run_class("subjects", subject);
     run_class("ledgers", LEDGER);
     run_class("tills", TILLS[release]);
@@ -396,7 +405,8 @@ static const char *ask_untyped(const char *entities, motet_type_t type, const ch
     motet_ref_t *ada = NULL;
     motet_future_t *future = NULL;
     CHECK_OK(motet_system_entity(now.node, entities, (const uint8_t *)"ada", 3, &ada));
-    CHECK_OK(motet_ref_ask(ada, type, (const uint8_t *)payload, strlen(payload), 20000, NULL, 0, &future));
+    const int64_t timeout = type == motet_system_type(now.node, "subjects.hang") ? 300000 : 20000;
+    CHECK_OK(motet_ref_ask(ada, type, (const uint8_t *)payload, strlen(payload), timeout, NULL, 0, &future));
     const char *result = name_of(motet_future_wait(future));
     if (type == MOTET_TYPE_LIST_KEYS) {
         const motet_message_t *page = motet_future_reply(future);
@@ -447,6 +457,7 @@ static const char *send_command(const char *word, const char *words) {
            : IS("ask")    ? ask_untyped("subjects", motet_system_type(now.node, words), payload)
            : IS("store")  ? ask_untyped("subjects", MOTET_TYPE_POST, post)
            : IS("listed") ? ask_untyped(words, MOTET_TYPE_LIST_KEYS, "\x81\xa5limit\x0a")
+           : IS("hang")   ? ask_untyped("subjects", motet_system_type(now.node, "subjects.hang"), "\x80")
            : IS("next")   ? next_item()
            : IS("pay") || IS("plan") || IS("last") ? ask_till(word, words)
                                                    : (prepare(word, words), NULL);

@@ -152,6 +152,11 @@ struct Subject : motet::Entity {
         co_yield 1;
     }
 
+    motet::Coroutine<> hang() {
+        ++total;
+        co_await context().system().entity("nobodies", "bob").ask<Ping>(Ping{}, 1h);
+    }
+
     void got(std::int64_t outcome) { note("got " + std::to_string(outcome)); }
     void ended(std::optional<int> /*outcome*/) { note("ended"); }
     void served(const Dish &outcome) { note("served " + outcome.name); }
@@ -161,7 +166,7 @@ struct Subject : motet::Entity {
         note("lost " + std::string(outcome.is_refusal<NoFunds>() ? "NoFunds" : motet::Error(outcome.code, "").name()));
     }
 
-    MOTET_METHODS(Subject, "subjects", (run, words), (plus, amount), (count), (got, outcome), (ended, outcome),
+    MOTET_METHODS(Subject, "subjects", (run, words), (plus, amount), (count), (hang), (got, outcome), (ended, outcome),
                   (served, outcome), (listed, outcome), (lost, outcome))
     MOTET_OPTIONS(Subject, .partitions = 1)
 };
@@ -337,7 +342,10 @@ class Scenario {
 
   private:
     static motet::Config config() {
-        return motet::Config::with_messages<>().set("cluster.url", "sqlite:test.db").set("log.level", "off");
+        return motet::Config::with_messages<>()
+            .set("cluster.url", "sqlite:test.db")
+            .set("log.level", "off")
+            .set("health.stalled-after", "2m");
     }
 
     template <class Till, class Card> void start() {
@@ -373,6 +381,8 @@ class Scenario {
         } else if (command == "pay" || command == "plan" || command == "last") {
             const std::string with_currency = std::string("\x81\xa8") + "currency\xa3" + words;
             send_untyped("tills", "tills." + command, words.empty() ? "\x80" : with_currency, false);
+        } else if (command == "hang") {
+            system_->entity<Stored>("ada").call<&Stored::hang>().ask({.timeout = 5min}).get();
         } else if (command == "listed") {
             return system_->stored_keys(words, {}, patience).get().keys.empty() ? "no" : "yes";
         } else if (command == "next") {

@@ -47,12 +47,12 @@ class Session(subprocess.Popen):
 
     def exchange(self, room=10):
         """Lets the tasks of its last exchange succeed, and returns the serials of the next ones."""
-        ends = ", ".join(f"({each}, {self.run}, 'succeeds', 0, 0, 0, NULL, 'Sent', '', '')" for each in self.taken)
+        ends = ", ".join(f"({each}, {self.run}, 'succeeds', 0, 0, 0, NULL, 'Sent', '', '', '')" for each in self.taken)
         self.run = next(numbers)
         taken = self.sql(
             f"CALL motet.exchange_tasks('{self.pid}', 0, {self.run}, 12000, ARRAY[{ends}]::motet.task_end[], "
-            f"false, false, '{{}}', '{{\"(mail,{room},0,1000,1,f)\"}}', false, 'Failure', 4000000, false, true"
-            f"{', NULL' * 8})"
+            f"false, false, '{{}}', '{{\"(mail,{room},0,1000,1,f,0,-,0,{{}})\"}}', false, 'Failure', 4000000, false, "
+            f"true{', NULL' * 8})"
         ).split("|")[3]
         self.taken = [int(row.split(",")[0]) for row in taken.split("(")[1:]]
         return self.taken
@@ -92,18 +92,34 @@ class Queue(unittest.TestCase):
         print(self.id(), found)
         return found
 
-    def test_a_million_in_ten_thousand_groups_cost_at_most_three_times_the_pages(self):
+    def check_a_million(self, groups, barred=""):
         without, _ = self.pages()
         self.other.sql(
-            "INSERT INTO motet.tasks (serial, state, kind, started, due, line, turn, path, key, hash, count, name, "
-            "label, data) SELECT -n, 'ready', 'mail', 0, n, n / 100, n % 100 + 1, '/user/shops', '', n, 1, '', "
-            "sha512(int8send(n)), repeat('x', 150)::bytea FROM generate_series(0, 999999) n"
+            "INSERT INTO motet.tasks (serial, state, kind, started, due, group_id, barred, turn, path, key, hash, "
+            f"count, name, label, data) SELECT -n, 'ready', 'mail', 0, n, 20000 + n % {groups}, '{barred}', "
+            "n - 1000000, '/user/shops', '', n, 1, '', sha512(int8send(n)), repeat('x', 150)::bytea "
+            "FROM generate_series(0, 999999) n; "
+            f"INSERT INTO motet.task_groups SELECT 'mail', '{barred}', n - 1000000, 20000 + n, n - 1000000 "
+            f"FROM generate_series(0, {groups} - 1) n; "
+            f"UPDATE motet.task_queues SET rings = ARRAY[('{barred}', -1000000)::motet.task_ring]"
         )
         self.assertEqual(self.node.counts(), "1000000|10")
-        for starts in 0, 10:
+        for starts in (10,) if barred else (0, 10):
             exchange, count = self.pages(starts)
             self.assertLessEqual(exchange, 3 * without)
             self.assertLess(count, 50)
+
+    def test_a_million_in_ten_thousand_groups_cost_at_most_three_times_the_pages(self):
+        self.check_a_million(10_000)
+
+    def test_so_do_a_million_in_one_group(self):
+        self.check_a_million(1)
+
+    def test_so_do_a_million_groups(self):
+        self.check_a_million(1_000_000)
+
+    def test_so_do_a_million_that_this_release_has_given_back(self):
+        self.check_a_million(1_000_000, barred="- ")
 
     def check_beside(self, transaction, backlog=0):
         if backlog:

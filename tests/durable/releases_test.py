@@ -231,7 +231,7 @@ class Changes(unittest.TestCase):
             self.assertEqual(await new.pay(1), ["1 EUR"])
             self.assertEqual(await motet.call(old.pay(2), idempotency_key="two"), ["1 EUR", "2 EUR"])
             self.assertEqual(await motet.call(new.pay(2), idempotency_key="two"), ["1 EUR", "2 EUR"])
-            await self.fails(new.pay(2, notify=False), code=Code.ALREADY_EXISTS, idempotency_key="two")
+            await self.fails(old.pay(3), code=Code.ALREADY_EXISTS, idempotency_key="two")
             for key in (None, "yen"):
                 await self.fails(new.pay(3, "JPY"), "has not run", "pay(currency)", idempotency_key=key, timeout=5)
             await self.fails(new.pay(3, notify=False), "has not run", "pay(notify)", timeout=5)
@@ -351,12 +351,12 @@ class Changes(unittest.TestCase):
             await ada.plan()
             await deployment.finish()
             caller = await deployment.enter_async_context(motet.System(SETTINGS))
-            await self.fails(caller.entity(New, "ada").nudge(), "retired", code=Code.REFUSAL)
+            await self.fails(caller.entity(New, "ada").nudge(), "has not run", code=Code.UNHANDLED, timeout=5)
             await asyncio.sleep(LONG)
             await caller.close()
             ada = await deployment.replace(deployment.second, Release(New))
             await asyncio.sleep(LONG)
-            self.assertEqual(await ada.get(), [])  # the reminder has ended
+            self.assertIn("nudged", await ada.get())  # the reminder has waited for the rollback
             await ada.nudge()
 
         for story in (update, rollback, removal):
@@ -624,10 +624,11 @@ class Changes(unittest.TestCase):
 
             async def story(deployment, first=first, second=second):
                 system = await deployment.start(first)
-                await motet.call(system.entity(first.cls, "ada").record(first.usage(70)), idempotency_key="k")
+                ada = system.entity(first.cls, "ada")
+                await motet.call(ada.record(first.usage(70)), idempotency_key="k")
+                await self.fails(ada.record(first.usage(71)), code=Code.ALREADY_EXISTS, idempotency_key="k")
                 other = await deployment.replace(system, second)
                 await motet.call(other.record(second.usage(70)), idempotency_key="k")
-                await self.fails(other.record(second.usage(71)), code=Code.ALREADY_EXISTS, idempotency_key="k")
                 last = await deployment.replace(deployment.first, after)
                 self.assertEqual(await last.total(), 140)
 
@@ -647,8 +648,7 @@ class Changes(unittest.TestCase):
             await motet.call(system.entity(Before, "ada").give(5), idempotency_key="k")
             new = await deployment.replace(system, Release(After))
             self.assertEqual(await motet.call(new.give(5), idempotency_key="k"), "before")
-            for other in "JPY", "":
-                await self.fails(new.give(5, other), code=Code.ALREADY_EXISTS, idempotency_key="k")
+            self.assertEqual(await motet.call(new.give(5, "JPY"), idempotency_key="k"), "before")
 
         self.simulate(story)
 

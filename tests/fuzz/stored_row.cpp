@@ -13,7 +13,7 @@ namespace {
 
 void use_as_post(const store::Message &post) {
     make_envelope(post)->destroy();
-    (void)digest_of(post, nullptr);
+    (void)digest_of(post.type, {});
     fuzz::require(store::row_of(post).partition >= 0, "a row has a partition");
     fuzz::require(!message_id_of(post).empty(), "a post has an id");
     fuzz::require(store::parse_public_id(store::public_id(post)) == std::pair(post.id, post.nonce),
@@ -22,8 +22,8 @@ void use_as_post(const store::Message &post) {
     store::Batch outcomes;
     add_outcome(outcomes, post, nullptr);
     add_outcome(outcomes, post, &post);
-    add_parking(outcomes, post, "failed");
-    (void)parking_of(post, 1, "failed");
+    add_parking(outcomes, post, make_failure(Code::FAILED, "failed"));
+    (void)listener_of(post);
     for (const store::Post &outcome : outcomes.posts) {
         fuzz::require(outcome.message.count > 0, "the store can find the partition of an outcome");
         fuzz::require(Origin::of(outcome.message).kind == Origin::Kind::outcome, "an outcome has no outcome itself");

@@ -151,14 +151,15 @@ TEST_F(EditsTest, LoadFromACopyFromBeforeThePutIsRefused) {
 TEST_F(EditsTest, ErasureTellsEachSenderAndKeepsTheIds) {
     EXPECT_EQ(notes.request({"a", "1"}, "handled"), "Posted");
     EXPECT_EQ(notes.stored({"a", "fail"}), Code::OK);
-    notes.add("b", "post a waits");
+    EXPECT_EQ(notes.post({"a", "2"}, "waits").value()->wait().code(), Code::OK);
+    notes.add("b", "post a fail");
     const Ptr<Future> awaited = notes.begin_request({"a", "2"}, "waits").value();
     notes.run_for(kSecond);
     admin.erase("a");
     notes.run_for(2 * kSecond);
     EXPECT_TRUE(awaited->done());
     EXPECT_NE(awaited->status().message().find("has erased"), std::string::npos) << awaited->status().message();
-    EXPECT_EQ(notes.failures, std::vector<std::string>{"b: notes/a waits"});
+    EXPECT_EQ(notes.failures, std::vector<std::string>{"b: notes/a fail"});
     EXPECT_EQ(notes.request({"a", "1"}, "handled") + notes.request({"a", "2"}, "waits"), "FAILEDFAILED");
     EXPECT_EQ(notes.get("a"), "");
     EXPECT_EQ(count("messages") + count("backlogs") + count("edits"), 0);

@@ -199,8 +199,8 @@ TEST(Refusals, UndoTheStepAndNeitherRestartNorRepeat) {
         EXPECT_EQ(notes.stored({"a", text}), Code::OK);
         notes.run_for(5 * kSecond);
         EXPECT_EQ(notes.get("a") + notes.get("other"), "1");
-        EXPECT_EQ(std::tuple(runs, notes.restarts, notes.rows().size()), std::tuple(3, 0, 0u));
-        EXPECT_FALSE(notes.system().dead_letters().counts().contains(Code::UNHANDLED));
+        EXPECT_EQ(std::tuple(runs, notes.restarts, notes.rows().size()), std::tuple(3, 0, 1u));
+        EXPECT_EQ(notes.rows()[0].message.due, store::kParked) << "no one has learned of the last refusal";
     }
 }
 
@@ -223,7 +223,7 @@ TEST(Refusals, DoNotEndARepeatingReminder) {
     });
     (void)notes.add("a", "set");
     notes.run_for(35 * kSecond);
-    EXPECT_EQ(runs, 3);
+    EXPECT_EQ(std::tuple(runs, notes.rows().size()), std::tuple(3, 1u));
 }
 
 TEST(PostReplies, BugFailsTheCallAtOnceAndLeavesItsIdUnused) {
@@ -243,25 +243,39 @@ TEST(PostReplies, BugFailsTheCallAtOnceAndLeavesItsIdUnused) {
     }
 }
 
-// One call waits when the post first fails, and one comes during a pause that is longer than its timeout.
-TEST(PostReplies, CallBehindAFailingPostKeepsItsOrderAndItsTimeoutNamesThePost) {
-    for (const char *key : {"a", "b", "c", "d"}) {
+TEST(PostReplies, KeyIsRememberedWhileItsPostIsStoredOrParkedAndFromItsEnd) {
+    for (const bool is_discarded : {false, true}) {
         bool is_broken = true;
-        Notes notes(1, 2, [&](Turn &turn) {
-            return turn.text == "p" && is_broken ? std::optional(Code::FAILED) : append_and_reply(turn);
-        });
-        EXPECT_EQ(Notes::reply(notes.post({key, "p"}, "post").value()), "Posted");
-        for (const char *text : {"1", "2"}) {
-            const Status status = notes.begin_request({key, text}, text, 1, 3 * kSecond).value()->wait();
-            EXPECT_EQ(status.code(), Code::TIMEOUT);
-            EXPECT_NE(status.message().find("behind a stored test.DurableNote, which keeps failing"), std::string::npos)
-                << status.message();
-            notes.run_for(12 * kSecond);
+        Notes notes(1, 1,
+                    [&](Turn &turn) { return turn.text == "p" && is_broken ? Code::FAILED : append_and_reply(turn); },
+                    {{"durable.remember-ids", "10s"}, {"durable.attempts", "9"}});
+        const auto database = store::connect(notes.simulation.database);
+        ASSERT_TRUE(database->open("").ok());
+        for (int repetitions = 0; repetitions < 4; ++repetitions, notes.run_for(15 * kSecond)) {
+            EXPECT_EQ(Notes::reply(notes.post({"a", "p"}, "x").value()), "Posted");
         }
+        ASSERT_EQ(notes.rows().size(), 1u);
+        EXPECT_EQ(notes.rows()[0].message.due, store::kParked);
         is_broken = false;
-        notes.run_for(60 * kSecond);
-        EXPECT_EQ(notes.request({key, "1"}, "1") + " " + notes.request({key, "2"}, "2"), "p1 p12");
+        const store::Millis now = durable::wall_time(notes.system());
+        EXPECT_EQ(
+            (is_discarded ? durable::discard_and_tell(database->admin(), {}, now, 1) : database->admin().retry({}))
+                .value(),
+            1);
+        notes.run_for(5 * kSecond);
+        EXPECT_EQ(notes.request({"a", "p"}, "x"), is_discarded ? "FAILED" : "p");
+        notes.run_for(10 * kSecond);
+        EXPECT_EQ(notes.request({"a", "p"}, "x"), is_discarded ? "p" : "pp");
     }
+}
+
+TEST(Refusals, ParkAPostThatNoOneWaitsForAndAnswerItsRepetitions) {
+    int runs = 0;
+    Notes notes(1, 1, refuse_or_fail(runs));
+    EXPECT_EQ(Notes::reply(notes.post({"a", "no"}, "x").value()), "Posted");
+    const Status fetched = notes.begin_request({"a", "no"}, "x").value()->wait();
+    EXPECT_EQ(code_name(fetched.code()) + (" " + fetched.message()), "REFUSAL No: never");
+    EXPECT_EQ(std::tuple(runs, notes.rows().at(0).message.due), std::tuple(1, store::kParked));
 }
 
 TEST(PostReplies, PostIsNotConfirmedWhileTheCallWithItsIdCanStillBeWithdrawn) {
@@ -357,17 +371,11 @@ Notes::Script call_with_callbacks(int &runs) {
 TEST(Callbacks, ExactlyOneArrivesAndAFailedCallNeverRuns) {
     int runs = 0;
     Notes notes(1, 2, call_with_callbacks(runs), {{"durable.attempts", "2"}});
-    const auto database = store::connect(notes.simulation.database);
-    ASSERT_TRUE(database->open("").ok());
     for (const char *call : {"call 1", "call no", "call bug"}) {
         (void)notes.add("a", call);
     }
     notes.run_for(10 * kSecond);
     const std::string outcomes = "done 1;failed No: never;failed No: never;";
-    EXPECT_EQ(notes.get("a"), outcomes);
-    EXPECT_EQ(database->admin().retry({.only_parked = true}).value(), 0);
-    EXPECT_EQ(durable::discard_and_tell(database->admin(), {.only_parked = true}, 0, 1).value(), 1);
-    notes.run_for(10 * kSecond);
     EXPECT_EQ(std::tuple(notes.get("a"), runs, notes.rows().size()), std::tuple(outcomes, 3, 0u));
 }
 
@@ -400,9 +408,13 @@ TEST(Callbacks, DiscardTellsEachSenderThatStillWaits) {
     (void)notes.add("a", "call bug");
     (void)notes.add("a", "post");
     notes.run_for(kSecond);
-    const Ptr<Future> waiting = notes.begin_request({"b", "2"}, "x").value();
+    EXPECT_EQ(Notes::reply(notes.post({"b", "bug"}, "x").value()), "Posted");
+    const Ptr<Future> waiting = notes.begin_request({"b", "bug"}, "x").value();
     notes.run_for(kSecond);
-    EXPECT_EQ(durable::discard_and_tell(database->admin(), {.path = "/user/notes", .key = "b"}, 0, 1).value(), 3);
+    EXPECT_EQ(durable::discard_and_tell(database->admin(), {.path = "/user/notes", .key = "b"},
+                                        durable::wall_time(notes.system()), 1)
+                  .value(),
+              3);
     notes.run_for(20 * kSecond);
     EXPECT_EQ(notes.get("a") + notes.get("b"), "failed an operator has discarded the post;");
     EXPECT_EQ(notes.failures, std::vector<std::string>{"a: notes/b 1"});
@@ -430,15 +442,14 @@ TEST(PostReplies, CallerSeesOnlyAPauseWhenTheHostCrashes) {
     }
 }
 
-TEST(PostReplies, DigestFitsWhetherOrNotTheHostHasDeclaredTheType) {
-    const contract::Schema set = std::move(contract::Schema::parse(R"({"name": "T", "type": {"set": "int"}})").value());
-    const auto digest = [](const char *data, const contract::Schema *reader) {
-        return durable::digest_of({.type = "T", .data = data}, reader);
+TEST(PostReplies, DigestComparesArgumentsOnlyBetweenEqualSignatures) {
+    const auto is_same = [](const char *type, CallHashes hashes) {
+        return durable::is_same_digest(durable::digest_of("accounts.pay", {1, 1}), durable::digest_of(type, hashes));
     };
-    EXPECT_TRUE(durable::is_same_digest(digest("\x92\x01\x02", &set), digest("\x92\x01\xcc\x02", nullptr)));
-    EXPECT_TRUE(durable::is_same_digest(digest("\x92\x01\x02", &set), digest("\x92\x02\x01", &set)));
-    EXPECT_FALSE(durable::is_same_digest(digest("\x92\x01\x02", &set), digest("\x92\x01\x03", &set)));
-    EXPECT_FALSE(durable::is_same_digest(digest("\x92\x01\x02", nullptr), digest("\x92\x02\x01", nullptr)));
+    EXPECT_TRUE(is_same("accounts.pay", {1, 1}) && is_same("wallets.pay", {1, 1}));
+    EXPECT_TRUE(is_same("accounts.pay", {2, 2}) && is_same("accounts.pay", {0, 2}));
+    EXPECT_FALSE(is_same("accounts.pay", {1, 2}));
+    EXPECT_FALSE(is_same("accounts.refund", {1, 1}) || is_same("accounts.refund", {2, 1}));
 }
 
 // The store fails often between the commit of a post and its read. A reminder and a new host come between them too.

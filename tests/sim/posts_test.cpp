@@ -78,7 +78,7 @@ TEST(Durable, FailingPostIsParkedAndTheNextGoesOn) {
     EXPECT_EQ(notes.system().dead_letters().counts()[Code::UNHANDLED], 1u);
 }
 
-TEST(Durable, PostToAnActorThatCannotStartIsParked) {
+TEST(Durable, PostToAnActorThatCannotStartIsGivenUp) {
     int starts = 0;
     const auto script = [&](Turn &turn) -> std::optional<Code> {
         if (turn.text == "+") {
@@ -132,6 +132,70 @@ TEST(Durable, FailingReminderHoldsUpNoPostOrKeyedCall) {
     EXPECT_EQ(notes.get("a"), "kr");
 }
 
+// The key is slow in the second round, so that its posts pass through its own backlog on the way to their line.
+TEST(Durable, FailingPostHoldsUpOnlyTheLaterPostsOfItsSender) {
+    for (const Nanos busy : {Nanos{0}, 5 * kSecond}) {
+        bool is_broken = true;
+        std::string expected;
+        Notes notes(1, 2, [&](Turn &turn) -> std::optional<Code> {
+            for (int i = 0; turn.text == "many" && i < 1000; ++i) {
+                turn.post({"a", i == 0 ? "bad" : std::to_string(i % 10)});
+                expected += i == 0 ? "bad" : std::to_string(i % 10);
+            }
+            turn.text == "one" ? turn.post({"a", "p"}) : turn.text == "slow" ? turn.take(busy + 1) : void();
+            return turn.text == "bad" && is_broken ? std::optional(Code::FAILED) : std::nullopt;
+        });
+        EXPECT_EQ(notes.stored({"a", "slow"}), Code::OK);
+        (void)notes.add("x", "many");
+        (void)notes.add("y", "one");
+        notes.run_for(busy + 2 * kSecond);
+        EXPECT_EQ(notes.stored({"a", "o"}), Code::OK);
+        EXPECT_EQ(notes.request({"a", "k"}, "id"), "Posted");
+        EXPECT_EQ(notes.get("a"), "slowpok");
+        notes.restart_all(30 * kSecond);
+        is_broken = false;
+        notes.run_for(70 * kSecond);
+        EXPECT_EQ(notes.get("a"), "slowpok" + expected);
+    }
+}
+
+TEST(Durable, FullLineRefusesOnlyFurtherPostsFromOutside) {
+    Notes notes(1, 1,
+                on(
+                    "bad", [](Turn &) {}, Code::FAILED),
+                {{"durable.max-backlog", "4KiB"}});
+    int stored = 0;
+    for (; stored < 100 && notes.stored({"a", "bad"}) == Code::OK; ++stored) {
+        notes.run_for(100 * kMillisecond);
+    }
+    EXPECT_NEAR(stored, 16, 2);
+    notes.restart_all();
+    EXPECT_EQ(notes.request({"a", "k"}, "id"), "Posted");
+    EXPECT_EQ(notes.get("a"), "k");
+}
+
+TEST(Durable, MethodThatHangsIsCanceledAndCostsAnAttempt) {
+    std::vector<int> attempts;
+    Notes notes(
+        1, 1,
+        on("hang",
+           [&](Turn &turn) { attempts.push_back(turn.step().attempt()), turn.append("!"), turn.take(9000 * kSecond); }),
+        {{"durable.attempts", "2"}});
+    EXPECT_TRUE(notes.stored({"a", "hang"}) == Code::OK && notes.stored({"a", "x"}) == Code::OK);
+    const Ptr<Future> asked = Future::ask(*receiver_of(notes.system(), {"b", ""}, nullptr), note_type(),
+                                          Note{"b", "hang"}.bytes(), 9000 * kSecond, {})
+                                  .value();
+    notes.run_for(590 * kSecond);
+    EXPECT_FALSE(asked->done());
+    notes.run_for(620 * kSecond);
+    EXPECT_EQ(notes.get("a") + notes.get("b"), "x");
+    EXPECT_EQ(attempts.size(), 3u);
+    EXPECT_EQ(attempts.back(), 2);
+    EXPECT_NE(notes.rows().at(0).message.error.find("within 600 s"), std::string::npos);
+    EXPECT_EQ(asked->status().code(), Code::FAILED);
+    EXPECT_NE(asked->status().message().find("within 600 s"), std::string::npos) << asked->status().message();
+}
+
 TEST(Durable, PostWakesItsNodeAtOnce) {
     Notes notes(1, 3, on("next", [](Turn &turn) {
                     const int number = std::stoi(turn.actor.id.key);
@@ -182,7 +246,7 @@ TEST(Durable, MessagesAfterARestoreGetNewIds) {
 }
 
 // The handler of "fatal" ends its process. Those of the other keys are under way each time.
-TEST(Durable, PostThatEndsItsProcessIsParkedAlone) {
+TEST(Durable, PostThatEndsItsProcessIsGivenUpAlone) {
     for (const int attempts : {3, 5}) {
         bool is_dying = false;
         Notes notes(attempts, 1,
@@ -214,9 +278,7 @@ TEST(Durable, PostThatEndsItsProcessIsParkedAlone) {
         EXPECT_EQ(deaths, attempts);
         EXPECT_EQ(notes.get("a") + notes.get("g"), std::string(200, 'x') + "slow");
         EXPECT_EQ(notes.failures, std::vector<std::string>{"sender: notes/a fatal"});
-        const std::vector<store::StoredMessage> left = notes.rows();
-        ASSERT_EQ(left.size(), 1u);
-        EXPECT_TRUE(left[0].message.due == store::kParked && left[0].message.attempts == attempts);
+        EXPECT_TRUE(notes.rows().empty());
     }
 }
 
@@ -252,12 +314,12 @@ TEST(Durable, LostClaimsCountAgainstNoMessage) {
 }
 
 TEST(Durable, PostIsConfirmedWhileItsReceiverIsBusy) {
-    Notes notes(1, 1, on("slow", [](Turn &turn) { turn.take(600 * kSecond); }));
+    Notes notes(1, 1, on("slow", [](Turn &turn) { turn.take(500 * kSecond); }));
     (void)notes.ask({"a", "slow"});
     for (const char *text : {"1", "2", "3"}) {
         EXPECT_EQ(notes.stored({"a", text}), Code::OK);
     }
-    notes.run_for(610 * kSecond);
+    notes.run_for(510 * kSecond);
     EXPECT_EQ(notes.get("a"), "123");
 }
 

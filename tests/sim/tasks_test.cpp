@@ -1,6 +1,7 @@
 // Tasks on simulated nodes, with handlers that are slow, broken or lost.
 #include "core/base/text.h"
 #include "core/entity/step/rows_ref.h"
+#include "core/features/contract/contracts.h"
 #include "tests/sim/durable_notes.h"
 
 namespace motet::durable_test {
@@ -357,54 +358,34 @@ TEST(Tasks, BrokenNodesFailNoGoodTask) {
     }
 }
 
-// The healthy node is busy at first, so the broken one is the only taker.
-TEST(Tasks, LastAttemptIsLeftToAnotherNode) {
-    for (const Nanos busy : {10 * kSecond, 3600 * kSecond}) {
-        Tasks tasks(2);
-        tasks.options.attempts = 3;
-        tasks.work = [&](const Job &job) {
-            job.node == 1 ? job.fail() : tasks.reply_after(job.text == "long" ? busy : 0, job);
-        };
-        tasks.serve(2);
-        tasks.notes.run_for(5 * kSecond);
-        tasks.send("+long", "b");
-        tasks.serve(1);
-        tasks.send("+x");
-        EXPECT_EQ(tasks.state(70 * kSecond), busy < 60 * kSecond ? "=x:x " : "!x:FAILED ");
-        EXPECT_EQ(tasks.jobs.size(), 4U);
-        EXPECT_EQ(tasks.jobs.back().attempt, 3);
-    }
+TEST(Tasks, RefusedOneWithoutFailedIsParked) {
+    Tasks tasks;
+    tasks.has_callbacks = false;
+    tasks.work = [](const Job &job) { job.fail(Code::REFUSAL); };
+    tasks.serve();
+    tasks.options.delay = -5000;  // which means now
+    tasks.send("+x");
+    tasks.notes.run_for(40 * kSecond);
+    EXPECT_EQ(tasks.jobs.size(), 1u);
+    EXPECT_TRUE(tasks.problems().starts_with("the kind workers has 1 parked task;")) << tasks.problems();
 }
 
-// After the poison both nodes count as failing, and the backlog takes the healthy one much longer than a minute.
-TEST(Tasks, BrokenNodeFailsNoneOfABacklogAfterPoison) {
-    Tasks tasks(2);
-    tasks.options.attempts = 3;
-    tasks.work = [&](const Job &job) {
-        job.node == 1 || job.text.starts_with("bad") ? job.fail() : tasks.reply_after(10 * kSecond, job);
-    };
-    tasks.serve(1, 2);
-    tasks.serve(2, 2);
-    tasks.notes.run_for(5 * kSecond);
-    for (int i = 0; i < 8; ++i) {
-        tasks.send("+bad" + std::to_string(i), "b");
-    }
-    EXPECT_EQ(std::ranges::count(tasks.state(200 * kSecond, "b"), '!'), 8);
-    tasks.start(30);
-    EXPECT_EQ(tasks.done(600 * kSecond), 30) << tasks.state();
-}
-
-TEST(Tasks, WaitForANodeThatHasTheirMethod) {
+TEST(Tasks, EachReleaseTriesOneOnceAndTheOneThatHasItsMethodGetsItAtOnce) {
     Tasks tasks(2);
     tasks.options.attempts = 1;
-    tasks.work = [](const Job &job) { job.node == 1 ? job.fail(Code::UNHANDLED) : job.reply("new"); };
-    tasks.serve(1);
-    tasks.send("+x");
+    tasks.work = [](const Job &job) {
+        job.node == 1 && job.text != "old" ? job.fail(Code::UNHANDLED) : job.reply("ok");
+    };
+    tasks.serve(1, 1, {{"tasks.rate", "0.1"}});
+    tasks.start(20);
+    tasks.send("+old", "b");
+    EXPECT_EQ(tasks.state(kSecond, "b"), "=old:ok ");
     EXPECT_EQ(tasks.state(600 * kSecond), "");
-    EXPECT_LT(tasks.jobs.size(), 25U);
-    EXPECT_NE(tasks.problems().find("no luck"), std::string::npos) << tasks.problems();
+    EXPECT_EQ(tasks.jobs.size(), 21U);
+    EXPECT_NE(tasks.problems().find("needs a host of another release: no luck"), std::string::npos) << tasks.problems();
+    ASSERT_TRUE(Contracts::of(tasks.notes.system(2)).declare(R"({"name": "workers", "type": "int"})").ok());
     tasks.serve(2);
-    EXPECT_EQ(tasks.state(160 * kSecond), "=x:new ");
+    EXPECT_EQ(tasks.done(2 * kSecond), 1);
 }
 
 TEST(Tasks, RunAgainOnlyWhenTheirNodeIsRemoved) {
@@ -427,7 +408,7 @@ TEST(Tasks, RunAgainOnlyWhenTheirNodeIsRemoved) {
     EXPECT_EQ(tasks.state(), "=x:ok ");
 }
 
-TEST(Tasks, OneThatEndsItsNodeUsesOnlyItsOwnAttempts) {
+TEST(Tasks, OneThatEndsItsNodeFailsAtItsTwentiethCrashAndItsNeighborsSucceed) {
     Tasks tasks;
     tasks.options.attempts = 1;
     tasks.notes.more_actors = [&](uint8_t node, System &system) { tasks.serve_on(node, system, {{"tasks", "5"}}); };
@@ -438,14 +419,19 @@ TEST(Tasks, OneThatEndsItsNodeUsesOnlyItsOwnAttempts) {
     tasks.work = [&](const Job &job) {
         job.text == "poison" ? void(is_poisoned = true) : tasks.reply_after(5 * kSecond, job);
     };
-    for (int second = 0; second < 900 && (second < 30 || tasks.stored() > 0); ++second) {
+    bool is_named = false;
+    for (int second = 0; second < 2000 && (second < 30 || tasks.stored() > 0); ++second) {
         std::exchange(is_poisoned, false) ? tasks.notes.restart(1) : void();
         tasks.notes.run_for(kSecond);
+        is_named = is_named || tasks.problems().find("the task \"poison\" of notes/a") != std::string::npos;
+        if (is_named) {  // the pauses would add up to three hours
+            (void)tasks.notes.store().run_sql("UPDATE tasks SET due = started WHERE state = 'delayed' AND crashes > 4");
+        }
     }
+    EXPECT_TRUE(is_named);
     EXPECT_EQ(std::ranges::count(tasks.state(), '='), 2);
     EXPECT_TRUE(tasks.state().find("!poison:FAILED") != std::string::npos);
-    EXPECT_GE(std::ranges::count(tasks.jobs, "poison", &Job::text), 3);
-    EXPECT_LE(std::ranges::count(tasks.jobs, "poison", &Job::text), 6);
+    EXPECT_EQ(std::ranges::count(tasks.jobs, "poison", &Job::text), 20);
 }
 
 TEST(Tasks, RunAtFullWidthAfterTwoCrashes) {
@@ -570,6 +556,35 @@ TEST(Tasks, EntitiesTakeTurnsUnlessTheyNameOneGroup) {
         EXPECT_EQ(tasks.done(kSecond), 20);
         EXPECT_EQ(tasks.jobs.at(group.empty() ? 1 : 20).text, "small");
     }
+}
+
+TEST(Tasks, ShortOnesOfOneGroupKeepTheirShareOfThePlacesBesideLongOnes) {
+    Tasks tasks(2);
+    tasks.work = [&](const Job &job) { tasks.reply_after(job.text.starts_with("s") ? kSecond : 60 * kSecond, job); };
+    tasks.serve(1, 2);
+    tasks.serve(2, 2);
+    tasks.notes.run_for(5 * kSecond);
+    tasks.start(50);
+    for (int i = 0; i < 40; ++i) {
+        (void)tasks.notes.ask({"b", "+s" + std::to_string(i)});
+    }
+    EXPECT_EQ(tasks.done(55 * kSecond, "b"), 0) << "no running task is interrupted";
+    EXPECT_EQ(tasks.done(30 * kSecond, "b"), 40);
+}
+
+TEST(Tasks, LimitOfAGroupHoldsForTheClusterAndLeavesPlacesForOthers) {
+    Tasks tasks(2);
+    tasks.serve(1, 4, {{"tasks.group-limit", "3"}});
+    tasks.serve(2, 4, {{"tasks.group-limit", "3"}});
+    tasks.notes.run_for(5 * kSecond);
+    tasks.start(20);
+    tasks.notes.run_for(5 * kSecond);
+    EXPECT_EQ(tasks.jobs.size(), 3u);
+    tasks.send("+other", "b");
+    EXPECT_EQ(tasks.jobs.back().text, "other");
+    tasks.jobs[0].reply("ok");
+    tasks.notes.run_for(5 * kSecond);
+    EXPECT_EQ(tasks.jobs.size(), 5u);
 }
 
 TEST(Tasks, LimitOfTheClusterGetsThePlacesOfALostNodeBack) {

@@ -229,6 +229,13 @@ func (p *player) Plus(_ *motet.EntityContext, given sum) (int, error) {
 	return p.Total, nil
 }
 
+func (p *player) Hang(ctx *motet.EntityContext) error {
+	p.Total++
+	limited, cancel := context.WithTimeout(ctx, time.Hour)
+	defer cancel()
+	return errorOf(motet.Ask[any](limited, motet.NewEntity[*firstTill]("nobodies").Get(ctx.System(), "bob").Ref(), remark{}))
+}
+
 func (p *player) Count(*motet.EntityContext, func(int) error) error   { return p.j.note("count") }
 func (p *player) Ended(*motet.EntityContext, outcome[struct{}]) error { return p.j.note("ended") }
 func (p *player) Got(_ *motet.EntityContext, o outcome[int]) error {
@@ -309,7 +316,7 @@ func (s *methodScenario) start(isUpdate bool) {
 	s.kit.Advance(time.Minute)
 }
 
-var scenarioSettings = map[string]string{"cluster.url": "sqlite:kit.db"}
+var scenarioSettings = map[string]string{"cluster.url": "sqlite:kit.db", "health.stalled-after": "2m"}
 
 // nextOf returns a function for methodScenario.next.
 func nextOf[Item any](items *motet.Items[Item], show func(Item) string) func() string {
@@ -358,6 +365,10 @@ func (s *methodScenario) send(command, words string) string {
 	case "store": // The package posts only calls, so this writes the request of the engine by hand.
 		post := map[string]any{"id": "", "wants_reply": false, "type": words, "payload": []byte("\x81\xa7outcome\x01")}
 		return nameOfResult(errorOf(motet.Ask[any](s.ctx, ada.Ref(), motet.Message{Type: "motet.Post", Value: post})))
+	case "hang":
+		ctx, cancel := context.WithTimeout(s.ctx, 5*time.Minute)
+		defer cancel()
+		return nameOfResult(motet.Do(ada, (*player).Hang).Ask(ctx))
 	case "pay", "plan", "last":
 		parameters := map[string]string{}
 		if words != "" {

@@ -1,15 +1,19 @@
 """Whether a node is alive and ready, by reports of the program and by the state of its event loop."""
 
+import asyncio
+import contextlib
 import locale
 import re
 import subprocess
 import threading
 import time
+from collections.abc import AsyncIterator
 
 import pytest
 from conftest import PATIENCE, until
 
 import motet
+from motet.testkit import TestKit
 
 
 async def test_the_program_says_what_is_not_ready(system):
@@ -61,6 +65,62 @@ async def test_a_blocked_event_loop_is_noticed(system):
     watcher.join()
     assert all('"polled"' in each and "/user/blocker" in each for each in errors), errors
     await until(lambda: is_alive(system), "the recovery")
+
+
+@pytest.mark.parametrize("durable", [True, False])
+async def test_a_method_that_ignores_its_cancel_fails_the_check_and_is_not_committed(durable):
+    release = threading.Event()
+
+    class Door(motet.Entity, name="doors", durable=durable):
+        pushes: int = 0
+
+        @motet.blocking
+        def push(self) -> None:
+            self.pushes += 1
+            release.wait(PATIENCE)
+
+        async def count(self) -> int:
+            return self.pushes
+
+    async with motet.System({"cluster.url": "memory", "log.level": "off", "health.stalled-after": "1s"}) as system:
+        system.host(Door)
+        push = asyncio.ensure_future(motet.call(system.entity(Door, "front").push(), timeout=PATIENCE))
+        await until(lambda: not is_alive(system), "that the method blocks its key")
+        with pytest.raises(motet.Error, match="doors.push of doors/front was canceled, but has not stopped"):
+            system.check_alive()
+        release.set()
+        with pytest.raises(motet.Error):
+            await push
+        assert await system.entity(Door, "front").count() == 0
+        await until(lambda: is_alive(system), "the recovery")
+
+
+@pytest.mark.parametrize("durable", [True, False])
+def test_a_stream_is_canceled_only_when_its_items_stop_and_so_is_a_hook(durable):
+    hangs = [True]
+
+    class Chat(motet.Entity, name="chats", durable=durable):
+        async def pre_start(self):
+            await asyncio.sleep(3600 if hangs and hangs.pop() else 0)
+
+        async def talk(self) -> AsyncIterator[int]:
+            for pause in 400, 400, 400, 3600, 0:
+                yield pause
+                await asyncio.sleep(pause)
+
+    async def main():
+        async with motet.System({"cluster.url": "sqlite:kit.db", "log.level": "off"}) as system:
+            system.host(Chat)
+            with contextlib.suppress(motet.Error):
+                await motet.untyped(system.entity(Chat, "ada")).ask(motet.Message("test.Wake"), timeout=700)
+            items, begun = [], kit.now
+            with pytest.raises(motet.FailedError):
+                async for item in motet.stream(system.entity(Chat, "ada").talk(), timeout=9000):
+                    items.append(item)
+            assert items == [400, 400, 400, 3600] and 1800 <= kit.now - begun < 1810
+
+    kit = TestKit(1)
+    kit.run(main())
 
 
 def test_metrics_have_a_point_in_every_locale(tmp_path, monkeypatch):

@@ -122,6 +122,7 @@ def test_a_durable_stream_is_slow_only_when_its_items_stop():
         logger = logging.Logger("meters")
         logger.addHandler(Lines())
         settings = {**LOCAL, **QUICK, "actor.slow-handler-after": "2s", "log.level": "warning"}
+        settings["health.stalled-after"] = "10m"  # which would cancel the stream
         async with motet.System({**settings, "store.url": f"sqlite:{folder}/store.db"}, log=logger) as system:
             stream = motet.stream(system.spawn(Chat, "chat").talk(), timeout=PATIENCE)
             await anext(stream)

@@ -15,7 +15,7 @@ from motet.testkit import TestKit
 
 FILE = pathlib.Path(__file__).parents[3] / "tests/vectors/methods.tsv"
 SCENARIOS = {name: lines for name, *lines in map(str.splitlines, FILE.read_text().split("\n\n")[1:])}
-SETTINGS = {"cluster.url": "sqlite:kit.db", "log.level": "off"}
+SETTINGS = {"cluster.url": "sqlite:kit.db", "log.level": "off", "health.stalled-after": "2m"}
 SCHEDULES = {
     "after": {"after": 30},
     "past": {"at": datetime(2000, 1, 1, tzinfo=UTC)},
@@ -171,6 +171,10 @@ class Subject(motet.Entity):
         log.append("count")
         yield 1
 
+    async def hang(self) -> None:
+        self.total += 1
+        await self.context.system.entity("nobodies", "bob").ask(NOTE, timeout=3600)
+
     async def got(self, outcome: int) -> None:
         log.append(f"got {outcome}")
 
@@ -266,6 +270,8 @@ class Scenario:
                 await motet.untyped(ada).ask(motet.Message(words, {"outcome": 1}))
             case "store":
                 await motet.untyped(ada).ask(Post("", motet.Message(words, {"outcome": 1})))
+            case "hang":
+                await motet.call(ada.hang(), timeout=300)
             case "pay" | "plan" | "last":
                 call = motet.Message(f"tills.{command}", {"currency": words} if words else {})
                 await self.system.entity("tills", "ada").ask(call, timeout=20)

@@ -194,7 +194,8 @@ def test_a_task_that_its_server_lacks_logs_one_line_without_a_path(story, caplog
 
     with caplog.at_level(logging.INFO):
         story.kit.run(whole())
-    assert 'the task "flight" of drones/7 has failed, and will run again: call to couriers: ' in caplog.text
+    assert 'the task "flight" of drones/7 waits, because it needs a host of another release' in caplog.text
+    assert ": call to couriers: " in caplog.text
     assert "/user/couriers" not in caplog.text
 
 

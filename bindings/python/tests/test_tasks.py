@@ -235,7 +235,22 @@ def test_a_renamed_class_runs_the_tasks_of_its_former_name_within_one_limit():
     TestKit(1).run(whole())
 
 
-@pytest.mark.parametrize("quota", [{"cluster_limit": 1}, {"rate": 0.1}])
+def test_the_log_names_the_oldest_task_when_none_has_ended_for_five_minutes(caplog):
+    async def whole():
+        async with motet.System({**MEMBER, "log.level": "warning"}) as system:
+            system.host(Order)
+            system.serve(Provider, limit=1)
+            for name in "oldest", "next":
+                await system.entity(Order, "ada").begin(name, "hang")
+            await asyncio.sleep(290)
+            assert "wait for a place" not in caplog.text
+            await asyncio.sleep(30)
+            assert 'for 5 minutes: the task "oldest" of orders/ada has run for' in caplog.text
+
+    TestKit(1).run(whole())
+
+
+@pytest.mark.parametrize("quota", [{"cluster_limit": 1}, {"rate": 0.1}, {"group_limit": 1}])
 def test_groups_take_turns_within_the_quota_of_the_cluster(quota):
     async def whole():
         async with motet.System(MEMBER) as system, motet.System(MEMBER) as other:
@@ -245,7 +260,7 @@ def test_groups_take_turns_within_the_quota_of_the_cluster(quota):
             for each in system, other:
                 each.serve(motet.Props(Provider, log), limit=5, **quota)
             await asyncio.sleep(15)
-            assert [id for id, _ in log] == [ids[0], ids[-1]]
+            assert [id for id, _ in log] == [ids[0], ids[-1]] + [ids[1]] * ("group_limit" in quota)
 
     TestKit(1).run(whole())
 
@@ -414,6 +429,27 @@ async def test_a_caller_cannot_run_the_method_of_a_task(system):
     with pytest.raises(motet.Error, match="tasks") as refused:
         await server.ask(motet.Message("providers.work", {"$task": "own", "$attempt": 7, "text": ""}), PATIENCE)
     assert refused.value.code is Code.UNTRUSTED and not log
+
+
+async def test_a_node_is_not_alive_while_canceled_tasks_keep_its_last_place():
+    def why_dead():
+        try:
+            system.check_alive()
+        except motet.Error as error:
+            return str(error)
+
+    async with motet.System({"cluster.url": "memory", "log.level": "off", "health.stalled-after": "1s"}) as system:
+        system.host(Order)
+        system.serve(motet.Props(Provider, log := []), limit=1)
+        for count, key in enumerate(["ada", "bob"], 1):  # the second gets the place of the first after its grace
+            await motet.call(system.entity(Order, key).block(), timeout=PATIENCE)
+            await await_until(lambda count=count: len(log) == count, PATIENCE)
+            assert why_dead() is None
+            await system.entity(Order, key).stop("block")
+        assert 'do not stop, such as the task "block" of orders/bob' in await await_until(why_dead, PATIENCE)
+        log[0].set()
+        await await_until(lambda: why_dead() is None, PATIENCE)
+        log[1].set()
 
 
 async def test_a_task_that_hangs_keeps_one_thread_and_no_place():

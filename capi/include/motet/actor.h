@@ -187,9 +187,9 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *                                 collections of rows, parameters such as pay(note), and methods such as nudge().
  *                                 Otherwise work that would lose such a value waits for another release
  *                                 (docs/changes.md). Needs durable. Accepted: the name of a field
- *   durable.attempts (20)         how often the method of a post or reminder may fail or end its process, before that
- *                                 call is parked. Needs durable. Accepted: 1 to 1000000
- *   durable.remember-ids (168h)   the least time for which the idempotency key of a call is remembered, with its
+ *   durable.attempts (20)         how often the method of a post or reminder may fail or end its process, before Motet
+ *                                 gives that call up. Needs durable. Accepted: 1 to 1000000
+ *   durable.remember-ids (168h)   for how long after the end of a call its idempotency key is remembered, with its
  *                                 result. Needs durable. Accepted: a duration
  *   durable.max-backlog (256MiB)  posts from outside are refused when the stored calls that wait for one key have this
  *                                 size, such as 1GiB. Each counts with its arguments and 256 bytes. Needs durable.
@@ -211,11 +211,13 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *                                 that is an hour, unless the task has a timeout. Needs tasks. Accepted: a duration
  *   tasks.cluster-limit           how many of these tasks run at once on all nodes together. Without it, only the limit
  *                                 of each node applies. Needs tasks. Accepted: 1 to 1000000
+ *   tasks.group-limit             how many tasks of one group run at once on all nodes together. Without it, a group
+ *                                 can take all places while no other waits. Needs tasks. Accepted: 1 to 1000000
  *   tasks.rate                    how many attempts begin in a second on all nodes together, at even gaps, such as 0.5.
  *                                 Repetitions count too. Needs tasks. Accepted: 0.00001 to 1000000
  *   tasks.retired                 parameters and methods that were removed, such as send(note) and fax(). A stored task
- *                                 runs without such a parameter, and one of such a method is refused (docs/changes.md).
- *                                 Needs tasks. Accepted: the name of a field
+ *                                 runs without such a parameter, and one of such a method waits for a release that has
+ *                                 it (docs/changes.md). Needs tasks. Accepted: the name of a field
  *   tasks.was                     former names, whose stored tasks it runs too. A class sets this from its own. Needs
  *                                 tasks. Accepted: the name of a class
  *

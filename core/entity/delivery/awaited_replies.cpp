@@ -102,29 +102,6 @@ void AwaitedReplies::fail(const std::string &key, const std::string &once, const
     }
 }
 
-void AwaitedReplies::hold_up(const std::string &key, const std::string &why) {
-    constexpr size_t kMaxKeys = 256;
-    if (held_up_.size() >= kMaxKeys && !held_up_.contains(key)) {
-        held_up_.erase(held_up_.begin());
-    }
-    held_up_[key] = why;
-    std::vector<std::string> ids;
-    for (auto each = waiters_.lower_bound({key, {}}); each != waiters_.end() && each->first.first == key; ++each) {
-        if (each->second.wants_reply) {
-            ids.push_back(each->first.second);
-        }
-    }
-    for (const std::string &id : ids) {
-        fail(key, id, why);
-    }
-}
-
-void AwaitedReplies::explain_wait(const store::Receipt &receipt) {
-    if (const auto found = held_up_.find(receipt.actor.key); found != held_up_.end()) {
-        fail(receipt.actor.key, receipt.once, found->second);
-    }
-}
-
 void AwaitedReplies::end_all(Code code, const std::string &why, const std::string *key) {
     std::vector<Waiter> failed;
     for (auto next = waiters_.begin(); next != waiters_.end();) {

@@ -33,14 +33,6 @@ class AwaitedReplies {
     void fail(const std::string &key, const std::string &once, const std::string &why) MOTET_OUTWARD;
     void fail_all(const std::string &why) MOTET_OUTWARD { end_all(Code::OUTCOME_UNKNOWN, why, nullptr); }
 
-    // Note that a failing message holds up the later ones of its key, and that this has ended. The calls that wait
-    // behind it are made to repeat, so that their timeouts name the cause.
-    void hold_up(const std::string &key, const std::string &why) MOTET_OUTWARD;
-    void resume(const std::string &key) { held_up_.erase(key); }
-
-    // Does the same for a call that has come since, if its key is held up.
-    void explain_wait(const store::Receipt &receipt) MOTET_OUTWARD;
-
     // Fails the asks of one key, or with nullptr of all. With FAILED, their callers do not repeat them.
     void end_all(Code code, const std::string &why, const std::string *key) MOTET_OUTWARD;
 
@@ -64,7 +56,6 @@ class AwaitedReplies {
     // The repetitions that have failed, by the incarnation of their ask: those of late, and of the period before.
     std::unordered_map<uint64_t, int64_t> failed_[2];
     int sweeps_ = 0;
-    std::map<std::string, std::string> held_up_;  // why, by key. An outdated entry only costs one repetition
 };
 
 }  // namespace motet::durable

@@ -113,10 +113,8 @@ void Deliveries::dropped(const std::string &key, const Step *failed, Nanos now) 
     }
     busy->needs_read = true;
     busy->takes_unstored = false;
-    if (!failed || !failed->error) {
-        expected_[key] = {now + kPatience};
-        set_expected(key, true);
-    }
+    expected_[key] = {now + kPatience};
+    set_expected(key, true);
     if (!failed || !failed->handled) {  // otherwise its commit frees the key
         if (busy->unrecorded) {
             attempts_.push_back(*busy->unrecorded);
@@ -143,7 +141,7 @@ void Deliveries::edited(const std::string &key, bool is_erased, Nanos now) {
     expected_[key] = {now + kPatience};
     set_expected(key, true);
     has_unread_posts_ = true;
-    set_backlog(key, 0);  // its messages may have waited for a state that this release can read
+    read_at(0);
 }
 
 void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now) {
@@ -161,18 +159,16 @@ void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now)
     if (step.handled && is_unstored(*step.handled) && !busy->unstored.empty()) {
         MOTET_ASSERT(busy->unstored.front().message.origin == step.handled->origin);
         busy->unstored.pop_front();
-        if (step.error) {  // its batch has stored it
+        if (step.comes_again()) {  // its batch has stored it
             busy->needs_read = true;
             return release(actor.id.key);
         }
     }
-    if (step.error && !step.parks && !step.awaits_release) {
+    if (step.comes_again()) {
+        busy->needs_read = true;
         if (const Nanos pause = pause_after(step.handled->attempts); pause < kSoon * kMillisecond) {
             read_at(coarse(now.mono + pause));
         }
-    }
-    if (step.holds_up_key()) {  // its batch has set the time of the backlog
-        return forget(actor.id.key);
     }
     if (step.handled) {
         const int64_t size = std::min(store::row_size(*step.handled), busy->bytes);
@@ -208,7 +204,7 @@ void Deliveries::add_load(PathLoad &load) const {
 // goes on hiding that key meanwhile.
 bool Deliveries::is_due(const PathLoad &load, Nanos now) {
     const auto holds = [](const store::Backlog &change) { return change.due == store::kAtClaim; };
-    if (next_read() > now || !attempts_.empty() || gather_ > 0 || std::ranges::any_of(backlogs_, holds)) {
+    if (next_read() > now || !attempts_.empty() || !gathers_.empty() || std::ranges::any_of(backlogs_, holds)) {
         return false;
     }
     reads_.erase(reads_.begin(), reads_.upper_bound(now));
@@ -245,8 +241,30 @@ store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const P
     return read;
 }
 
-void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
+bool Deliveries::is_full(const store::Message &message) const {
+    return !full_.empty() && (full_.contains(store::backlog_of(message.actor.key)) || full_.contains(message.line));
+}
+
+// Where there are mostly strays, many more will follow. That also holds for the posts of a line in the backlog of a
+// key.
+void Deliveries::plan_gathers(const store::Due &due, const PathLoad &load) {
     constexpr int64_t kMaxGathered = 16'384;  // by all partitions of a read
+    const int64_t share = kMaxGathered / load.readers;
+    const auto &[path, partition] = partition_.id;
+    if (due.strays > 0) {
+        const int64_t more = 2 * due.strays >= last_.most ? 8 * int64_t{std::max(last_.most, last_.gathered)} : 0;
+        gathers_.push_back(
+            {path, partition, last_.rows_in_memory + last_.most + static_cast<int32_t>(std::min(more, share))});
+    }
+    last_.gathered = gathers_.empty() ? 0 : gathers_.front().most;
+    for (const int64_t backlog : due.mixed) {
+        const int64_t read = load.thresholds.backlog_read;
+        const int64_t most = std::clamp(share / std::ssize(due.mixed), read, 8 * read);
+        gathers_.push_back({path, partition, static_cast<int32_t>(most), backlog});
+    }
+}
+
+void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
     full_ = {due.full.begin(), due.full.end()};
     hold_crowding(due);
     for (; !too_large_.empty() && load.bytes < kMaxLargeOfPath; too_large_.pop_front()) {
@@ -256,11 +274,12 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
             release(key);
         }
     }
-    if (due.strays > 0) {  // where there are mostly strays, many more will follow
-        const int64_t more = 2 * due.strays >= last_.most ? 8 * int64_t{std::max(last_.most, last_.gathered)} : 0;
-        gather_ = last_.rows_in_memory + last_.most + static_cast<int32_t>(std::min(more, kMaxGathered / load.readers));
+    plan_gathers(due, load);
+    if (!due.messages.empty() && due.messages.back().backlog_due != 0) {
+        // A key takes only so much at once. With its oldest posts first, no sender can starve the line of another.
+        std::ranges::stable_sort(due.messages, {},
+                                 [](const store::Message &each) { return each.due == store::kPost ? each.id : 0; });
     }
-    last_.gathered = gather_;
     const size_t before = recent_.size();
     const bool has_met_post = due.strays > 0 || !due.skipped.empty() || due.messages.empty() ||
                               std::ranges::any_of(due.messages, [](auto &each) { return each.due == store::kPost; });
@@ -268,7 +287,7 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
     last_.has_more = !admit(due.messages, load, now) || due.has_more;
     const bool hides_posts = (last_.has_more && has_met_post) || !backlogs_.empty();
     has_unread_posts_ = hides_posts || due.has_backlogs;
-    end_waits(hides_posts || due.strays > 0, now);
+    end_waits(hides_posts || !gathers_.empty(), now);
     if (last_.has_more && load.bytes < kMaxBytesOfPath && !system_.guardians().closing()) {
         read_at(recent_.size() > before || !due.skipped.empty() ? 0 : coarse(now));
     }
@@ -283,17 +302,20 @@ bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Na
     const int32_t quota = load.queued < load.thresholds.queued_keys ? last_.quota : 0;
     int32_t left[] = {quota, quota, quota};
     bool is_complete = true;
+    std::set<std::string> left_out;  // keys, whose later posts must not overtake those that were left
     BusyKeys added;
     for (store::Message &message : messages) {
         auto entry = added.find(message.actor.key);
         if (entry == added.end()) {
             int32_t &own = left[message.backlog_due != 0 ? 0 : message.due == store::kPost ? 1 : 2];
-            if (own == 0 || find_busy(message.actor.key)) {
+            if (own == 0 || left_out.contains(message.actor.key) || find_busy(message.actor.key)) {
+                left_out.insert(message.actor.key);
                 is_complete = false;
                 continue;
             }
             --own;
             entry = added.try_emplace(message.actor.key).first;
+            entry->second.has_expected = !last_.has_more;
             if (load.bytes >= kMaxLargeOfPath && store::row_size(message) > kMaxSmall) {
                 entry->second.stage = Busy::Stage::too_large;
                 too_large_.emplace_back(message.actor.key, store::row_size(message));
@@ -307,7 +329,7 @@ bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Na
         busy.bytes += store::row_size(message);
         load.bytes += store::row_size(message);
         busy.rows += message.backlog_due == 0 ? 1 : 0;
-        busy.has_expected = message.backlog_due == 0 && !last_.has_more;
+        busy.has_expected = busy.has_expected && message.backlog_due == 0;
         busy.waiting.push_back(std::move(message));
     }
     last_.has_started_actors = last_.has_started_actors && added.empty();
@@ -359,21 +381,24 @@ void Deliveries::begin(const std::string &key, Busy &busy, const store::Threshol
 // The process has ended while this message was the only suspect that ran. All its starts now count as attempts, with
 // the first one, which was not recorded.
 void Deliveries::blame(const store::Message &message) {
-    using Then = store::Attempt::Then;
     const std::string key = message.actor.key;
     const int32_t attempts = std::max(message.attempts, message.starts) + 1;
-    const bool parks = attempts >= partition_.layout->settings.attempts;
     const std::string error = "its process ended while the method ran";
-    attempts_.push_back(parks ? parking_of(message, attempts, error)
-                              : store::Attempt{store::row_of(message), Then::waits, attempts, error, message.starts});
+    // No caller can be told at once, since it has been repeating its call through the crashes.
+    const Listener listener = listener_of(message) == Listener::failed ? Listener::failed : Listener::none;
+    const Fate fate = fate_of(Cause::error, listener, attempts >= partition_.layout->settings.attempts);
     system_.log().error("the stored call " + store::public_id(message) + " (" + printable(message.type) + ") for " +
                         name_in_text(message.actor) + " seems to end its process, and has failed " +
                         std::to_string(attempts) + " times; " +
-                        (parks ? "it is parked" : "`motet state discard` can delete it"));
-    if (parks) {
-        given_up_.emplace_back(message).error = error;
+                        (fate == Fate::is_repeated ? "`motet state discard` can delete it"
+                         : fate == Fate::is_parked ? "it is parked"
+                                                   : "its sender is told"));
+    if (fate == Fate::is_repeated) {
+        const store::Millis due = wall_time(system_) + pause_after(attempts - 1) / kMillisecond;
+        attempts_.emplace_back(store::yielding_of(message, attempts, error, due)).starts = message.starts;
     } else {
-        set_backlog(key, pause_after(attempts - 1));
+        attempts_.push_back({store::row_of(message), store::Attempt::Then::parks, attempts, error});
+        given_up_.emplace_back(message).error = error;
     }
     forget(key);
 }
@@ -452,9 +477,9 @@ void Deliveries::hold(const std::string &key, Busy &busy) {
     }
 }
 
-void Deliveries::set_backlog(const std::string &key, Nanos pause) {
+void Deliveries::set_backlog(const std::string &key, Nanos pause, int64_t line) {
     const Now now = system_.clock().now();
-    backlogs_.push_back({{partition_.id.first, key}, partition_.id.second, (now.wall + pause) / kMillisecond});
+    backlogs_.push_back({{partition_.id.first, key}, partition_.id.second, (now.wall + pause) / kMillisecond, line});
     read_at(pause == 0 ? 0 : coarse(now.mono + pause));
 }
 
@@ -471,6 +496,9 @@ void Deliveries::give_back(const store::Message &first, Nanos pause) {
     expected_[key] = {.until = now + kPatience, .hidden_until = pause > 0 ? coarse(now + pause) : 0};
     set_expected(key, true);
     set_backlog(key, pause);
+    if (first.line != 0 && first.backlog_due != 0) {  // it may be in its line, where it stays
+        set_backlog(key, pause, first.line);
+    }
     forget(key);
 }
 
@@ -589,14 +617,16 @@ const store::Receipt *Deliveries::find_unstored(const std::string &key, const st
 void Deliveries::add_changes(store::Batch &batch) {
     batch.attempts.insert(batch.attempts.end(), attempts_.begin(), attempts_.end());
     batch.backlogs.insert(batch.backlogs.end(), backlogs_.begin(), backlogs_.end());
-    if (gather_ > 0) {
-        batch.gathers.push_back({partition_.id.first, partition_.id.second, gather_});
-    }
+    batch.gathers.insert(batch.gathers.end(), gathers_.begin(), gathers_.end());
     for (const store::Message &message : given_up_) {
         if (is_unstored(message)) {
             batch.posts.push_back(post_of(message));
+        } else if (const store::Message failure = make_failure(Code::FAILED, message.error);
+                   listener_of(message) == Listener::failed) {
+            batch.handled.push_back(store::row_of(message));  // that comes before its attempt, which then finds no row
+            add_outcome(batch, message, &failure);
         } else {
-            add_parking(batch, message, message.error);
+            add_parking(batch, message, failure);
         }
     }
     sent_ = {attempts_.size(), backlogs_.size(), given_up_.size()};
@@ -606,7 +636,7 @@ void Deliveries::add_changes(store::Batch &batch) {
 void Deliveries::confirm_changes() {
     const auto [attempts, backlogs, given_up] = std::exchange(sent_, {});
     MOTET_ASSERT(attempts <= attempts_.size() && backlogs <= backlogs_.size() && given_up <= given_up_.size());
-    if (std::exchange(gather_, 0) > 0 || backlogs > 0) {
+    if (!std::exchange(gathers_, {}).empty() || backlogs > 0) {
         read_at(0);
     }
     attempts_.erase(attempts_.begin(), attempts_.begin() + static_cast<ptrdiff_t>(attempts));

@@ -1,8 +1,11 @@
 // Deliveries brings the stored messages of one partition to its actors. docs/internals/store.md has the design.
 //
-// A key is busy from the read of its messages until the steps for these are stored, or one has failed. No further row
+// A key is busy from the read of its messages until the steps for these are stored. No further row
 // is delivered to a busy key, so none is handled twice or out of order. A key that stays busy for long is held: its
 // rows move into a backlog, so that reads no longer pass over them, and the key costs nothing until it is free.
+//
+// A message that fails moves into its line, which is a backlog too. Only the later posts of its sender follow it there,
+// so the key goes on with all other messages.
 //
 // A post whose caller waits for the reply needs no row while the key has none that is unread. It queues in memory, and
 // gets a row only if its actor drops it.
@@ -60,8 +63,8 @@ class Deliveries {
     store::Read::Partition begin_read(const store::Claim &claim, const PathLoad &load, Nanos now);
     void deliver(store::Due due, PathLoad &load, Nanos now);
 
-    // Returns whether the backlog of this key has reached durable.max-backlog.
-    bool is_full(const std::string &key) const { return full_.contains(key); }
+    // Returns whether a backlog in which this message would wait has reached durable.max-backlog.
+    bool is_full(const store::Message &message) const;
 
     // ---- Posts from outside
 
@@ -81,7 +84,9 @@ class Deliveries {
 
     // ---- Changes of rows
 
-    bool has_changes() const { return !attempts_.empty() || !backlogs_.empty() || !given_up_.empty() || gather_ > 0; }
+    bool has_changes() const {
+        return !attempts_.empty() || !backlogs_.empty() || !given_up_.empty() || !gathers_.empty();
+    }
     void add_changes(store::Batch &batch);
     void confirm_changes();
 
@@ -136,10 +141,11 @@ class Deliveries {
     void offer(const std::string &key, Busy &busy);
     void set_expected(const std::string &key, bool is_expected);
     void end_waits(bool hides_posts, Nanos now);
+    void plan_gathers(const store::Due &due, const PathLoad &load);
     void hold_crowding(const store::Due &due);
     void review(Nanos now);
     void hold(const std::string &key, Busy &busy);
-    void set_backlog(const std::string &key, Nanos pause);
+    void set_backlog(const std::string &key, Nanos pause, int64_t line = 0);
     void give_back(const store::Message &first, Nanos pause);
     void release(const std::string &key);
     void forget(const std::string &key);
@@ -154,7 +160,7 @@ class Deliveries {
     BusyKeys held_;    // which reads leave out because of their backlogs
     std::vector<std::string> suspects_;
     std::deque<std::pair<std::string, int64_t>> too_large_;  // with the size of the first message
-    std::set<std::string> full_;
+    std::set<int64_t> full_;
     int64_t bytes_ = 0;
     int64_t seen_ = 0;  // see store::Read
 
@@ -180,8 +186,8 @@ class Deliveries {
 
     std::vector<store::Attempt> attempts_;
     std::vector<store::Backlog> backlogs_;
-    std::vector<store::Message> given_up_;  // those that blame() has parked, and unstored ones that need a row
-    int32_t gather_ = 0;
+    std::vector<store::Message> given_up_;  // those that blame() has given up, and unstored ones that need a row
+    std::vector<store::Gather> gathers_;
     std::array<size_t, 3> sent_{};  // how many of the three lists the last batch has
 };
 

@@ -22,23 +22,8 @@ static std::string describe_error(const std::string &error) {
     return error.empty()                      ? ""
            : error.starts_with(kNeedsRelease) ? ", because " + error +
                                                     ". Deploy such a release on all hosts; to give that work up, "
-                                                    "retire what is missing, or use `motet state discard`"
+                                                    "use `motet state discard`"
                                               : ", and has failed: " + error;
-}
-
-void DeferredMessages::add_problems(std::span<const store::Deferred> found, Nanos now, std::vector<Problem> &problems) {
-    std::map<std::string, Nanos> earlier = std::exchange(since_, {});
-    for (const auto &[actor, error, count] : found.first(std::min(found.size(), kMaxWaitingProblems))) {
-        const Nanos since = since_[actor.path] = earlier.try_emplace(actor.path, now).first->second;
-        if (const ActorId one = id_in_console(actor); now - since >= kOldMessage) {
-            problems.push_back(
-                {ProblemKind::post,
-                 std::to_string(count) +
-                     (count == 1 ? " reminder or outcome waits for " : " reminders or outcomes wait for ") +
-                     printable(one.group) + "; one for " + one.path + " cannot run" + describe_error(printable(error)),
-                 one, now - since});
-        }
-    }
 }
 
 void WaitingMessages::add(const Layout &layout, const store::Waiting &partition, store::Millis now) {

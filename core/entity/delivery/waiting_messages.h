@@ -13,16 +13,6 @@ namespace motet::durable {
 // Returns a sentence about the messages of the group of `oldest`. about_path: follows the name of that group.
 std::string describe_waiting(int64_t count, const ActorId &oldest, Nanos age, const char *about_path = "");
 
-// Reminders and outcomes that wait for a release have no time of their own. So it remembers since when each path has
-// had some, because a few seconds are normal during an update.
-class DeferredMessages {
-  public:
-    void add_problems(std::span<const store::Deferred> found, Nanos now, std::vector<Problem> &problems);
-
-  private:
-    std::map<std::string, Nanos> since_;
-};
-
 class WaitingMessages {
   public:
     void add(const Layout &layout, const store::Waiting &partition, store::Millis now);

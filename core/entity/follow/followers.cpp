@@ -191,8 +191,9 @@ void Followers::confirmed(const std::string &key, const Step &step) {
             state->set(*step.save);
             each->second.need.reset();
         } else if (auto *progress = std::get_if<ProgressFeed>(&feed);
-                   progress && (std::ranges::any_of(step.reminders, ends_task) ||
-                                (step.handled && is_of_it(*step.handled) && !step.error))) {
+                   progress &&
+                   (std::ranges::any_of(step.reminders, ends_task) ||
+                    (step.handled && is_of_it(*step.handled) && !step.comes_again() && step.fate != Fate::is_parked))) {
             progress->end();
         } else {
             continue;

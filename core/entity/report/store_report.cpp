@@ -87,8 +87,8 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems, const 
     problems.insert(problems.end(), waiting.problems.begin(), waiting.problems.end());
     if (parked > 0) {
         problems.push_back({ProblemKind::parked,
-                            "the store " + name + " has " + std::to_string(parked) +
-                                (parked == 1 ? " parked call" : " parked calls") +
+                            "the store " + name + " has " + (parked == store::Survey::kMaxParked ? "at least " : "") +
+                                std::to_string(parked) + (parked == 1 ? " parked call" : " parked calls") +
                                 "; `motet state parked` shows the errors",
                             first_parked});
     }

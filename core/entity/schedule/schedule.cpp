@@ -176,11 +176,12 @@ Result<FirstTime> first_time(std::string_view schedule, store::Millis now) {
     const std::string_view kind = take_schedule_word(rest);
     FirstTime first;
     if (kind == "after") {
-        const store::Millis delay = schedule_duration(rest);
+        const bool has_passed = rest.starts_with('-');  // which means now, as it does for "at"
+        const store::Millis delay = schedule_duration(rest.substr(has_passed ? 1 : 0));
         if (delay < 0) {
-            return bad_schedule(schedule, "use a duration of 0 or more, such as 90s");
+            return bad_schedule(schedule, "use a duration, such as 90s");
         }
-        first.due = now + delay;
+        first.due = has_passed ? now : now + delay;
     } else if (kind == "at") {
         first.due = parse_integer(rest).value_or(INT64_MAX);
         if (first.due > kEndOfYear9999) {

@@ -7,6 +7,7 @@
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/lifecycle/failure_log.h"
@@ -21,62 +22,69 @@ namespace {
 // time, or a crash in between would end the series. This change comes first, so that the handler can still cancel or
 // replace the reminder.
 Status repeat_reminder(Step &step, store::Millis now) {
-    const store::Millis first = Origin::of(*step.handled).expires, own = step.handled->due;
+    const store::Millis first = Origin::of(*step.handled).first, own = step.handled->due;
     Result<store::Millis> due =
         next_time(step.handled->schedule, first != 0 ? first : own, first != 0 ? std::max(own, now) : now);
     if (due.ok()) {
         store::Message next = *step.handled;
         next.due = due.value();
-        next.attempts = 0;
+        next.line = next.attempts = 0;
         next.error.clear();
         step.reminders.push_back({store::Reminder::Change::replace, std::move(next)});
     }
     return std::move(due.status());
 }
 
-// Decides what becomes of the stored message of a failed step. A refusal is its outcome. So is a failure while its
-// caller still waits, because that caller has been promised nothing yet, and can decide for itself whether to try
-// again.
-// Any other message is repeated. Its failed attempt is written, so that the count survives a crash.
-//
-// A constraint refuses after the handler has ended. If no sender learns of that either, as with the outcome of a task,
-// the message is parked for an operator. That happens at once, so that it holds up no later one. So is an outcome that
-// its own method refuses, because it can be a refund that nothing else remembers. Only a retired method may drop it.
-//
-// A message that this release does not understand has had no attempt. Neither has one that meets stored data which do
-// not fit, since some other release has written those.
+// Work that meets stored data which do not fit has had no attempt, since another release has written those. Neither has
+// work whose schema can still be on its way, but only once.
+Cause cause_of_failure(const HeldStep &held, Code code, Listener listener) {
+    const bool is_brief = held.wait == CallCheck::Wait::briefly;
+    if (held.is_overdue) {
+        return Cause::error;
+    }
+    if (code == Code::REFUSAL) {
+        return Cause::refusal;
+    }
+    if (held.wait == CallCheck::Wait::for_host || held.has_unfit_state || (is_brief && listener == Listener::caller)) {
+        return Cause::release;
+    }
+    if (held.step->is_rejection &&
+        listener == Listener::caller) {  // a table can stay unusable for longer than it waits
+        return Cause::error;
+    }
+    return held.is_interrupted || (is_brief && held.step->handled->attempts == 0) ? Cause::interruption : Cause::error;
+}
+
+// Decides what becomes of the stored message of a failed step. A schedule goes on unless this time comes again.
 void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, store::Millis now) {
     constexpr size_t kMaxError = 1000;
     Step &step = *held.step;
     const store::Message &message = *step.handled;
     const Code code = failure.code();
-    const Origin origin = Origin::of(message);
-    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && (!step.is_excused || step.is_rejection);
-    const bool is_outcome = origin.kind == Origin::Kind::outcome && !failure.message().starts_with("Retired: ");
-    const bool is_unnoticed = code == Code::REFUSAL && (step.is_rejection || is_outcome) && !reports_failure(message);
-    if ((code == Code::REFUSAL && !is_unnoticed) || step.frees_id) {
-        const bool keeps_code = is_declined(code) || (step.is_rejection && code == Code::NOT_STORED);
-        const Code told = keeps_code ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
-        const bool is_deferred = held.wait != CallCheck::Wait::no;
-        step.reply = std::make_unique<store::Message>(
-            make_failure(told, is_deferred ? deferral_text(failure.message()) : std::string(failure.message())));
-    } else {
-        step.awaits_release = held.wait == CallCheck::Wait::for_host || held.has_unfit_state;
-        step.is_excused =
-            step.is_excused || step.awaits_release || (held.wait == CallCheck::Wait::briefly && message.attempts == 0);
-        step.error = std::string(step.awaits_release ? kNeedsRelease : "") +
-                     printable(std::string_view(failure.message()).substr(0, kMaxError));
-        step.parks = is_unnoticed || (!step.is_excused && message.attempts + 1 >= layout.settings.attempts);
-        step.bytes += message.data.size();  // its batch can have a copy
+    const Listener listener = listener_of(message);
+    step.fate =
+        fate_of(cause_of_failure(held, code, listener), listener, message.attempts + 1 >= layout.settings.attempts);
+    step.error = std::string(step.fate == Fate::awaits_release ? kNeedsRelease : "") +
+                 printable(std::string_view(failure.message()).substr(0, kMaxError));
+    step.bytes += message.data.size();  // its batch can have a copy
+    if (step.comes_again()) {
+        return;
     }
-    if ((step.parks || !step.error) && !message.schedule.empty()) {  // only this time is parked
+    const bool is_of_call = step.fate == Fate::is_withdrawn;
+    const bool keeps_code =
+        code == Code::REFUSAL || (is_of_call && (is_declined(code) || (step.is_rejection && code == Code::NOT_STORED)));
+    const Code told = keeps_code ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
+    const bool is_deferred = is_of_call && held.wait != CallCheck::Wait::no;
+    step.reply = std::make_unique<store::Message>(
+        make_failure(told, is_deferred ? deferral_text(failure.message()) : std::string(failure.message())));
+    if (!message.schedule.empty()) {
         (void)repeat_reminder(step, now);
     }
 }
 
 // The only line about a failure whose message comes again; see OutputGate::repeats_failure().
 void log_attempt(Cell &actor, const Step &step) {
-    log_failure(actor.system(), LogLevel::warning, *step.error, [&] {
+    log_failure(actor.system(), LogLevel::warning, step.error, [&] {
         const OwnedEnvelope message(make_envelope(*step.handled));
         const char *type = actor.system().types().name(message->type());
         return printable(type ? type : step.handled->type) + " of " + name_in_text(step.handled->actor) +
@@ -109,7 +117,7 @@ std::shared_ptr<Step> reject(Cell &actor, HeldStep &held, const Status &failure,
     step.number = rejected->number;
     step.starts_instance = rejected->starts_instance;
     step.is_rejection = true;
-    step.is_excused = failure.code() == Code::NOT_STORED;
+    held.is_interrupted = failure.code() == Code::NOT_STORED;
     held.fail(actor, failure.code(), failure.message());
     if (rejected->handled) {
         step.handled = std::make_unique<store::Message>(*rejected->handled);
@@ -186,7 +194,11 @@ bool DurableActor::is_ready() {
         queue_.push({Request::Kind::open, Ptr<Cell>(&cell_)});
     }
     {
-        const std::lock_guard lock(open_.mutex);
+        std::unique_lock lock(open_.mutex);
+        if (open_.is_overdue()) [[unlikely]] {
+            lock.unlock();
+            return end_overdue(), false;
+        }
         if (signal == Signal::pre_restart || lifecycle.state() == ActorLifecycle::State::fresh) {
             return open_.phase() != Phase::loading && open_.output.await_empty();  // a new instance comes next
         }
@@ -207,6 +219,13 @@ bool DurableActor::is_ready() {
         return false;
     }
     return has_stream_ || has_cleared_ ? open_.output.await_empty() : open_.output.await_capacity();
+}
+
+// The actor has a turn, so the method of its overdue step waits for a future. It ends as if it had failed there.
+void DurableActor::end_overdue() {
+    end(Code::FAILED, {});
+    cell_.continuations().cancel_all();
+    restart(cell_, Code::FAILED, "its method has exceeded its time limit");
 }
 
 // Without its state, the actor may have no claim, and never get one. Its posts then go where its messages go.
@@ -260,14 +279,10 @@ Inbox::Popped DurableActor::take_own(bool yields) {
     return {.again = true};
 }
 
-// A reminder of a retired method does not repeat.
 void DurableActor::refuse_own(OwnedEnvelope message, const CallCheck &checked) {
     const auto &[refusal, wait] = checked;
     if (wait == CallCheck::Wait::no) {
         cell_.system().monitor().note_error(cell_, *message, refusal.code(), refusal.message());
-    }
-    if (const std::lock_guard lock(open_.mutex); refusal.code() == Code::REFUSAL) {
-        next_->schedule.clear();
     }
     begin(message.get());
     {
@@ -380,12 +395,14 @@ void DurableActor::conclude(HeldStep &held, const Status &failure) {
         if (step.handled) {
             fail_stored(held, failure, *partition->layout, wall_time(cell_.system()));
         }
-        if (step.error) {
-            posts_.set_paused(step.holds_up_key());
+        if (step.comes_again() && (step.starts_instance || is_unstored(*step.handled))) {
             takes_more_ = false;
-            stored_.clear();  // they must not overtake it, so the writer reads them again after a pause
+            stored_.clear();  // the writer reads them again
         } else if (step.handled && step.starts_instance) {
             stored_.pop_front();
+        } else if (step.comes_again() &&
+                   step.handled->line != 0) {  // the later posts of its sender must not overtake it
+            stored_.remove_if([&](const store::Message &each) { return each.line == step.handled->line; });
         }
     }
     held.bytes += step.bytes;
@@ -429,13 +446,12 @@ void DurableActor::end(Code code, std::string_view text) {
             // A declined message restarts nothing, so no other line of the log would show that it is stuck.
             const bool waits = held->wait != CallCheck::Wait::no;
             const bool is_stuck =
-                held->step && is_declined(conclusion.failure.code()) &&
-                (waits ? held->step->error && held->wait != CallCheck::Wait::briefly : held->step->parks);
+                held->step && held->step->fate == Fate::awaits_release && is_declined(conclusion.failure.code());
             if (conclusion.is_unreported || is_stuck) {
                 unreported = std::move(conclusion.failure);
             }
             step = held->step;
-            is_repeated = will_repeat_ = step && step->error && !step->parks && !step->starts_instance && !waits;
+            is_repeated = will_repeat_ = step && step->comes_again() && !step->starts_instance && !waits;
             is_mailbox_next_ =
                 step && step->handled && mail_turn_.is_due(posts_, mail, !stored_.empty(), cell_.system().clock());
             if (partition->layout->passivates && !is_stopping.load(std::memory_order_relaxed)) {
@@ -477,15 +493,15 @@ bool DurableActor::owns_message() const {
     return open_.step() && open_.step()->handled;
 }
 
-// See fail_stored(). An attempt that is excused is repeated too, but that is not known before it has ended.
+// A run that is interrupted comes again too, but that is not known before it has ended.
 bool DurableActor::repeats_failure() const {
     const std::lock_guard lock(open_.mutex);
     const Step *step = open_.step();
     if (!step) {
         return will_repeat_;
     }
-    return step->handled && !Origin::of(*step->handled).is_awaited() &&
-           step->handled->attempts + 1 < partition->layout->settings.attempts;
+    return step->handled && comes_again(fate_of(Cause::error, listener_of(*step->handled),
+                                                step->handled->attempts + 1 >= partition->layout->settings.attempts));
 }
 
 TraceContext DurableActor::trace() const {
@@ -540,9 +556,15 @@ void DurableActor::close() {
 // A handler that its node has canceled says nothing about its message.
 void DurableActor::abort(Code code, std::string_view text) {
     Status failure(code, std::string(text.empty() ? code_text(code) : text));
-    const bool is_interrupted = !allows_handlers() || cell_.system().guardians().closing();
+    const bool is_interrupted = !allows_handlers() || cell_.system().guardians().closing() ||
+                                (code == Code::NOT_STORED && cell_.inbox().returns_messages());
     const std::lock_guard lock(open_.mutex);
     open_.fail(std::move(failure), is_interrupted);
+}
+
+bool DurableActor::abort_if_older(Nanos time, std::string_view text) {
+    const std::lock_guard lock(open_.mutex);
+    return open_.fail_if_older(time, {Code::FAILED, std::string(text)});
 }
 
 // An open step admits no other message, so the tick that continues its handler must overtake the mailbox.
@@ -656,7 +678,6 @@ void DurableActor::offer(std::list<store::Message> messages) {
         stored_.swap(messages);
         takes_more_ = true;
         mail_turn_.on_offer(posts_);
-        posts_.set_paused(false);
     }
     cell_.wake();
 }

@@ -47,6 +47,7 @@ class DurableActor final : public InputGate, public OutputGate {
     void cut_off() override;
     void close() override;
     void abort(Code code, std::string_view text) override;
+    bool abort_if_older(Nanos time, std::string_view text) override;
     bool owns_message() const override;
     bool repeats_failure() const override;
     TraceContext trace() const override;
@@ -98,6 +99,7 @@ class DurableActor final : public InputGate, public OutputGate {
     void refuse_own(OwnedEnvelope message, const CallCheck &checked);
     bool admits(const Envelope &message, bool has_turn);
     bool may_end();
+    void end_overdue();
     bool begin_end_hook(TypeId signal);
     void conclude(HeldStep &held, const Status &failure) MOTET_REQUIRES(open_.mutex);
     HeldSteps drop_open_step();

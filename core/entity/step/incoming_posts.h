@@ -28,10 +28,8 @@ class IncomingPosts {
 
     bool is_empty() const;
 
-    // Returns whether the mailbox must wait, because a confirmed post is on its way from the store. It does not wait
-    // for posts that are held up by a failed message.
-    bool is_expected() const { return confirmed_.load() != arrived_.load() && !is_paused_.load(); }
-    void set_paused(bool is_paused) { is_paused_.store(is_paused); }
+    // Returns whether the mailbox must wait, because a confirmed post is on its way from the store.
+    bool is_expected() const { return confirmed_.load() != arrived_.load(); }
 
     // Return a count of the confirmations, and what that count was when all posts so far had been given to the actor.
     // Both wrap around.
@@ -69,7 +67,6 @@ class IncomingPosts {
     bool is_announced_ MOTET_GUARDED_BY(mutex_) = false;
     enum class State : uint8_t { open, finishing, finished, closed };
     State state_ MOTET_GUARDED_BY(mutex_) = State::open;
-    std::atomic<bool> is_paused_{false};
 };
 
 }  // namespace motet::durable

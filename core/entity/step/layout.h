@@ -20,12 +20,10 @@ namespace motet::durable {
 struct TaskSettings {
     int32_t limit = 0;
     Nanos attempt_timeout = 0;  // 0: the default
-    int32_t cluster_limit = 0;  // this and the next: 0 for none
+    int32_t cluster_limit = 0;  // this and the next two: 0 for none
     double rate = 0;
+    int32_t group_limit = 0;
     std::vector<std::string> former_kinds = {};
-
-    // Returns attempt_timeout, or its default.
-    Nanos longest_silence() const;
 };
 
 // See properties.def.

@@ -90,13 +90,22 @@ StepNumber OpenStep::last_step() {
 
 // The first reason counts, because later failures are usually its consequences. A decline is the exception: it does not
 // notify the asker, so a real failure replaces it.
-void OpenStep::fail(Status failure, bool is_excused) {
-    if (is_excused && !held_.empty()) {
-        held_.front().step->is_excused = true;
+void OpenStep::fail(Status failure, bool is_interrupted) {
+    if (is_interrupted && !held_.empty()) {
+        held_.front().is_interrupted = true;
     }
     if (failure_.ok() || is_declined(failure_.code())) {
         failure_ = std::move(failure);
     }
+}
+
+bool OpenStep::fail_if_older(Nanos time, Status failure) {
+    if (held_.empty() || held_.front().call.begun_at > time) {
+        return false;
+    }
+    held_.front().is_overdue = true;
+    fail(std::move(failure), false);
+    return true;
 }
 
 HeldStep *OpenStep::end_handler() {

@@ -88,8 +88,12 @@ class OpenStep {
     // Notes that the open step has a message that this release does not understand.
     void note_wait(CallCheck::Wait wait) MOTET_REQUIRES(mutex) { held_.front().wait = wait; }
 
-    // is_excused: see Step.
-    void fail(Status failure, bool is_excused) MOTET_REQUIRES(mutex);
+    // is_interrupted: see HeldStep.
+    void fail(Status failure, bool is_interrupted) MOTET_REQUIRES(mutex);
+
+    // Fails the open step if it has begun before this time, and returns whether it has.
+    bool fail_if_older(Nanos time, Status failure) MOTET_REQUIRES(mutex);
+    bool is_overdue() const MOTET_REQUIRES(mutex) { return !held_.empty() && held_.front().is_overdue; }
 
     // Notes that the handler has ended, and returns its step, if it has one. Either drop() follows, or conclude() and
     // then move_to_output().

@@ -5,6 +5,7 @@
 
 #include "core/base/hash.h"
 #include "core/entity/step/stored_message.h"
+#include "core/features/contract/content_hash.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/post.h"
@@ -21,13 +22,9 @@ std::string name_of_type(TypeId type) { return TypeTable::of_process().name(type
 
 std::string string_of(const ByteVector &bytes) { return {bytes.begin(), bytes.end()}; }
 
-// unhashed: the number of bytes at the beginning of the type that do not count.
-uint64_t hash_with_type(const store::Message &message, const auto &hash_of_msgpack, size_t unhashed = 0) {
-    const bool is_msgpack = message.type.find('+') == std::string::npos;
-    const std::optional<uint64_t> hash = is_msgpack ? hash_of_msgpack(view_of(message.data)) : std::nullopt;
-    return Random::mix(stable_hash(std::string_view(message.type).substr(unhashed)) +
-                       (hash ? *hash : stable_hash(message.data)));
-}
+// The parts of a digest. A collision of two signatures would refuse a true repetition, so they get the most bits.
+constexpr uint64_t kBitsOfMethod = 0xfffff, kBitsOfArguments = kBitsOfMethod << 20,
+                   kBitsOfSignature = ~uint64_t{0} << 40;
 
 store::Message make_posted(const store::Message &post) {
     store::Message posted;
@@ -49,18 +46,16 @@ void call_back(store::Batch &batch, const store::Message &post, const Origin &or
 }
 
 void add_receipt(store::Batch &batch, const store::Message &post, Origin origin, std::string type, std::string data) {
-    batch.receipts.push_back({post.actor, std::move(origin.id), origin.expires, origin.digest, origin.client,
+    batch.receipts.push_back({post.actor, std::move(origin.id), batch.now + origin.lasts, origin.digest, origin.client,
                               std::move(type), std::move(data), origin.is_awaited(),
                               store::partition_of_key(post.actor.key, post.count)});
 }
 
-void add_failure(store::Batch &batch, const store::Message &post, const Status &failure, bool is_parked) {
+void add_failure(store::Batch &batch, const store::Message &post, const Status &failure) {
     const Origin origin = Origin::of(post);
     if (origin.kind == Origin::Kind::caller) {
-        const std::string text =
-            (is_parked ? "the post is parked until `motet state retry`: " : "") + failure.message();
         add_receipt(batch, post, origin, name_of_type(types::failure),
-                    string_of(encode_stored_failure(failure.code(), text)));
+                    string_of(encode_stored_failure(failure.code(), failure.message())));
     } else if (origin.kind == Origin::Kind::call) {
         store::Message notice = make_failure(failure.code(), failure.message());
         notice.trace = post.trace;
@@ -90,8 +85,8 @@ std::string Origin::encode() const {
         .pack(static_cast<int>(kind))
         .pack(id)
         .pack(count)
-        .pack(unused);
-    packer.pack(expires).pack(digest).pack(client).pack(seed);
+        .pack(first);
+    packer.pack(lasts).pack(digest).pack(client).pack(seed);
     if (has_calls) {
         packer.pack_array(2).pack(done.type).pack(done.data);
         packer.pack_array(2).pack(failed.type).pack(failed.data);
@@ -102,14 +97,17 @@ std::string Origin::encode() const {
     return string_of(sink.bytes);
 }
 
-int64_t digest_of(const store::Message &message, const contract::Schema *reader, const contract::Schema *writer) {
-    const auto half = [&message, writer](const contract::Schema *schema) {
-        const auto of_content = [=](Bytes data) { return contract::hash_of_content(schema, data, writer); };
-        const size_t entities = schema && schema->is_method ? message.type.rfind('.') + 1 : 0;  // their name can change
-        return hash_with_type(message, of_content, entities) >> 32;
-    };
-    const uint64_t exact = half(nullptr);
-    return static_cast<int64_t>(exact << 32 | (reader ? half(reader) : exact));
+// The class is left out, since it can be renamed.
+int64_t digest_of(std::string_view type, const CallHashes &of_caller) {
+    const uint64_t method = stable_hash(type.substr(type.rfind('.') + 1));
+    return static_cast<int64_t>((Random::mix(method) & kBitsOfMethod) |
+                                (Random::mix(of_caller.arguments) & kBitsOfArguments) |
+                                (Random::mix(of_caller.signature) & kBitsOfSignature));
+}
+
+bool is_same_digest(int64_t first, int64_t second) {
+    const auto differs = [=](uint64_t bits) { return (static_cast<uint64_t>(first ^ second) & bits) != 0; };
+    return !differs(kBitsOfMethod) && (differs(kBitsOfSignature) || !differs(kBitsOfArguments));
 }
 
 std::string derived_id(const std::string &input) {
@@ -127,8 +125,8 @@ std::string message_id_of(const store::Message &message) {
     if (origin.seed == 0) {
         return store::public_id(message);
     }
-    const std::string text = store::store_id_of(origin.seed) +
-                             store::store_id_of(hash_with_type(message, contract::loose_hash_of_content)) +
+    const uint64_t content = contract::loose_hash_of_content(view_of(message.data));
+    const std::string text = store::store_id_of(origin.seed) + store::store_id_of(stable_hash(message.type) + content) +
                              std::to_string(message.actor.key.size()) + ':' + message.actor.key + origin.id;
     return derived_id(message.actor.path + '\0' + text);
 }
@@ -136,7 +134,7 @@ std::string message_id_of(const store::Message &message) {
 store::Post post_of(store::Message message) {
     Origin origin = Origin::of(message);
     return {std::move(message), origin.kind == Origin::Kind::caller ? std::move(origin.id) : "",
-            origin.expires,     origin.digest,
+            store::kNever,      origin.digest,
             origin.client,      origin.is_awaited()};
 }
 
@@ -171,25 +169,17 @@ store::Message make_failure(Code code, std::string_view text) {
     return failure;
 }
 
-bool reports_failure(const store::Message &post) {
-    const Origin origin = Origin::of(post);
-    return origin.is_awaited() || !origin.failed.type.empty();
-}
-
-store::Attempt parking_of(const store::Message &post, int32_t attempts, std::string error) {
-    const bool is_final = !Origin::of(post).failed.type.empty();
-    return {store::row_of(post),
-            store::Attempt::Then::parks,
-            attempts,
-            is_final ? "its sender knows that it has failed, so it can only be discarded: " + error : std::move(error),
-            0,
-            false,
-            is_final};
+Listener listener_of(const store::Message &message) {
+    const Origin origin = Origin::of(message);
+    return origin.is_awaited()           ? Listener::caller
+           : !origin.failed.type.empty() ? Listener::failed
+           : !message.schedule.empty()   ? Listener::schedule
+                                         : Listener::none;
 }
 
 void add_outcome(store::Batch &batch, const store::Message &post, const store::Message *reply, bool frees_id) {
     if (reply && is_engines(reply->type)) {
-        add_failure(batch, post, decode_failure(view_of(reply->data)), false);
+        add_failure(batch, post, decode_failure(view_of(reply->data)));
         if (frees_id) {
             batch.receipts.back().frees_id = true;
         }
@@ -204,8 +194,14 @@ void add_outcome(store::Batch &batch, const store::Message &post, const store::M
     }
 }
 
-void add_parking(store::Batch &batch, const store::Message &post, std::string_view error) {
-    add_failure(batch, post, {Code::FAILED, std::string(error)}, true);
+// A refusal stays as it is, because its text begins with the name of its class.
+void add_parking(store::Batch &batch, const store::Message &post, const store::Message &failure) {
+    if (Origin::kind_of(post) == Origin::Kind::caller) {
+        const Status error = decode_failure(view_of(failure.data));
+        const char *before = error.code() == Code::REFUSAL ? "" : "the post is parked until `motet state retry`: ";
+        add_failure(batch, post, {error.code(), before + error.message()});
+        batch.receipts.back().expires = store::kNever;
+    }
 }
 
 }  // namespace motet::durable

@@ -5,8 +5,9 @@
 
 #include <string>
 
-#include "core/features/contract/content_hash.h"
+#include "core/entity/step/fate.h"
 #include "core/local/message/message.h"
+#include "core/local/message/post.h"
 #include "core/store/store.h"
 
 namespace motet::durable {
@@ -21,12 +22,11 @@ struct Origin {
     Kind kind = Kind::none;
     std::string id = {};  // for a caller, its idempotency key; for the outcome of a task, the id of that
 
-    int32_t count = 0;    // of the partitions of the sender, if that is an entity
-    bool unused = false;  // it keeps the positions of the stored fields
+    int32_t count = 0;        // of the partitions of the sender, if that is an entity
+    store::Millis first = 0;  // the first time of a reminder with an interval, because a retry changes that of its row
 
-    // Of a caller; see store::Receipt. A reminder with an interval has its first time in `expires`, because a repeated
-    // attempt changes the time of its row.
-    store::Millis expires = 0;
+    // Of a caller; see store::Receipt.
+    store::Millis lasts = 0;  // for how long the receipt stays after the end of the call
     int64_t digest = 0;
     int64_t client = 0;
     uint64_t seed = 0;  // the hash of the id of the store if the caller waits for the reply; see message_id_of()
@@ -44,7 +44,7 @@ struct Origin {
     std::string trace = {};  // of the attempt that has ended a task, if it has a span; see stored_trace()
 
     static constexpr size_t kRequired = 8;
-    auto fields(auto use) { return use(kind, id, count, unused, expires, digest, client, seed, done, failed, trace); }
+    auto fields(auto use) { return use(kind, id, count, first, lasts, digest, client, seed, done, failed, trace); }
 
     // Returns whether the post has come with a wish for its reply, so that no caller has been told that it is stored.
     bool is_awaited() const { return seed != 0; }
@@ -58,13 +58,11 @@ struct Origin {
 // handler was interrupted.
 inline bool is_unstored(const store::Message &message) { return message.id == 0; }
 
-// A digest tells whether a post repeats another. It has two halves, because a host may not have declared the type yet:
-// hash_of_content() without the schema, and with it. reader: nullptr if there is none.
-inline bool is_same_digest(int64_t first, int64_t second) {
-    return first >> 32 == second >> 32 || static_cast<uint32_t>(first) == static_cast<uint32_t>(second);
-}
-int64_t digest_of(const store::Message &message, const contract::Schema *reader,
-                  const contract::Schema *writer = nullptr);
+// A digest tells whether a call repeats another. It has hashes of the method, of the signature that its caller has for
+// that, and of the arguments. Those count only between callers with the same signature, because the next release of a
+// web server can fill a new parameter from the same request. So it does not depend on the release of any host.
+int64_t digest_of(std::string_view type, const CallHashes &of_caller);
+bool is_same_digest(int64_t first, int64_t second);
 
 // Returns a cryptographic hash of the input, as 32 hexadecimal digits.
 std::string derived_id(const std::string &input);
@@ -80,15 +78,13 @@ Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes
 
 store::Message make_failure(Code code, std::string_view text);
 
-// Returns whether the sender of a post or reminder will learn of its failure.
-bool reports_failure(const store::Message &post);
+Listener listener_of(const store::Message &message);
 
-// Returns the change that parks a message. If that tells a sender that its call has failed, the call never runs again.
-store::Attempt parking_of(const store::Message &post, int32_t attempts, std::string error);
-
-// Add the outcome of a post to the batch that ends it. reply: nullptr if its handler has sent none. frees_id: the reply
-// is a failure, after which the id of the post is unused.
+// Adds the outcome of a post to the batch that ends it. reply: nullptr if its handler has sent none. frees_id: the
+// reply is a failure, after which the id of the post is unused.
 void add_outcome(store::Batch &batch, const store::Message &post, const store::Message *reply, bool frees_id = false);
-void add_parking(store::Batch &batch, const store::Message &post, std::string_view error);
+
+// Gives the receipt of a post that is parked its failure, if it has one. Repetitions get that until an operator acts.
+void add_parking(store::Batch &batch, const store::Message &post, const store::Message &failure);
 
 }  // namespace motet::durable

@@ -25,6 +25,8 @@ struct HeldStep {
     std::vector<Send, PoolAllocator<Send>> sends;
     size_t bytes = 0;              // of all these
     bool has_unfit_state = false;  // the program cannot read the stored state or a row, or would erase a field of one
+    bool is_interrupted = false;   // its node has canceled the handler, which says nothing about its message
+    bool is_overdue = false;       // it has exceeded its time limit
     CallCheck::Wait wait =
         CallCheck::Wait::no;  // unless no, its method has not begun, and its caller can send it again
 

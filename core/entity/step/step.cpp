@@ -26,7 +26,7 @@ void apply_reminders(const Step &step, std::list<store::Message> &messages) {
 
 Nanos pause_after(int32_t earlier) { return std::min(100 * kMillisecond << std::clamp(earlier, 0, 10), 60 * kSecond); }
 
-void BatchBuilder::add(const store::ActorId &actor, int32_t partition, const Step &step, int64_t upload) {
+void BatchBuilder::add(const store::ActorId &actor, const Step &step, int64_t upload) {
     if (step.save) {
         const auto [found, is_first] = saves_.emplace(reinterpret_cast<uintptr_t>(&actor), batch_.saves.size());
         if (is_first) {
@@ -41,41 +41,37 @@ void BatchBuilder::add(const store::ActorId &actor, int32_t partition, const Ste
     batch_.tasks.insert(batch_.tasks.end(), step.tasks.begin(), step.tasks.end());
     batch_.posts.insert(batch_.posts.end(), step.posts.begin(), step.posts.end());
     if (step.handled) {
-        add_handled(actor, partition, step);
+        add_handled(step);
     }
 }
 
-void BatchBuilder::add_handled(const store::ActorId &actor, int32_t partition, const Step &step) {
-    using Then = store::Attempt::Then;
+void BatchBuilder::add_handled(const Step &step) {
     const store::Message &message = *step.handled;
-    const int32_t attempts = message.attempts + (step.is_excused ? 0 : 1);
-    const store::Millis again =
-        step.awaits_release ? store::kAtClaim : batch_.now + pause_after(message.attempts) / kMillisecond;
-    if (!step.error) {
+    const bool is_parked = step.fate == Fate::is_parked;
+    const int32_t attempts = message.attempts + (is_parked || step.fate == Fate::is_repeated ? 1 : 0);
+    if (!is_parked && !step.comes_again()) {
         if (!is_unstored(message)) {
             batch_.handled.push_back(store::row_of(message));
         }
-        add_outcome(batch_, message, step.reply.get(), step.frees_id);
+        add_outcome(batch_, message, step.reply.get(), step.fate == Fate::is_withdrawn);
     } else if (is_unstored(message)) {
         store::Message &row = batch_.posts.emplace_back(post_of(message)).message;
         row.attempts = attempts;
-        row.error = *step.error;
-    } else if (step.parks) {
-        batch_.attempts.push_back(parking_of(message, attempts, *step.error));
-        add_parking(batch_, message, *step.error);
+        row.error = step.error;
+    } else if (is_parked) {
+        batch_.attempts.push_back({store::row_of(message), store::Attempt::Then::parks, attempts, step.error});
+        add_parking(batch_, message, *step.reply);
         if (!step.reminders.empty()) {  // the next time of a repeating reminder replaces that row
             store::Message &missed = batch_.posts.emplace_back(post_of(message)).message;
             missed.name = missed.schedule = missed.origin = "";
             missed.due = store::kParked;
             missed.attempts = attempts;
-            missed.error = *step.error;
+            missed.error = step.error;
         }
-    } else if (step.holds_up_key()) {
-        batch_.attempts.push_back({store::row_of(message), Then::waits, attempts, *step.error});
-        batch_.backlogs.push_back({actor, partition, again});
     } else {
-        batch_.attempts.push_back({store::row_of(message), Then::yields, attempts, *step.error});
-        batch_.attempts.back().due = again;
+        const store::Millis again = batch_.now + pause_after(message.attempts) / kMillisecond;
+        batch_.attempts.push_back(store::yielding_of(message, attempts, step.error,
+                                                     step.fate == Fate::awaits_release ? store::kAtClaim : again));
     }
 }
 

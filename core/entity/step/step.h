@@ -8,6 +8,7 @@
 #include <map>
 
 #include "core/base/pool_allocator.h"
+#include "core/entity/step/fate.h"
 #include "core/entity/step/layout.h"
 #include "core/entity/step/step_history.h"
 #include "core/entity/step/step_rows.h"
@@ -32,13 +33,9 @@ struct Step {
     std::forward_list<std::string> task_ids;            // for which its handler has asked
     std::unique_ptr<store::Message> handled;            // the stored message that caused it
     std::unique_ptr<store::Message> reply;              // to that message; see make_reply()
-    std::optional<std::string> error;                   // with which that message has failed
+    std::optional<Fate> fate;                           // of that message, if it has failed
+    std::string error;                                  // with which it has failed
     std::string message_id;                             // of that message, once its handler has asked for it
-    bool is_excused = false;                            // the failure does not count as an attempt
-    bool frees_id = false;  // its reply is a failure, which the id of its message does not keep
-    bool parks = false;
-    bool awaits_release = false;  // its message comes again after the next claim, with which a key can get other code
-    bool concerns_key = false;    // no other message of the key could run either
     bool starts_instance = false;
     bool is_rejection = false;  // it stands for a step that the store has rejected; see DurableActor::lose()
     bool is_last = false;       // it is that of PostStop
@@ -48,12 +45,7 @@ struct Step {
     StepRows &changed_rows() { return *(rows ? rows : rows = std::make_unique<StepRows>()); }
     bool has_deleted() const { return std::ranges::any_of(reminders, &store::Reminder::cancels_all); }
 
-    // Returns whether later messages must wait for the one that has failed. Only posts have an order to keep, so
-    // a reminder or the outcome of a task is repeated alone.
-    bool holds_up_key() const {
-        const bool is_alone = error && !handled->name.empty();
-        return error && !parks && (!is_alone || starts_instance || concerns_key);
-    }
+    bool comes_again() const { return fate && durable::comes_again(*fate); }  // its message does
 
     bool changes_store() const { return save || handled || rows || !posts.empty() || !reminders.empty(); }
 };
@@ -65,7 +57,7 @@ bool renew(store::Message &reminder, const store::Reminder &change);
 // reminder must not arrive after that step, so this removes it. One that is only renewed keeps its place.
 void apply_reminders(const Step &step, std::list<store::Message> &messages);
 
-// Returns how long a key waits after its message has failed. earlier: the attempts before that one.
+// Returns how long a message waits after it has failed. earlier: the attempts before that one.
 Nanos pause_after(int32_t earlier);
 
 class BatchBuilder {
@@ -75,7 +67,7 @@ class BatchBuilder {
     store::Batch &batch() { return batch_; }
 
     // REQUIRES: each actor has one ActorId, which outlives the builder.
-    void add(const store::ActorId &actor, int32_t partition, const Step &step, int64_t upload = 0);
+    void add(const store::ActorId &actor, const Step &step, int64_t upload = 0);
     void add_rows(const store::ActorId &actor, const Layout &layout, const Step &step) {
         if (step.rows || step.has_deleted()) {
             rows_.add(batch_.rows, actor, layout, step.rows.get(), step.has_deleted());
@@ -83,7 +75,7 @@ class BatchBuilder {
     }
 
   private:
-    void add_handled(const store::ActorId &actor, int32_t partition, const Step &step);
+    void add_handled(const Step &step);
     void add_reminder(const store::ActorId &actor, const store::Reminder &change);
 
     store::Batch batch_;

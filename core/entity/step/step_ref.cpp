@@ -13,6 +13,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
+#include "core/store/rules.h"
 
 namespace motet::durable {
 
@@ -87,9 +88,6 @@ bool StepRef::must_save() const {
 Status StepRef::drop_unread(const OpenStep::Access &open, Status error) const {
     const TypeId of_class = actor_.open_step().of_class;
     const char *name = of_class != 0 && error.code() == Code::TYPE_MISMATCH ? system().types().name(of_class) : nullptr;
-    if (name && open.step()) {
-        open.step()->concerns_key = true;
-    }
     return open.drop_if_unfit(std::move(error), name && Contracts::of(system()).has_other_host(name));
 }
 
@@ -278,11 +276,12 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     }
     row.value().origin = origin.encode();
     row.value().sender = actor_.id;
+    row.value().line = store::line_of(row.value().actor.key, actor_.id);
     const OpenStep::Access open(actor_.open_step(), number_);
     Result<Step *> step = open.writable(size_of(row.value()));
     if (step.ok()) {
         row.value().trace = open.trace_of_send(trace, row.value().type, &row.value().actor);
-        step.value()->posts.push_back({std::move(row.value()), "", 0});
+        step.value()->posts.push_back({std::move(row.value()), ""});
     }
     return std::move(step.status());
 }
@@ -317,7 +316,7 @@ Status StepRef::remind(std::string_view name, std::string_view schedule, TypeId 
     row.value().due = first.value().due;
     row.value().schedule = first.value().repeats ? schedule : "";
     if (schedule.starts_with("every")) {
-        row.value().origin = Origin{.expires = first.value().due}.encode();
+        row.value().origin = Origin{.first = first.value().due}.encode();
     }
     return change_reminder(name, {first.value().repeats ? Change::renew : Change::replace, std::move(row.value())});
 }

@@ -41,8 +41,8 @@ Status check_task(const StepRef::TaskStart &start, const store::Message &call) {
     if (Status valid = check_actor_name(std::string(start.kind)); !valid.ok()) {
         return {Code::INVALID, task + " has a kind that no class can have: " + valid.message()};
     }
-    if (start.attempts < 0 || start.delay < 0 || start.timeout < 0) {
-        return {Code::INVALID, task + " has negative attempts, or a negative delay or timeout; 0 or more is accepted"};
+    if (start.attempts < 0 || start.timeout < 0) {
+        return {Code::INVALID, task + " has negative attempts, or a negative timeout; 0 or more is accepted"};
     }
     if (call.type.find('+') != std::string::npos || !entries_of_map(view_of(call.data))) {
         return {Code::INVALID, task + " has a " + call.type + ", but the call of a task is a MessagePack map"};
@@ -136,7 +136,7 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
     task.kind = start.kind;
     task.serial = actor_.open_step().queue.next_serial(system().secret_number());
     task.started = now;
-    task.due = now + std::min(start.delay, kLongestTaskWait);
+    task.due = now + std::clamp<store::Millis>(start.delay, 0, kLongestTaskWait);
     task.type = std::move(call.value().type);
     task.data = std::move(call.value().data);
     task.terms = terms.encode();

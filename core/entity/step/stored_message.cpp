@@ -6,6 +6,7 @@
 #include "core/entity/step/origin.h"
 #include "core/entity/step/step.h"
 #include "core/entity/step/step_spans.h"
+#include "core/features/contract/content_hash.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/deferral.h"
@@ -13,6 +14,7 @@
 #include "core/local/message/decode.h"
 #include "core/local/message/fields.h"
 #include "core/local/message/post.h"
+#include "core/store/rules.h"
 
 namespace motet::durable {
 
@@ -41,18 +43,14 @@ bool has_lost_caller(const Envelope &post, bool is_repeated) {
     return is_repeated || (sender.ok() && !sender.value().elements.empty() && sender.value().elements[0] == "temp");
 }
 
-// A post that only another release understands is stored, and waits there. Its digest needs the defaults of that
-// release, so `reader` then becomes its schema.
-Status check_posted(const Contracts &contracts, const contract::Schema *&reader, const store::Message &post,
-                    const ActorRef *sender) {
+// A post that only another release understands is stored, and waits there.
+Status check_posted(const Contracts &contracts, const store::Message &post, const ActorRef *sender) {
+    const contract::Schema *reader = contracts.reader_of(post.type);
     const Bytes payload = view_of(post.data);
     if (!reader || !reader->is_method || contract::has_declared_form(*reader, payload)) {
         return contracts.check(post.type, payload);
     }
     auto [refusal, wait] = contracts.methods().check_arguments(*reader, payload, sender);
-    if (const contract::Schema *other = contracts.releases().find_host(reader->name, payload)) {
-        reader = other;
-    }
     return wait == CallCheck::Wait::for_host ? Status()
            : wait == CallCheck::Wait::no     ? std::move(refusal)
                                              : Status(refusal.code(), deferral_text(refusal.message()));
@@ -107,10 +105,9 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     }
     Result<store::Message> row = make_post(layout, key, learn_type(fields->type), fields->payload);
     const Contracts &contracts = Contracts::of(system);
-    const contract::Schema *reader = row.ok() ? contracts.reader_of(row.value().type) : nullptr;
     Status fits = row.ok() ? contracts.methods().check_call(row.value().type) : std::move(row.status());
     if (fits.ok()) {
-        fits = check_posted(contracts, reader, row.value(), post.sender());
+        fits = check_posted(contracts, row.value(), post.sender());
     }
     if (!fits.ok()) {
         return fits;
@@ -121,42 +118,31 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
         const Now now = system.clock().now();
         row.value().stored = (now.wall - (now.mono - call->start())) / kMillisecond;
     }
+    row.value().line = call ? 0 : store::line_of(key, {});
     if (fields->id.empty()) {
-        return OpenedPost{{std::move(row.value()), "", 0}};
+        return OpenedPost{{std::move(row.value()), ""}};
     }
     // The id must outlast the repetitions of its call. But a client must not decide how long the store keeps a reply.
     constexpr Nanos kLongestOfClient = 3600 * kSecond;
     const Nanos repeats = call ? call->time_left() : 0;
     const Nanos lasts =
         std::max(layout.settings.remember_ids, fields->client != 0 ? std::min(repeats, kLongestOfClient) : repeats);
+    const CallHashes hashes = fields->arguments != 0
+                                  ? CallHashes{fields->signature, fields->arguments}
+                                  : CallHashes{0, contract::hash_of_content(nullptr, fields->payload)};
     Origin origin{.kind = Origin::Kind::caller,
                   .id = std::string(fields->id),
-                  .expires = wall_time(system) + lasts / kMillisecond,
-                  .digest = digest_of(row.value(), reader),
+                  .lasts = lasts / kMillisecond,
+                  .digest = digest_of(fields->type, hashes),
                   .client = static_cast<int64_t>(fields->client),
                   .seed = call ? seed | 1 : 0};
     row.value().origin = origin.encode();
-    return OpenedPost{{std::move(row.value()), std::move(origin.id), origin.expires, origin.digest, origin.client,
+    return OpenedPost{{std::move(row.value()), std::move(origin.id), store::kNever, origin.digest, origin.client,
                        origin.is_awaited()},
                       call != nullptr,
                       fields->repetition,
+                      origin.lasts,
                       fields->wants_reply && has_lost_caller(post, fields->repetition > 0)};
-}
-
-bool has_digest_in_other_release(const Contracts &contracts, const Envelope &post, int64_t digest) {
-    const PostFields fields = decode<PostFields>(post.payload()).value();
-    const Result<store::Message> row = make_row(learn_type(fields.type), fields.payload);
-    const contract::Schema *own = row.ok() ? contracts.reader_of(row.value().type) : nullptr;
-    if (!own) {
-        return false;
-    }
-    const contract::Schema *writer = contract::has_declared_form(*own, fields.payload)
-                                         ? own
-                                         : contracts.releases().find_host(own->name, fields.payload);
-    return writer &&
-           std::ranges::any_of(contracts.releases().named(own->name), [&](const contract::ClassSchema &release) {
-               return release.is_hosted && is_same_digest(digest_of(row.value(), release.schema.get(), writer), digest);
-           });
 }
 
 Envelope *make_envelope(const store::Message &message, const Contracts *contracts) {

@@ -38,14 +38,11 @@ struct OpenedPost {
     store::Post stored;
     bool wants_reply = false;
     int64_t repetition = 0;    // as in PostFields
+    store::Millis lasts = 0;   // see Origin
     bool is_outdated = false;  // its caller has had an answer to another copy, which may say that it has had no effect
 };
 Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,
                              uint64_t seed);
-
-// Returns whether a post has this digest for a host of another release, which may name its parameters differently.
-// REQUIRES: open_post() has accepted it.
-bool has_digest_in_other_release(const Contracts &contracts, const Envelope &post, int64_t digest);
 
 // Returns the refusal if a reply is one, and otherwise no error. A caller takes a refusal to mean that nothing has
 // happened, so it must undo its step also if the handler has sent it as a reply.

@@ -9,6 +9,7 @@
 #include "core/entity/step/step_spans.h"
 #include "core/entity/step/stored_message.h"
 #include "core/entity/task/task_payloads.h"
+#include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/deferral.h"
 #include "core/store/rules.h"
 
@@ -17,6 +18,9 @@ namespace motet::durable {
 namespace {
 
 using TaskThen = store::TaskEnd::Then;
+
+// For so long after a cancel, an attempt keeps its place, so that one which stops in order does not exceed the limits.
+constexpr Nanos kGraceOfAttempt = 5 * kSecond;
 
 // Returns what the call `done` gets for the reply of a handler.
 Result<store::Message> result_of_task(const Envelope *reply) {
@@ -35,7 +39,9 @@ PartitionId partition_of_task(const store::Task &task) {
 
 // Returns for how long an attempt may have neither a result nor an item. A task with a timeout cannot hang for ever.
 Nanos longest_silence(const TaskSettings &settings, const store::Task &task) {
-    return settings.attempt_timeout == 0 && task.deadline != 0 ? kMaxDelay : settings.longest_silence();
+    return settings.attempt_timeout > 0 ? std::min(settings.attempt_timeout, kMaxDelay)
+           : task.deadline != 0         ? kMaxDelay
+                                        : 3600 * kSecond;
 }
 
 std::string name_of_task(const store::Task &task) {
@@ -84,15 +90,15 @@ void TaskAttempts::begin(store::Task task, store::Millis asked_at, const std::sh
     const Nanos now = system_.clock().mono();
     const std::string call = std::move(task.data);
     TaskTerms terms = TaskTerms::of(task);
-    attempt = {++last_number_, std::move(task), std::move(terms), server};
+    attempt = {++last_number_, std::move(task), std::move(terms), server, now};
     if (attempt.task.deadline != 0) {
         const store::Millis left = attempt.task.deadline - asked_at;
         attempt.deadline = now + std::clamp<store::Millis>(left, 0, kMaxDelay / kMillisecond) * kMillisecond;
     }
     if (attempt.deadline <= now) {
-        give_up(attempt, task_timeout(attempt.task, attempt.terms));
+        fail(attempt, task_timeout(attempt.task, attempt.terms), true);
     } else if (hanging_.contains(attempt.task.serial)) {
-        count_error(attempt, {Code::TIMEOUT, "an earlier attempt has exceeded its attempt_timeout, and still runs"}, 1);
+        fail(attempt, {Code::TIMEOUT, "an earlier attempt has exceeded its attempt_timeout, and still runs"}, false);
     } else if (const Status asked = ask(attempt, view_of(call), now); !asked.ok()) {
         on_failure(attempt, asked);
     }
@@ -162,7 +168,7 @@ void TaskAttempts::on_item(Attempt &attempt, std::string item) {
     if (added.ok()) {
         attempt.ask->read(1);
     } else if (added.code() == Code::TOO_LARGE) {
-        count_error(attempt, added, attempt.terms.attempts);
+        fail(attempt, added, true);
     } else {
         on_failure(attempt, added);
     }
@@ -176,7 +182,7 @@ void TaskAttempts::on_reply(Attempt &attempt, Result<store::Message> reply) {
         reply = make_row(learn_type(attempt.task.type + ".page"), page_of_items(feeds_.items(attempt.number)));
     }
     if (!reply.ok()) {
-        return give_up(attempt, {reply.status().code(), "its result cannot be stored: " + reply.status().message()});
+        return fail(attempt, {reply.status().code(), "its result cannot be stored: " + reply.status().message()}, true);
     }
     feeds_.succeed(attempt.number);
     store::TaskEnd success{TaskThen::succeeds};
@@ -204,10 +210,10 @@ void TaskAttempts::on_failure(Attempt &attempt, const Status &of_child) {
     }
     if (code == Code::REFUSAL) {
         server.note_success();
-        return give_up(attempt, failure);
+        return fail(attempt, failure, true);
     }
     if (now.mono >= attempt.deadline) {
-        return give_up(attempt, task_timeout(attempt.task, attempt.terms));
+        return fail(attempt, task_timeout(attempt.task, attempt.terms), true);
     }
     const bool is_cut_off =
         server.is_stopping() ||
@@ -216,31 +222,33 @@ void TaskAttempts::on_failure(Attempt &attempt, const Status &of_child) {
         server.rest(now.mono + pause_after(0));
         return end_badly(attempt, {});
     }
-    if (is_deferral(failure)) {  // the server works, but the task needs one of another release
-        return count_error(attempt, failure, 0);
+    if (is_deferral(failure) || code == Code::UNHANDLED) {  // the server works, but the task needs another release
+        return give_back(attempt, failure);
     }
     server.note_failure(now.mono);
-    if (attempt.task.attempts + 2 == attempt.terms.attempts) {  // the others may be full, so it waits only so long
-        server.spare(attempt.task.serial, now.mono + std::min(60 * kSecond, (attempt.deadline - now.mono) / 2));
-    }
-    if (of_ask == Code::TIMEOUT) {
-        count_error(attempt, {code, "the attempt has exceeded its attempt_timeout: " + failure.message()}, 1);
-    } else {
-        // A node of an older release lacks the method. The task then waits for another, as if none served it.
-        count_error(attempt, failure, code == Code::UNHANDLED ? 0 : 1);
-    }
+    const char *before = of_ask == Code::TIMEOUT ? "the attempt has exceeded its attempt_timeout: " : "";
+    fail(attempt, {code, before + failure.message()}, false);
+}
+
+// A parameter that this release lacks may have its default, which only the schemas of another release can show. So a
+// server bars its release only after it has had a moment to read these from the store.
+void TaskAttempts::give_back(Attempt &attempt, const Status &failure) {
+    const Now now = system_.clock().now();
+    const bool may_yet_learn = failure.code() == Code::TYPE_MISMATCH &&
+                               Contracts::of(system_).releases().may_yet_learn(failure.message(), now.mono);
+    const std::string kind = attempt.task.kind;
+    end_badly(attempt, may_yet_learn ? store::TaskEnd{.due = (now.wall + pause_after(1)) / kMillisecond}
+                                     : end_for_other_release(failure, attempt.server->release()));
+    ends_.back().unused_start = kind;
 }
 
 void TaskAttempts::end_orphans(std::span<const store::Task> orphans) {
-    std::map<std::string, std::vector<Crash>> by_node;
     for (const store::Task &task : orphans) {
-        by_node[task.node].push_back({&task, "its node was lost while the method ran"});
-    }
-    for (const auto &[node, crashed] : by_node) {
-        std::vector<store::TaskEnd> ends = ends_after_crash(crashed, wall_time(system_), random_);
-        for (size_t i = 0; i < ends.size(); ++i) {
-            add_end(*crashed[i].task, std::move(ends[i]));
+        store::TaskEnd end = end_after_crash(task, wall_time(system_), random_);
+        if (end.then == TaskThen::fails) {
+            log(LogLevel::error, task, "has failed: " + decode_failure(view_of(end.data)).message());
         }
+        add_end(task, std::move(end));
     }
 }
 
@@ -252,9 +260,7 @@ void TaskAttempts::note_late(const store::Task &task, std::set<PartitionId> &pos
     }
 }
 
-// A handler that has not answered can still be running, and its child takes the next message only afterwards. One that
-// has exceeded its attempt_timeout gets a second to obey the cancel, before it counts as hanging. Any other may be at
-// work, so it gets that whole time.
+// A handler that has not answered can still be running, and its child takes the next message only afterwards.
 void TaskAttempts::end_ask(Attempt &attempt) {
     const Ptr<Ask> ask = std::move(attempt.ask);
     const Ptr<Cell> child = std::move(attempt.child);
@@ -267,7 +273,7 @@ void TaskAttempts::end_ask(Attempt &attempt) {
     if (ask && is_given_up(ask->status()) && !is_closing) {  // a close would wait for this ask too
         const Nanos now = system_.clock().mono();
         const bool is_silent = ask->status() == Code::TIMEOUT && now < attempt.deadline;
-        const Nanos hangs_at = now + (is_silent ? kSecond : attempt.server->settings.longest_silence());
+        const Nanos hangs_at = now + kGraceOfAttempt;
         const auto done = [this, inbox = inbox_, server = attempt.server, child, serial = attempt.task.serial,
                            hangs_at](Status, Envelope *envelope) {
             const OwnedEnvelope own(envelope);
@@ -279,7 +285,7 @@ void TaskAttempts::end_ask(Attempt &attempt) {
             });
         };
         if (Ask::send(system_, *child, types::identify, {}, AskOptions(kMaxDelay).without_caller(), {}, done).ok()) {
-            attempt.server->note_given_up(hangs_at);
+            attempt.server->note_canceled(hangs_at, name_of_task(attempt.task));
             if (is_silent) {
                 hanging_.insert(attempt.task.serial);
             }
@@ -291,25 +297,13 @@ void TaskAttempts::end_ask(Attempt &attempt) {
     }
 }
 
-void TaskAttempts::count_error(Attempt &attempt, const Status &error, int32_t cost) {
-    store::TaskEnd next = end_after_error(attempt.task, error, cost, wall_time(system_), random_);
-    if (next.then == TaskThen::fails) {
+void TaskAttempts::fail(Attempt &attempt, const Status &failure, bool is_final) {
+    store::TaskEnd next = end_after_failure(attempt.task, failure, is_final, wall_time(system_), random_);
+    if (next.then == TaskThen::fails && !is_final) {
         log(LogLevel::error, attempt.task,
-            "has failed in its last attempt: " + printable(error.message().substr(0, 1000)));
+            "has failed in its last attempt: " + printable(failure.message().substr(0, 1000)));
     }
     end_badly(attempt, std::move(next));
-}
-
-// For a failure that no further attempt could change. As with a post, only a refusal is an answer, which ends a task
-// even if no method waits for it.
-void TaskAttempts::give_up(Attempt &attempt, const Status &failure) {
-    if (attempt.task.on_failure.empty() && failure.code() != Code::REFUSAL) {
-        return end_badly(attempt, {.then = TaskThen::parks, .error = std::string(failure.message())});
-    }
-    if (attempt.task.on_failure.empty()) {
-        log(LogLevel::error, attempt.task, "has failed, and no method waits for that: " + printable(failure.message()));
-    }
-    end_badly(attempt, end_with_failure(attempt.task, failure));
 }
 
 // The method `failed` can read the progress, so a failure waits until the entity has that.
@@ -344,6 +338,8 @@ void TaskAttempts::end(Attempt &attempt, store::TaskEnd end) {
 void TaskAttempts::add_end(const store::Task &task, store::TaskEnd end) {
     if (end.then == TaskThen::parks) {
         log(LogLevel::error, task, "has failed, and is parked: " + end.error);
+    } else if (end.then == TaskThen::returns) {
+        log(LogLevel::warning, task, "waits, because " + end.error);
     } else if (!end.error.empty()) {
         log(LogLevel::warning, task, "has failed, and will run again: " + end.error);
     }
@@ -401,6 +397,32 @@ bool TaskAttempts::add_ends(store::TaskExchange &request) const {
         bytes += std::ssize(request.ends.emplace_back(each->end).data);
     }
     return request.ends.size() == ends_.size();
+}
+
+void TaskAttempts::add_unused_starts(store::TaskExchange::Offer &offer, size_t ends) const {
+    offer.unused_starts = static_cast<int32_t>(std::ranges::count(
+        ends_.begin(), ends_.begin() + static_cast<ptrdiff_t>(ends), offer.kind, &End::unused_start));
+}
+
+void TaskAttempts::add_groups(store::TaskExchange::Offer &offer) const {
+    for (const auto &[serial, attempt] : all_) {
+        attempt.task.kind == offer.kind ? offer.groups.push_back(attempt.task.group_id) : void();
+    }
+}
+
+void TaskAttempts::name_oldest(const TaskServer &server) {
+    const Attempt *oldest = nullptr;
+    for (const auto &[serial, attempt] : all_) {
+        oldest =
+            attempt.server.get() == &server && (!oldest || attempt.begun_at < oldest->begun_at) ? &attempt : oldest;
+    }
+    const std::string cause =
+        oldest ? name_of_task(oldest->task) + " has run for " +
+                     std::to_string((system_.clock().mono() - oldest->begun_at) / kSecond) +
+                     " s; if it hangs, give `serve` a shorter attempt_timeout"
+               : "canceled attempts that do not stop keep its places. The last was " + server.last_canceled();
+    system_.log().warning("tasks of the kind " + server.kind +
+                          " wait for a place, and none has ended on this node for 5 minutes: " + cause);
 }
 
 void TaskAttempts::confirm_ends(size_t count, std::set<PartitionId> &posted) {

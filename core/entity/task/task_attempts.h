@@ -22,9 +22,6 @@ class TaskAttempts {
     // asked_at: the time of its exchange, from which its deadline counts.
     void begin(store::Task task, store::Millis asked_at, const std::shared_ptr<TaskServer> &server);
 
-    // Puts a task back at the end of the queue, without an attempt.
-    void pass_on(const store::Task &task) { add_end(task, {.due = wall_time(system_)}); }
-
     // Decides about the tasks of lost nodes.
     void end_orphans(std::span<const store::Task> orphans);
 
@@ -43,6 +40,15 @@ class TaskAttempts {
 
     // Adds the first ends to a request, and returns whether those were all.
     bool add_ends(store::TaskExchange &request) const;
+
+    // Adds to an offer the starts that the ends of its request have left unused, and the groups of the tasks that run.
+    // For these it passes over all.
+    void add_unused_starts(store::TaskExchange::Offer &offer, size_t ends) const;
+    void add_groups(store::TaskExchange::Offer &offer) const;
+
+    // Logs the oldest attempt of a server whose places have not changed for long. It passes over all.
+    void name_oldest(const TaskServer &server);
+
     bool has(int64_t serial) const { return all_.contains(serial); }
     bool is_idle() const { return all_.empty(); }
     bool has_ends() const { return !ends_.empty(); }
@@ -60,6 +66,7 @@ class TaskAttempts {
         store::Task task;  // without its data
         TaskTerms terms;
         std::shared_ptr<TaskServer> server;
+        Nanos begun_at = 0;
         Nanos deadline = INT64_MAX;
         Ptr<Cell> child = nullptr;  // this and the next: until the ask has ended
         Ptr<Ask> ask = nullptr;
@@ -70,6 +77,7 @@ class TaskAttempts {
     struct End {
         store::TaskEnd end;
         PartitionId partition;
+        std::string unused_start = {};  // its kind, if its method has not begun because of the release
     };
 
     Attempt *find_running(int64_t serial, ProgressFeeds::Number number);
@@ -78,8 +86,8 @@ class TaskAttempts {
     void on_reply(Attempt &attempt, Result<store::Message> reply);
     void on_failure(Attempt &attempt, const Status &of_child);
     void end_ask(Attempt &attempt);
-    void count_error(Attempt &attempt, const Status &error, int32_t cost);
-    void give_up(Attempt &attempt, const Status &failure);
+    void fail(Attempt &attempt, const Status &failure, bool is_final);
+    void give_back(Attempt &attempt, const Status &failure);
     void end_badly(Attempt &attempt, store::TaskEnd next);
     void end(Attempt &attempt, store::TaskEnd end);
     void add_end(const store::Task &task, store::TaskEnd end);

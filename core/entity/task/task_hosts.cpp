@@ -42,10 +42,6 @@ bool TaskHosts::note_exchange(Nanos now) {
     return was_away;
 }
 
-bool TaskHosts::has_other(const std::string &kind) const {
-    return std::ranges::any_of(others_, [&](const store::TaskHost &host) { return host.kind == kind && host.lasts; });
-}
-
 bool TaskHosts::has_sound(const std::string &kind) const {
     return std::ranges::any_of(
         others_, [&](const store::TaskHost &host) { return host.kind == kind && host.lasts && !host.is_failing; });

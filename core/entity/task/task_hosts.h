@@ -19,8 +19,7 @@ class TaskHosts {
     // Follows each exchange that has succeeded. Returns whether the last one was long ago.
     bool note_exchange(Nanos now);
 
-    // Return whether another node serves a kind, and whether one does that is not failing.
-    bool has_other(const std::string &kind) const;
+    // Returns whether another node serves a kind, and is not failing.
     bool has_sound(const std::string &kind) const;
 
     // Returns the nodes whose tasks must run again, once. A member only counts as lost when it has been removed. And no

@@ -4,6 +4,7 @@
 
 #include "core/base/text.h"
 #include "core/entity/step/output.h"
+#include "core/local/actor/ask/deferral.h"
 
 namespace motet::durable {
 
@@ -28,55 +29,58 @@ std::string stored_task_error(std::string_view text) {
 
 }  // namespace
 
-store::TaskEnd end_with_failure(const store::Task &task, const Status &failure) {
-    store::Message post = task.on_failure.empty() ? store::Message() : make_failure(failure.code(), failure.message());
-    return {.then = store::TaskEnd::Then::fails,
-            .type = std::move(post.type),
-            .data = std::move(post.data),
-            .origin = task.on_failure};
-}
-
-store::TaskEnd end_after_error(const store::Task &task, const Status &error, int32_t cost, store::Millis now,
-                               Random &random) {
-    const int32_t left = TaskTerms::of(task).attempts - task.attempts;
-    store::TaskEnd end{.attempts = std::min(cost, left), .error = stored_task_error(error.message())};
-    if (cost < left) {
-        // Without a cost it waits for another node, which must not find it in a long pause.
-        constexpr int32_t kUntilAMinute = 11;
-        end.due =
-            now + pause_of_task(cost > 0 ? task.attempts + cost : std::min(task.failures + 1, kUntilAMinute), random);
-    } else if (task.on_failure.empty()) {
+store::TaskEnd end_after_failure(const store::Task &task, const Status &failure, bool is_final, store::Millis now,
+                                 Random &random) {
+    const Code code = failure.code();
+    const Fate fate = fate_of(code == Code::REFUSAL ? Cause::refusal : Cause::error,
+                              task.on_failure.empty() ? Listener::none : Listener::failed,
+                              is_final || task.attempts + 1 >= TaskTerms::of(task).attempts);
+    store::TaskEnd end{.attempts = 1, .error = stored_task_error(failure.message())};
+    if (fate == Fate::is_repeated) {
+        end.due = now + pause_of_task(task.attempts + 1, random);
+    } else if (fate == Fate::is_parked) {
         end.then = store::TaskEnd::Then::parks;
     } else {
-        const Code code = error.code();
-        return end_with_failure(
-            task,
-            {is_declined(code) || code == Code::TIMEOUT || code == Code::TOO_LARGE ? code : Code::FAILED, end.error});
+        const bool keeps_code = is_final || is_declined(code) || code == Code::TIMEOUT || code == Code::TOO_LARGE;
+        store::Message post = make_failure(keeps_code ? code : Code::FAILED, failure.message());
+        end = {.then = store::TaskEnd::Then::fails,
+               .type = std::move(post.type),
+               .data = std::move(post.data),
+               .origin = task.on_failure};
     }
     return end;
 }
 
-// A guilty task is in each crash that it causes, so these crashes can never put another one ahead of it.
-std::vector<store::TaskEnd> ends_after_crash(std::span<const Crash> all, store::Millis now, Random &random) {
-    constexpr int32_t kForgiven = 2;
-    constexpr store::Millis kSpread = 5000;  // within which the tasks come back after their second crash
-    const auto earlier = [](const Crash &each) { return each.task->crashes; };
-    const int32_t most = all.empty() ? 0 : earlier(*std::ranges::max_element(all, {}, earlier));
-    const bool has_culprit = most >= kForgiven && std::ranges::count(all, most, earlier) == 1;
-    std::vector<store::TaskEnd> ends;
-    for (const auto &[task, error] : all) {
-        store::TaskEnd end{.error = stored_task_error(error)};
-        if (has_culprit && task->crashes == most) {
-            end =
-                end_after_error(*task, {Code::FAILED, error}, (TaskTerms::of(*task).attempts - 1) / 5 + 1, now, random);
-        } else if (task->crashes > 0) {
-            const store::Millis longest = std::min(kSpread * task->crashes * task->crashes, kLongestTaskPause);
-            end.due = now + static_cast<store::Millis>(random.below(static_cast<uint64_t>(longest)));
-        }
-        end.crashes = 1;
-        ends.push_back(std::move(end));
+// Killed nodes are far more common than tasks that kill them, so no task is blamed. But the pauses are random, and
+// spread wider each time, so that a guilty task parts from the others before they have had as many crashes.
+store::TaskEnd end_after_crash(const store::Task &task, store::Millis now, Random &random) {
+    constexpr int32_t kMostCrashes = 20;
+    constexpr store::Millis kSpread = 10'000;  // within which the tasks come back after their second crash
+    const int32_t crashes = task.crashes + 1;
+    const std::string error = "its node was lost while the method ran" +
+                              (crashes > 1 ? ", in " + std::to_string(crashes) + " of its runs" : "");
+    store::TaskEnd end{.error = error};
+    if (crashes >= kMostCrashes) {
+        end = end_after_failure(task, {Code::FAILED, error}, true, now, random);
+        end.attempts = 0;
+    } else if (task.crashes > 0) {
+        const store::Millis longest = std::min(kSpread * task.crashes * task.crashes, kLongestTaskPause);
+        end.due = now + static_cast<store::Millis>(random.below(static_cast<uint64_t>(longest)));
     }
-    return ends;
+    end.crashes = 1;
+    return end;
+}
+
+store::TaskEnd end_for_other_release(const Status &failure, std::string release) {
+    static_assert(fate_of(Cause::release, Listener::none, true) == Fate::awaits_release &&
+                  fate_of(Cause::release, Listener::failed, true) == Fate::awaits_release);
+    std::string_view reason = failure.message();
+    if (const size_t at = reason.find(kNeedsRelease); at != reason.npos) {
+        reason.remove_prefix(at + kNeedsRelease.size());
+    }
+    return {.then = store::TaskEnd::Then::returns,
+            .error = std::string(kNeedsRelease) + stored_task_error(reason),
+            .release = std::move(release)};
 }
 
 }  // namespace motet::durable

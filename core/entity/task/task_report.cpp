@@ -28,7 +28,7 @@ std::optional<Problem> TaskReport::judge(const Queue &queue, const store::TasksO
         return std::to_string(count) + (count == 1 ? " task" : " tasks") + " of the kind " + printable(kind.kind) +
                (count == 1 ? " has " : " have ");
     };
-    const store::Millis age = kind.waiting > 0 ? now - kind.since : 0;
+    const store::Millis age = kind.wait(now);
     const auto waiting = [&](ProblemKind as, const std::string &why) {
         return Problem{as, have(kind.waiting) + "waited for up to " + std::to_string(age / 1000) + " s, " + why,
                        id_in_console({kind.oldest.path, kind.oldest.key}), age * kMillisecond};
@@ -39,11 +39,16 @@ std::optional<Problem> TaskReport::judge(const Queue &queue, const store::TasksO
     if (!kind.has_host && age >= kOld) {
         return waiting(ProblemKind::unhosted, "and no node serves it");
     }
+    if (!kind.return_reason.empty() && age >= kOld) {
+        return waiting(ProblemKind::post,
+                       "and the oldest cannot run, because " + printable(kind.return_reason) +
+                           ". Deploy such a release; to give that work up, use `motet tasks cancel`");
+    }
     if (const store::Millis failing = now - kind.failing_since; kind.failed.attempts > 1 && failing >= kOld) {
         const store::ActorId actor{kind.failed.path, kind.failed.key};
         return Problem{ProblemKind::post,
                        have(kind.failing) + "failed, and not ended after up to " + std::to_string(failing / 1000) +
-                           " s; that of " + name_in_text(actor) + " has failed " +
+                           " s; the task " + excerpt(kind.failed.name) + " of " + name_in_text(actor) + " has failed " +
                            std::to_string(kind.failed.attempts) + " times: " + printable(kind.error),
                        id_in_console(actor), failing * kMillisecond};
     }

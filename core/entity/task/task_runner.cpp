@@ -5,6 +5,7 @@
 
 #include "core/base/assertion.h"
 #include "core/entity/step/stored_message.h"
+#include "core/local/actor/monitor/monitor.h"
 
 namespace motet::durable {
 
@@ -56,6 +57,7 @@ void TaskRunner::advance(const StoreReport &report) {
             return false;
         }
         attempts_.release(server.get());
+        system_.monitor().overruns().note_free(server.get());
         renew_at_ = 0;
         wake();
         return true;
@@ -126,6 +128,10 @@ const std::string &TaskRunner::kind_to_take(const TaskServer &server) const {
     return found == former.end() ? server.kind : *found;
 }
 
+static int32_t stricter(int32_t limit, int32_t other) {
+    return limit == 0 || (other > 0 && other < limit) ? other : limit;
+}
+
 // Several servers can have one kind, and one server several kinds. It has room for only one of them at a time.
 void TaskRunner::add_offers(store::TaskExchange &request, bool may_take, Nanos now) {
     shares_.clear();
@@ -139,20 +145,27 @@ void TaskRunner::add_offers(store::TaskExchange &request, bool may_take, Nanos n
         for (const std::string &kind : kinds) {
             auto offer = std::ranges::find(request.offers, kind, &store::TaskExchange::Offer::kind);
             if (offer == request.offers.end()) {
-                offer = request.offers.insert(offer, {.kind = kind, .is_failing = true});
+                offer = request.offers.insert(offer, {.kind = kind, .is_failing = true, .release = server->release()});
             }
             offer->room += kind == share.kind ? share.room : 0;
             offer->places += server->places(now);
-            if (settings.cluster_limit > 0 &&
-                (offer->cluster_limit == 0 || settings.cluster_limit < offer->cluster_limit)) {
-                offer->cluster_limit = settings.cluster_limit;
-            }
+            offer->cluster_limit = stricter(offer->cluster_limit, settings.cluster_limit);
+            offer->group_limit = stricter(offer->group_limit, settings.group_limit);
             offer->spacing =
                 std::max<int64_t>(offer->spacing, settings.rate > 0 ? std::llround(1e6 / settings.rate) : 0);
             offer->is_failing = offer->is_failing && is_failing;
         }
         request.lists_hosts = request.lists_hosts || is_failing;
         shares_.push_back(share);
+    }
+    // The groups matter only while tasks wait. A long list would slow each exchange, so that is left out at other
+    // times.
+    constexpr int32_t kShortList = 100;
+    for (store::TaskExchange::Offer &offer : request.offers) {
+        attempts_.add_unused_starts(offer, request.ends.size());
+        if (offer.places <= kShortList || offer.group_limit > 0 || std::ranges::count(backlogged_, offer.kind) > 0) {
+            attempts_.add_groups(offer);
+        }
     }
 }
 
@@ -240,17 +253,17 @@ void TaskRunner::take(const store::TaskExchange &request, store::ExchangedTasks 
             left, {}, [&](const Share &each) { return each.kind == task.kind ? each.room : 0; });
         MOTET_ASSERT(share != left.end() && share->kind == task.kind && share->room > 0);
         --share->room;
-        if (hosts_.has_other(share->server->kind) && !attempts_.has(task.serial) &&
-            share->server->stand_back(task.serial, now, share->is_probe)) {
-            attempts_.pass_on(task);
-            continue;
-        }
         if (share->is_probe) {
             share->server->note_probe(now);
         }
         attempts_.begin(std::move(task), request.now, share->server);
     }
     backlogged_ = std::move(result.backlogged);
+    for (const Share &share : shares_) {
+        if (std::ranges::count(backlogged_, share.kind) > 0 && share.server->has_stalled(now)) {
+            attempts_.name_oldest(*share.server);
+        }
+    }
     plan_next(request, result.next_due, bytes >= request.most_bytes || std::ssize(result.taken) >= kMaxTaken, now);
     shares_.clear();
 }
@@ -261,7 +274,7 @@ void TaskRunner::plan_next(const store::TaskExchange &request, store::Millis nex
     renew_at_ = request.renews ? now + TaskHosts::kLease / 4 : renew_at_;
     // Others may be free for a task that has failed here, or that a lost or closing node has had.
     wakes_.is_wanted = wakes_.is_wanted || request.leaves || std::ranges::any_of(request.ends, [](auto &end) {
-                           return end.then == store::TaskEnd::Then::waits;
+                           return end.then == store::TaskEnd::Then::waits || end.then == store::TaskEnd::Then::returns;
                        });
     if (request.tends) {
         tending_.not_before = now + kSecond;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/assertion.h"
+#include "core/features/contract/contracts.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/system.h"
@@ -77,6 +78,7 @@ Result<Ptr<Cell>> TaskServer::take() {
         idle_.push_back(std::move(made.value()));
     }
     ++busy_;
+    changed_at_ = actor_->system().clock().mono();
     Ptr<Cell> child = std::move(idle_.back());
     idle_.pop_back();
     return child;
@@ -84,8 +86,42 @@ Result<Ptr<Cell>> TaskServer::take() {
 
 void TaskServer::give_back(Ptr<Cell> child) {
     --busy_;
+    changed_at_ = actor_->system().clock().mono();
     idle_.push_back(std::move(child));
     MOTET_ASSERT(busy_ >= 0 && idle_.size() + static_cast<size_t>(busy_) <= created_);
+}
+
+// With twice its limit of such attempts, the server has no place left, and only a restart of its process can help.
+void TaskServer::note_canceled(Nanos hangs_at, const std::string &task) {
+    hang_times_.insert(hangs_at);
+    last_canceled_ = task;
+    if (std::ssize(hang_times_) == 2 * int64_t{settings.limit}) {
+        actor_->system().monitor().overruns().note_blocked(
+            this, hangs_at,
+            "all places of " + kind + " have been kept by canceled attempts that do not stop, such as " + task);
+    }
+}
+
+void TaskServer::note_returned(Nanos hangs_at) {
+    hang_times_.erase(hang_times_.find(hangs_at));
+    if (std::ssize(hang_times_) == 2 * int64_t{settings.limit} - 1) {
+        actor_->system().monitor().overruns().note_free(this);
+    }
+}
+
+const std::string &TaskServer::release() {
+    const Contracts &contracts = Contracts::of(actor_->system());
+    if (const uint64_t revision = contracts.revision(); std::exchange(revision_, revision) != revision) {
+        release_ = contract::fingerprint_of_class(contracts.catalog(), kind);
+    }
+    return release_;
+}
+
+bool TaskServer::has_stalled(Nanos now) {
+    constexpr Nanos kStall = 300 * kSecond;
+    const bool has = busy_ > 0 && changed_at_ <= now - kStall;
+    changed_at_ = has ? INT64_MAX : changed_at_;
+    return has;
 }
 
 int32_t TaskServer::hanging(Nanos now) const {
@@ -97,7 +133,7 @@ int32_t TaskServer::free_places(Nanos now) const {
 }
 
 int32_t TaskServer::room(Nanos now, bool is_braked) const {
-    if (now < std::max(rests_until_, health_.stands_back_until) || (is_braked && now < health_.gap_ends)) {
+    if (now < rests_until_ || (is_braked && now < health_.gap_ends)) {
         return 0;
     }
     return std::min(free_places(now), is_braked ? 1 : INT32_MAX);
@@ -112,23 +148,6 @@ void TaskServer::note_probe(Nanos now) {
     health_.is_probing = true;
     health_.gap = std::clamp(2 * health_.gap, kSecond, 60 * kSecond);
     health_.gap_ends = now + health_.gap;
-}
-
-void TaskServer::spare(int64_t serial, Nanos until) {
-    constexpr size_t kMostSpared = 4096;
-    health_.spared[serial] = until;
-    if (health_.spared.size() > kMostSpared) {
-        health_.spared.erase(health_.spared.begin());
-    }
-}
-
-bool TaskServer::stand_back(int64_t serial, Nanos now, bool is_braked) {
-    const auto found = health_.spared.find(serial);
-    if (found == health_.spared.end() || now >= found->second + (is_braked ? 3600 * kSecond : 0)) {
-        return false;
-    }
-    health_.stands_back_until = now + kSecond;
-    return true;
 }
 
 bool TaskServer::is_failing(Nanos now) const {

@@ -3,7 +3,6 @@
 // Knows: its free places, and how its attempts have ended. Must never know: the store.
 #pragma once
 
-#include <map>
 #include <set>
 
 #include "core/entity/step/layout.h"
@@ -40,9 +39,16 @@ class TaskServer {
     Result<Ptr<Cell>> take();
     void give_back(Ptr<Cell> child);
 
-    // An attempt was given up, and its handler still runs. From that time on it counts as hanging, until it returns.
-    void note_given_up(Nanos hangs_at) { hang_times_.insert(hangs_at); }
-    void note_returned(Nanos hangs_at) { hang_times_.erase(hang_times_.find(hangs_at)); }
+    // An attempt was canceled, and its handler still runs. From that time on it counts as hanging, until it returns.
+    void note_canceled(Nanos hangs_at, const std::string &task);
+    void note_returned(Nanos hangs_at);
+    const std::string &last_canceled() const { return last_canceled_; }
+
+    // Returns a word that is the same for all servers that understand the same tasks.
+    const std::string &release();
+
+    // Returns true once if no attempt has begun or ended for so long that the log should say why.
+    bool has_stalled(Nanos now);
 
     // A broken server fails at once, so it is always free, and would use up the attempts of good tasks. While it is
     // braked, it takes only single tasks as probes, at growing gaps. A probe that outlasts its gap counts as a good
@@ -51,14 +57,6 @@ class TaskServer {
     void note_failure(Nanos now);
     void note_probe(Nanos now);
     bool is_failing(Nanos now) const;
-
-    // A task with few attempts could lose them all here before the server counts as broken. So its last one is left to
-    // other nodes, until that time or the next success.
-    void spare(int64_t serial, Nanos until);
-
-    // Returns whether a task is spared. If so, the server rests for a moment, so that another one can take it. While
-    // the server is braked, it is far more likely to be at fault, and so it spares the task an hour longer.
-    bool stand_back(int64_t serial, Nanos now, bool is_braked);
 
     // Takes no task for a while, because its children accept none.
     void rest(Nanos until) { rests_until_ = until; }
@@ -72,17 +70,19 @@ class TaskServer {
     uint64_t created_ = 0;
     int32_t busy_ = 0;
     std::multiset<Nanos> hang_times_;
+    std::string last_canceled_;
     struct {
         int32_t failures = 0;  // in a row
         bool is_probing = false;
         Nanos gap = 0;
         Nanos gap_ends = 0;
-        std::map<int64_t, Nanos> spared;
-        Nanos stands_back_until = 0;
 
         bool has_good_probe(Nanos now) const { return is_probing && now >= gap_ends; }
     } health_;
     Nanos rests_until_ = 0;
+    Nanos changed_at_ = INT64_MAX;  // when a place was last taken or freed, until has_stalled() has said so
+    std::string release_;
+    uint64_t revision_ = UINT64_MAX;  // of the declarations from which it comes
 };
 
 }  // namespace motet::durable

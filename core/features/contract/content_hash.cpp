@@ -4,7 +4,6 @@
 #include <bit>
 
 #include "core/base/hash.h"
-#include "core/base/json.h"
 #include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/local/message/scanner.h"
@@ -14,34 +13,15 @@ namespace motet::contract {
 
 namespace {
 
-// A release that adds such a field sends its default when it repeats a post of the release before.
-bool has_plain_default(const Field &field) {
-    const Kind kind = field.type.kind;
-    return (kind == Kind::boolean || kind == Kind::text || range_of(kind)) && !field.preset.empty() &&
-           field.preset != "0" && field.preset != "false" && field.preset != "\"\"";
-}
-
-std::string json_of(const motet::Field &value) {
-    using Form = motet::Field::Kind;
-    std::string json;
-    if (value.is(Form::text)) {
-        put_json_text(json, value.bytes);
-    } else if (value.is(Form::integer)) {
-        json = value.negative ? std::to_string(static_cast<int64_t>(value.integer)) : std::to_string(value.integer);
-    } else if (value.is(Form::boolean)) {
-        json = value.integer != 0 ? "true" : "false";
-    }
-    return json;
-}
-
 class ContentHash {
   public:
-    ContentHash(const Schema *schema, Bytes payload, bool is_loose, const Schema *writer = nullptr)
-        : schema_(schema), writer_(writer), is_loose_(is_loose), scanner_(payload) {}
+    ContentHash(const Schema *schema, Bytes payload, bool is_loose)
+        : schema_(schema), payload_(payload), is_loose_(is_loose), scanner_(payload) {}
 
-    std::optional<uint64_t> whole() {
+    uint64_t whole() {
         const uint64_t hash = next(schema_ ? &schema_->type : nullptr, 0);
-        return !scanner_.failed() && scanner_.at_end() ? std::optional(hash) : std::nullopt;
+        const std::string_view bytes(reinterpret_cast<const char *>(payload_.data()), payload_.size());
+        return Random::mix(!scanner_.failed() && scanner_.at_end() ? hash : stable_hash(bytes)) | 1;
     }
 
   private:
@@ -99,64 +79,26 @@ class ContentHash {
         return type && type->kind == Kind::record ? &schema_->records[type->record] : nullptr;
     }
 
-    // Returns the key that a record has for a written one, which may be from before or after a rename.
-    std::string key_in(const Record &record, const std::string &written) const {
-        if (std::ranges::count(record.fields, written, &Field::key) > 0) {
-            return written;
-        }
-        const Field *other = of_writer(written);
-        for (const Field &field : record.fields) {
-            if (std::ranges::binary_search(field.was, written) ||
-                (other && std::ranges::binary_search(other->was, field.key))) {
-                return field.key;
-            }
-        }
-        return written;
-    }
-
-    // Returns nullptr if the writer has no field with this key.
-    const Field *of_writer(const std::string &key) const {
-        for (size_t at = 0; writer_ && at < writer_->records.size(); ++at) {
-            const std::vector<Field> &fields = writer_->records[at].fields;
-            if (const auto found = std::ranges::find(fields, key, &Field::key); found != fields.end()) {
-                return &*found;
-            }
-        }
-        return nullptr;
-    }
-
-    // A field that this release does not know may be zero too, so that the next release can repeat a post.
     uint64_t next_field(const Record &record, size_t depth) {
         static const Type kUnknown{Kind::bytes};
         const Item name = scanner_.next();
-        const std::string key = key_in(record, folded(name.bytes));
+        const std::string key = folded(name.bytes);
         const auto field = std::ranges::find(record.fields, key, &contract::Field::key);
         const uint64_t of_name = name.is(Item::Kind::text) ? stable_hash(key) : of(name, nullptr, depth);
-        const bool is_own = field != record.fields.end();
-        const Field *known = is_own ? &*field : of_writer(key);
-        if (known && has_plain_default(*known)) {
-            const bool is_default = json_of(Scanner(scanner_).next()) == known->preset;
-            const uint64_t value = next(&known->type, depth);
-            return is_default ? 0 : joined(of_name, value);
-        }
-        // The records of the writer are not those of the schema, so its type only tells whether zero differs from nil.
-        const bool has_nil = known && encoding_of(known->type.kind) == Encoding::other;
-        const uint64_t value = next(is_own ? &field->type : has_nil ? nullptr : &kUnknown, depth);
+        const uint64_t value = next(field != record.fields.end() ? &field->type : &kUnknown, depth);
         return value == 0 ? 0 : joined(of_name, value);
     }
 
     const Schema *const schema_;
-    const Schema *const writer_;
+    const Bytes payload_;
     const bool is_loose_;
     Scanner scanner_;
 };
 
 }  // namespace
 
-std::optional<uint64_t> hash_of_content(const Schema *schema, Bytes payload, const Schema *writer) {
-    return ContentHash(schema, payload, false, writer).whole();
-}
+uint64_t hash_of_content(const Schema *schema, Bytes payload) { return ContentHash(schema, payload, false).whole(); }
 
-std::optional<uint64_t> loose_hash_of_content(Bytes payload) { return ContentHash(nullptr, payload, true).whole(); }
+uint64_t loose_hash_of_content(Bytes payload) { return ContentHash(nullptr, payload, true).whole(); }
 
 }  // namespace motet::contract

@@ -4,7 +4,9 @@
 
 #include <msgpack.hpp>
 
+#include "core/base/hash.h"
 #include "core/base/text.h"
+#include "core/features/contract/content_hash.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/payload_check.h"
 #include "core/features/contract/verdict.h"
@@ -196,9 +198,6 @@ CallCheck::Wait Methods::wait_of(std::string_view type, Bytes payload, const std
 CallCheck Methods::check_unknown(std::string_view of_class, const Envelope &call) const {
     const std::string type(name_of_type(call.type()));
     const std::optional<std::string_view> member = member_of(of_class, type);
-    if (member && Hosting{.retired = contracts_.retired_in(of_class)}.retires(std::string(*member) + "()")) {
-        return {{Code::REFUSAL, "Retired: " + std::string(of_class) + " has retired the method " + printable(*member)}};
-    }
     return {unknown(of_class, type), member ? wait_of(type, call.payload(), type, call.sender()) : CallCheck::Wait::no};
 }
 
@@ -258,6 +257,11 @@ CallCheck Methods::check(TypeId of_class, const Envelope &message, bool is_outco
 bool Methods::is_call(TypeId type) const {
     const Schema *schema = look_up(0, type).schema;
     return schema && schema->is_method;
+}
+
+CallHashes Methods::hashes_of(std::string_view type, Bytes payload) const {
+    const Schema *schema = contracts_.reader_of(type);
+    return {schema ? stable_hash(schema->canonical) : 0, hash_of_content(schema, payload)};
 }
 
 Status Methods::check_result(const Envelope &reply) const {

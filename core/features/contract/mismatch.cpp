@@ -129,9 +129,9 @@ class ClassComparison {
         }
         const std::string method = written.is_method ? written.name_in_class("") : "";
         if (!read && !method.empty() && !host.retires(method)) {
-            return {
-                {host.is_stored ? Verdict::incompatible : Verdict::suspect,
-                 written.name + ": the reader lacks this method, so its calls wait, unless " + method + " is retired"}};
+            return {{host.is_stored ? Verdict::incompatible : Verdict::suspect,
+                     written.name + ": the reader lacks this method, so its calls wait; if none are left, retire " +
+                         method}};
         }
         const bool is_in_memory = host_ && !host.is_stored && written.name == written_class_;
         return read && !is_in_memory ? compare_payloads(written, *read, &host) : std::vector<Difference>();

@@ -77,6 +77,14 @@ std::vector<ClassSchema> class_schemas_of(const Catalog &catalog) {
     return found;
 }
 
+std::string fingerprint_of_class(const Catalog &catalog, std::string_view of_class) {
+    uint64_t sum = 0;
+    for (const std::shared_ptr<const Schema> &schema : catalog.schemas()) {
+        sum += schema->class_name() == of_class && !catalog.is_replaced(*schema) ? stable_hash(schema->canonical) : 0;
+    }
+    return '#' + std::to_string(sum);
+}
+
 std::string describe_renaming(const Schema &reader, Bytes payload, const std::vector<std::string> &retired,
                               const std::vector<std::string> &unwanted) {
     if (has_declared_form(reader, payload)) {

@@ -22,6 +22,9 @@ struct ClassSchema {
 };
 std::vector<ClassSchema> class_schemas_of(const Catalog &catalog);
 
+// Returns a word that is the same for all programs that have the same schemas and options for a class.
+std::string fingerprint_of_class(const Catalog &catalog, std::string_view of_class);
+
 // Returns the options with which a program hosts a class; nullptr if it does not.
 const Hosting *hosting_in(const Catalog &catalog, std::string_view of_class);
 

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/clock.h"
 #include "core/local/actor/mailbox/inbox.h"
 #include "core/local/message/actor_ref.h"
 
@@ -78,6 +79,10 @@ class OutputGate {
 
     // Makes the running handler fail at its end, whatever it returns.
     virtual void abort(Code code, std::string_view text) = 0;
+
+    // Does the same if the handler has begun before this time, and returns whether it has. If it waits for a future, it
+    // ends in the next turn of the actor.
+    virtual bool abort_if_older(Nanos time, std::string_view text) = 0;
 
     // Returns whether the running handler has a message of the input gate, which keeps it until it was handled. So the
     // message is never stashed, and never a dead letter.

@@ -4,6 +4,7 @@
 
 #include "core/base/status.h"
 #include "core/local/message/message.h"
+#include "core/local/message/post.h"
 #include "core/local/message/types.h"
 
 namespace motet {
@@ -26,7 +27,7 @@ class MethodRules {
     virtual bool always_runs(TypeId of_class, const Envelope &message) const = 0;
 
     // is_outcome: the engine has made the message from the end of a post or task. Refusals: UNHANDLED, TYPE_MISMATCH,
-    // INVALID_STATE (a stream was asked for one reply), UNTRUSTED, REFUSAL (the method is retired).
+    // INVALID_STATE (a stream was asked for one reply), UNTRUSTED.
     virtual CallCheck check(TypeId of_class, const Envelope &message, bool is_outcome) const = 0;
 
     // Returns TYPE_MISMATCH if a reply is the result of a method, and this node would not read what was written.
@@ -35,6 +36,9 @@ class MethodRules {
     // Return whether a type is the call of a declared method, or its result.
     virtual bool is_call(TypeId type) const = 0;
     virtual bool is_result(TypeId type) const = 0;
+
+    // Returns what this node says about a call with an idempotency key that it makes.
+    virtual CallHashes hashes_of(std::string_view type, Bytes payload) const = 0;
 
   protected:
     ~MethodRules() = default;

@@ -148,8 +148,6 @@ static bool admit_call(Cell &cell, const MethodRules &rules, Envelope *message) 
     show_skipped(cell, *message);
     if (refusal.ok() || (wait != CallCheck::Wait::no && defer_call(*message, refusal, cell))) {
         message->destroy();
-    } else if (refusal.code() == Code::REFUSAL) {
-        cell.system().dead_letters().decline(message, refusal.code(), cell, refusal.message());
     } else {
         cell.system().dead_letters().take(message, refusal.code(), cell, 0, refusal.message());
     }

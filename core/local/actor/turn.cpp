@@ -137,6 +137,7 @@ void run_continuation(Cell &cell, Envelope *tick) {
     }
     Envelope *message = std::exchange(entry->message, nullptr);
     entry.reset();
+    cell.continuations().note_end();
     if (cell.inbox().awaits() && !exclusive_continuations(cell)) {
         cell.inbox().set_awaits(false);
         if (HandlerObserver *observer = handler_observer_of(cell)) {

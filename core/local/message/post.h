@@ -9,6 +9,13 @@
 
 namespace motet {
 
+// What the node of a caller says about a call with an idempotency key, so that a host can tell a repetition from
+// another call, whatever its own release.
+struct CallHashes {
+    uint64_t signature = 0;  // of the caller's schema of the method; 0: it has none
+    uint64_t arguments = 0;  // by that schema; never 0
+};
+
 struct PostFields {
     std::string_view type;
     Bytes payload = {};
@@ -16,10 +23,13 @@ struct PostFields {
     bool wants_reply = false;
     int64_t repetition = 0;  // how often its ask has sent it before
     uint64_t client = 0;     // that has sent it; 0: a member has
+    uint64_t signature = 0;  // this and the next: see CallHashes. Both are 0 until its ask has sent it
+    uint64_t arguments = 0;
 
-    static constexpr std::string_view names[] = {"type", "payload", "id", "wants_reply", "repetition", "client"};
+    static constexpr std::string_view names[] = {"type",       "payload", "id",        "wants_reply",
+                                                 "repetition", "client",  "signature", "arguments"};
     static constexpr size_t kRequired = 2;
-    auto fields(auto use) { return use(type, payload, id, wants_reply, repetition, client); }
+    auto fields(auto use) { return use(type, payload, id, wants_reply, repetition, client, signature, arguments); }
 };
 
 ByteVector encode_post(const PostFields &post);

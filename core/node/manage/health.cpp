@@ -57,6 +57,9 @@ Status Health::alive() const {
                                              name_blocking(system_, name)};
         }
     }
+    if (std::string blockage = system_.monitor().overruns().blockage(); !blockage.empty()) {
+        return {Code::INVALID_STATE, std::move(blockage)};
+    }
     if (const Nanos age = system_.monitor().hang_time(); longest > 0 && age >= longest) {
         return {Code::INVALID_STATE, "no handler has ended for " + std::to_string(age / kSecond) +
                                          " s, and some block" + name_blocking(system_, {})};

@@ -38,9 +38,10 @@ class PgReadResult {
         } else if (what == "first rows") {
             seen_[at].first = {row.number("id"), row.number("due")};
         } else if (what == "has backlogs") {
-            due.has_backlogs = true;
+            seen_[at].has_backlogs = true;
+            due.has_backlogs = !row.is_null("count");
         } else if (what == "full") {
-            due.full.push_back(row.bytes("key"));
+            due.full.push_back(row.number("backlog"));
         } else {
             add_message(at, what, row);
         }
@@ -53,7 +54,7 @@ class PgReadResult {
         }
         for (size_t at = 0; at < all_.size(); ++at) {
             const Claim &claim = read_.partitions[at].claim;
-            all_[at].is_claimed ? floors.raise(claim, seen_[at].first, all_[at].has_backlogs, read_.now)
+            all_[at].is_claimed ? floors.raise(claim, seen_[at].first, seen_[at].has_backlogs, read_.now)
                                 : floors.forget(claim);
         }
         return true;
@@ -62,10 +63,10 @@ class PgReadResult {
     std::vector<Due> &finish() {
         for (size_t at = 0; at < all_.size(); ++at) {
             const Read::Partition &asked = read_.partitions[at];
-            const auto &[posts, reminders, backlogs, first] = seen_[at];
-            all_[at].has_more =
-                all_[at].is_claimed && (at >= first_cut_ || std::max(posts, reminders) >= std::max(asked.most, 1) ||
-                                        backlogs >= std::max(asked.most_backlogs, 1));
+            const Seen &seen = seen_[at];
+            all_[at].has_more = all_[at].is_claimed &&
+                                (at >= first_cut_ || std::max(seen.posts, seen.reminders) >= std::max(asked.most, 1) ||
+                                 seen.backlogs >= std::max(asked.most_backlogs, 1));
         }
         return all_;
     }
@@ -75,18 +76,23 @@ class PgReadResult {
         int32_t posts = 0;
         int32_t reminders = 0;
         int32_t backlogs = 0;
+        int64_t last_backlog = 0;
+        bool has_backlogs = false;  // of either kind
         PgFloors::FirstRows first;
     };
 
     void add_message(size_t at, std::string_view what, const PgRow &row) {
         Due &due = all_[at];
-        const int64_t backlog_due = row.number("backlog_due"), size = row.number("size");
+        const int64_t backlog = row.number("backlog"), backlog_due = row.number("backlog_due"),
+                      size = row.number("size");
         if (backlog_due == 0) {
             ++(row.number("due") == kPost ? seen_[at].posts : seen_[at].reminders);
-        } else if (due.messages.empty() || due.messages.back().actor.key != row.view("key")) {
+        } else if (std::exchange(seen_[at].last_backlog, backlog) != backlog) {
             ++seen_[at].backlogs;
         }
-        if (what == "stray") {
+        if (what == "stray" && backlog != 0) {
+            due.mixed.empty() || due.mixed.back() != backlog ? due.mixed.push_back(backlog) : void();
+        } else if (what == "stray") {
             ++due.strays;
         } else if (what == "skipped") {
             due.skipped.push_back({row.bytes("key"), row.number("id"), size});
@@ -135,7 +141,7 @@ struct PgBatch {
             if (!later.contains({task.path, task.key, ""}) && later.emplace(task.path, task.key, task.name).second) {
                 task_changes.add_row(PgText{task.path}, task.key, unless_empty(task.name), pg_hash_of(task.key),
                                      task.count, PgText{null_if_empty(task.kind)}, task.serial, task.started, task.due,
-                                     task.deadline, unless_empty(task.group), line_of(task), task.type, task.trace,
+                                     task.deadline, unless_empty(task.group), group_of(task), task.type, task.trace,
                                      task.terms, unless_empty(task.on_failure), task.late, task.data);
             }
         }
@@ -143,17 +149,18 @@ struct PgBatch {
 
     void add_changes_of_messages(const Batch &batch, const PgFloors &floors) {
         for (const MessageId &row : batch.handled) {
-            handled.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id);
+            handled.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id, row.line);
         }
-        for (const auto &[row, then, number, error, starts, is_alone, is_final, due] : batch.attempts) {
-            attempts.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id, PgText{name_of(then)},
-                             number, unless_empty(error), starts, is_alone, is_final, due);
+        for (const auto &[row, then, number, error, starts, is_alone, due] : batch.attempts) {
+            attempts.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id, row.line,
+                             PgText{name_of(then)}, number, unless_empty(error), starts, is_alone, due);
         }
-        for (const auto &[actor, partition, due] : batch.backlogs) {
-            backlogs.add_row(backlog_of(actor.key), PgText{actor.path}, partition, due, actor.key);
+        for (const auto &[actor, partition, due, line] : batch.backlogs) {
+            const int64_t of_key = backlog_of(actor.key);
+            backlogs.add_row(line != 0 ? line : of_key, of_key, PgText{actor.path}, partition, due, actor.key);
         }
-        for (const auto &[path, partition, most] : batch.gathers) {
-            pg_add_part(gathers, floors, path, partition, batch.now, most);
+        for (const auto &[path, partition, most, backlog] : batch.gathers) {
+            pg_add_part(gathers, floors, path, partition, batch.now, most, backlog);
         }
         for (const Receipt &each : batch.receipts) {
             (each.frees_id ? freed : receipts)
@@ -184,7 +191,7 @@ struct PgBatch {
             const ActorId &sender = message.sender;
             add(posts, message, PgText{null_if_empty(sender.path)},
                 sender.path.empty() ? PgBytes{} : PgBytes{sender.key}, message.attempts, unless_empty(message.error),
-                unless_empty(once), expires, digest, client, is_awaited, path->second);
+                unless_empty(once), expires, digest, client, is_awaited, path->second, message.line);
         }
     }
 

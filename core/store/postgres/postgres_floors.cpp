@@ -52,10 +52,6 @@ void PgFloors::before_commit(const Batch &batch) {
     };
     for (const Attempt &attempt : batch.attempts) {
         expect_backlog(attempt.message.path, attempt.message.partition);
-        if (Known *known = find(attempt.message.path, attempt.message.partition);
-            known && attempt.then == Attempt::Then::yields) {
-            known->floor.due = std::clamp(attempt.due, kOverdue, known->floor.due);
-        }
     }
     for (const Backlog &backlog : batch.backlogs) {
         expect_backlog(backlog.actor.path, backlog.partition);

@@ -197,13 +197,16 @@ class PostgresQueries final : public StoreQueries {
     Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) override {
         PgArray ends, offers, lost(PgType::text);
         for (const TaskEnd &end : request.ends) {
-            constexpr std::string_view kThen[] = {"succeeds", "fails", "waits", "parks"};
+            constexpr std::string_view kThen[] = {"succeeds", "fails", "waits", "parks", "returns"};
             ends.add_row(end.serial, end.run, PgText{kThen[static_cast<size_t>(end.then)]}, end.due, end.attempts,
                          end.crashes, PgBytes{null_if_empty(end.error)}, PgBytes{null_if_empty(end.type)}, end.data,
-                         PgBytes{null_if_empty(end.origin)});
+                         PgBytes{null_if_empty(end.origin)}, PgText{end.release});
         }
-        for (const auto &[kind, room, places, cluster_limit, spacing, is_failing] : request.offers) {
-            offers.add_row(PgText{kind}, room, places, cluster_limit, spacing, is_failing);
+        for (const TaskExchange::Offer &offer : request.offers) {
+            PgArray groups(PgType::bigint);
+            std::ranges::for_each(offer.groups, [&](int64_t id) { groups.add(pg_bigint(id)); });
+            offers.add_row(PgText{offer.kind}, offer.room, offer.places, offer.cluster_limit, offer.spacing,
+                           offer.is_failing, offer.group_limit, PgText{offer.release}, offer.unused_starts, groups);
         }
         for (const std::string &node : request.lost) {
             lost.add(node);
@@ -337,16 +340,14 @@ class PostgresQueries final : public StoreQueries {
                 survey.partitions.push_back({row.number("outside_backlogs") + row.number("in_backlogs"),
                                              row.number("bytes"), row.number("since"), row.bytes("oldest_key"),
                                              row.bytes("oldest_error")});
-                survey.cost += row.number("outside_backlogs") + row.number("backlogs") * kSurveyCostOfBacklog;
+                survey.cost += row.number("outside_backlogs") + row.number("backlogs") +
+                               std::min(row.number("backlogs"), Waiting::kMaxSearched) * kSurveyCostOfBacklog;
             }
         };
         const auto on_tasks = [&](const PgRow &row) { survey.tasks.push_back(tasks_of_kind_in(row)); };
-        Status status = connection_.run(postgres_sql::survey, {wanted, last_due(now)}, on_messages);
-        if (status.ok()) {
-            status = connection_.run(postgres_sql::count_deferred, {}, [&](const PgRow &row) {
-                survey.cost += survey.deferred.emplace_back(deferred_in(row)).count;
-            });
-        }
+        Status status = connection_.run(
+            postgres_sql::survey,
+            {wanted, last_due(now), Waiting::kMaxCounted, Waiting::kMaxSearched, Survey::kMaxParked}, on_messages);
         return result_of(status.ok() ? connection_.run(postgres_sql::survey_tasks, {now}, on_tasks) : std::move(status),
                          survey);
     }

@@ -26,7 +26,7 @@ std::string_view pg_take_value(std::string_view &rest) {
 
 }  // namespace
 
-PgArray::PgArray(PgType element) {
+PgArray::PgArray(PgType element) : type_(element == PgType::bigint ? PgType::bigint_array : PgType::bytea_array) {
     for (const uint32_t word : {1u, 0u, static_cast<uint32_t>(element), 0u, 1u}) {
         put(word);
     }

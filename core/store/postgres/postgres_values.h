@@ -32,6 +32,7 @@ enum class PgType : uint32_t {
     integer = 23,
     text = 25,
     bytea_array = 1001,
+    bigint_array = 1016,
     row = 2249,
 };
 
@@ -64,8 +65,9 @@ class PgArray {
     void put_field(const std::string &value) { put_field(PgType::bytea, value); }
     void put_field(PgBytes value) { put_field(PgType::bytea, value.bytes); }
     void put_field(PgText value) { put_field(PgType::text, value.text); }
-    void put_field(const PgArray &value) { put_field(PgType::bytea_array, value); }
+    void put_field(const PgArray &value) { put_field(value.type_, value); }
 
+    const PgType type_;  // as a field of a row, where only arrays of bytea and bigint occur
     std::string bytes_;
     size_t size_ = 0;  // of the used part of bytes_
     size_t count_ = 0;

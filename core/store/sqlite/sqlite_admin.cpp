@@ -46,6 +46,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
         file_.run(sqlite_sql::save_state, actor.path, Blob{actor.key}, put.type, put.version.value_or(former->version),
                   Blob{put.data}, put.now);
         suspend(actor, false);
+        file_.run(sqlite_sql::wake_lines, actor.path, backlog_of(actor.key));
         RowChanges changes;
         if (TableRef table = rows_.table_of_state(actor.path)) {
             changes.rows = {{std::move(table), actor.key, 0, std::make_shared<const Row>(Row{"", put.json})}};
@@ -124,7 +125,8 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
 
     Result<int64_t> retry(const Selection &selection) override {
         begin_revision();
-        int64_t count = change_parked_tasks(sqlite_sql::resume_tasks, selection);
+        int64_t count =
+            change_all(sqlite_sql::resume_tasks, selection) + change_all(sqlite_sql::retry_lines, selection);
         for (const int64_t id : select({true, selection.id, selection.path, selection.key})) {
             count += file_.run(sqlite_sql::retry_message, id);
         }
@@ -138,7 +140,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
             file_.run(sqlite_sql::revoke_claim_of_message, id);
             discard_row(id);
         }
-        return file_.finish(std::ssize(ids) + change_parked_tasks(sqlite_sql::discard_tasks, selection));
+        return file_.finish(std::ssize(ids) + change_all(sqlite_sql::discard_tasks, selection));
     }
 
     Status commit_outcomes(const Batch &batch) override { return std::move(commits_.commit(batch).status()); }
@@ -249,7 +251,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
 
     // Returns the queues and due times at which posts for an actor can be, the newest posts first. Without claims, each
     // sender has guessed the number of partitions.
-    std::vector<MessageId> places_of_posts(const ActorId &actor) {
+    std::vector<MessageId> places_of_posts(const ActorId &actor, int64_t most_lines) {
         std::vector<int32_t> partitions;
         if (messages_.count_of(actor.path) > 0) {
             partitions = {partition_of(actor)};
@@ -261,9 +263,12 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
         }
         std::vector<MessageId> places;
         for (const int32_t partition : partitions) {
-            places.insert(places.end(), {{actor.path, partition, 0, kPost},
-                                         {actor.path, partition, backlog_of(actor.key), kPost},
-                                         {actor.path, partition, 0, kParked}});
+            places.insert(places.end(),
+                          {{actor.path, partition, 0, kPost}, {actor.path, partition, backlog_of(actor.key), kPost}});
+            for (const int64_t line : ids_of(sqlite_sql::lines_of_key, actor.path, backlog_of(actor.key), most_lines)) {
+                places.push_back({actor.path, partition, line, kPost});
+            }
+            places.push_back({actor.path, partition, 0, kParked});
         }
         return places;
     }
@@ -285,7 +290,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
     KeyView::Messages list_waiting(const KeyQuery &query) {
         std::vector<int64_t> ids;
         bool is_partial = false;
-        for (const MessageId &at : places_of_posts(query.actor)) {
+        for (const MessageId &at : places_of_posts(query.actor, query.most_read)) {
             int32_t left = query.most_read;
             for (auto rows = file_.query(sqlite_sql::queue_of_posts, at.path, at.partition, at.backlog, at.due);
                  left > 0 && rows.next(); --left) {
@@ -320,7 +325,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
     // The actor can go on between two rounds. It must not get a post without the earlier ones, so the newest go first.
     int64_t erase_posts(const ActorId &actor, int32_t most) {
         std::vector<int64_t> ids;
-        for (const MessageId &at : places_of_posts(actor)) {
+        for (const MessageId &at : places_of_posts(actor, INT64_MAX)) {
             for (auto rows =
                      file_.query(sqlite_sql::newest_posts, at.path, at.partition, at.backlog, at.due, Blob{actor.key});
                  std::ssize(ids) < most && rows.next();) {
@@ -375,7 +380,8 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
         return ids;
     }
 
-    int64_t change_parked_tasks(const char *sql, const Selection &selection) {
+    // Runs a statement that takes the path and the key of a selection, unless that names one message.
+    int64_t change_all(const char *sql, const Selection &selection) {
         return selection.id
                    ? 0
                    : file_.run(sql, selection.path, selection.key.has_value(), Blob{selection.key.value_or("")});
@@ -406,6 +412,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
         }
         if (moved.states + moved.messages > 0 || has_moved_rows) {
             file_.run(sqlite_sql::copy_receipts, move.from, move.to);
+            file_.run(sqlite_sql::forget_moved_receipts, move.from);
             file_.run(sqlite_sql::add_unowned_claim, move.to, count);
             file_.run(sqlite_sql::revoke_claims, move.from);
             file_.run(sqlite_sql::revoke_claims, move.to);

@@ -47,6 +47,16 @@ bool SqliteMessages::has_backlog(const std::string &path, int64_t backlog) {
     return file_.number(sqlite_sql::has_backlog, path, backlog) != 0;
 }
 
+// Returns the backlog into which a message must move next; 0 if it is where it belongs. A message passes through the
+// backlog of its key, since that can have earlier posts of its line.
+int64_t SqliteMessages::backlog_for(const std::string &path, const SqliteFile::Rows &message) {
+    const int64_t present = message.number("backlog"), line = message.number("line");
+    if (const int64_t of_key = backlog_of(message.bytes("key")); present == 0 && has_backlog(path, of_key)) {
+        return of_key;
+    }
+    return line != 0 && line != present && has_backlog(path, line) ? line : 0;
+}
+
 SqliteFile::Rows SqliteMessages::rows_of(const std::string &path, int32_t partition, int64_t backlog, Millis first,
                                          Millis last) {
     return file_.query(sqlite_sql::messages_between, path, partition, backlog, first, last);
@@ -56,7 +66,8 @@ Due SqliteMessages::read(const Read::Partition &partition, Millis now, Budget &b
     const Claim &claim = partition.claim;
     const std::unordered_set<std::string_view> busy(partition.busy.begin(), partition.busy.end());
     const bool has_any = file_.query(sqlite_sql::backlogs_due, claim.path, claim.partition, kParked).next();
-    Due due{.is_claimed = true, .has_backlogs = has_any};
+    Due due{.is_claimed = true};
+    due.has_backlogs = has_any && file_.number(sqlite_sql::has_key_backlogs, claim.path, claim.partition) != 0;
     for (const auto &[first, last] : due_ranges(now)) {
         int32_t left = partition.most;
         for (auto rows = rows_of(claim.path, claim.partition, 0, first, last);
@@ -67,7 +78,7 @@ Due SqliteMessages::read(const Read::Partition &partition, Millis now, Budget &b
                 continue;
             }
             --left;
-            if (has_any && has_backlog(claim.path, backlog_of(key))) {
+            if (has_any && backlog_for(claim.path, rows) != 0) {
                 ++due.strays;
             } else if (is_busy) {
                 due.skipped.push_back({std::move(key), rows.number("id"), rows.number("size")});
@@ -82,14 +93,15 @@ Due SqliteMessages::read(const Read::Partition &partition, Millis now, Budget &b
         int32_t left = partition.most_backlogs;
         for (auto rows = file_.query(sqlite_sql::backlogs_due, claim.path, claim.partition, last_due(now));
              left > 0 && budget.of_backlogs > 0 && rows.next();) {
-            if (!busy.contains(rows.bytes("key"))) {
+            if (!busy.contains(rows.bytes("key")) &&
+                file_.number(sqlite_sql::is_not_due, claim.path, rows.number("key_backlog"), last_due(now)) == 0) {
                 read_backlog(partition, rows.number("id"), rows.number("due"), due, budget.of_backlogs);
                 due.has_more = --left == 0 || due.has_more;
             }
         }
         for (auto rows = file_.query(sqlite_sql::full_backlogs, claim.path, claim.partition, partition.full_at);
              rows.next();) {
-            due.full.push_back(rows.bytes("key"));
+            due.full.push_back(rows.number("id"));
         }
     }
     due.has_more = due.has_more || budget.outside <= 0 || budget.of_backlogs <= 0;
@@ -103,6 +115,10 @@ void SqliteMessages::read_backlog(const Read::Partition &partition, int64_t back
     for (const auto &[first, last] : due_ranges(kParked)) {
         auto rows = rows_of(partition.claim.path, partition.claim.partition, backlog, first, last);
         for (int32_t left = file_.thresholds.backlog_read; left > 0 && rows.next(); --left) {
+            if (backlog_for(partition.claim.path, rows) != 0) {
+                due.mixed.empty() || due.mixed.back() != backlog ? due.mixed.push_back(backlog) : void();
+                continue;
+            }
             Message &message = due.messages.emplace_back(live_message_in(rows, partition.claim.path));
             message.backlog_due = backlog_due;
             budget -= rows.number("size");
@@ -143,20 +159,23 @@ bool SqliteMessages::write(const Batch &batch) {
     for (const MessageId &row : batch.handled) {
         erase(row.id, row.due);
     }
-    for (const auto &[row, then, attempts, error, starts, is_alone, is_final, due] : batch.attempts) {
-        file_.run(sqlite_sql::record_attempt, row.id, row.due, name_of(then), row.backlog, attempts, error, starts,
-                  is_alone, is_final, due);
+    for (const auto &[row, then, attempts, error, starts, is_alone, due] : batch.attempts) {
+        if (then == Attempt::Then::yields) {
+            file_.run(sqlite_sql::open_line, row.id, row.due, row.line, row.backlog, due);
+        }
+        file_.run(sqlite_sql::record_attempt, row.id, row.due, name_of(then), row.backlog, row.line, attempts, error,
+                  starts, is_alone, batch.now);
     }
-    for (const auto &[actor, partition, due] : batch.backlogs) {
-        const int64_t id = backlog_of(actor.key);
-        if (file_.run(sqlite_sql::set_backlog_due, actor.path, id, due) == 0 && due == kAtClaim) {
+    for (const auto &[actor, partition, due, line] : batch.backlogs) {
+        const int64_t id = line != 0 ? line : backlog_of(actor.key);
+        if (file_.run(sqlite_sql::set_backlog_due, actor.path, id, due) == 0 && due == kAtClaim && line == 0) {
             file_.run(sqlite_sql::insert_backlog, actor.path, id, partition, due, Blob{actor.key});
         }
     }
     for (const Receipt &each : batch.receipts) {
         const auto &[path, key] = each.actor;
         if (each.frees_id) {
-            file_.run(sqlite_sql::forget_receipt, path, Blob{key}, Blob{each.once}, each.expires, each.is_awaited);
+            file_.run(sqlite_sql::forget_receipt, path, Blob{key}, Blob{each.once});
         } else {
             file_.run(sqlite_sql::save_receipt, path, Blob{key}, Blob{each.once}, each.expires, each.digest,
                       each.client, each.is_awaited, each.type, Blob{each.data});
@@ -237,7 +256,7 @@ bool SqliteMessages::insert(const Batch &batch) {
                   partition_of_key(actor.key, count), message.due, row_size(message), batch.nonce, batch.now,
                   message.name, message.is_of_task, message.schedule, message.attempts, message.error, message.type,
                   Blob{message.data}, Blob{message.trace}, Blob{message.origin}, message.sender.path,
-                  Blob{message.sender.key});
+                  Blob{message.sender.key}, message.line);
     };
     for (const Reminder &reminder : batch.reminders) {
         const auto &[change, message] = reminder;
@@ -273,9 +292,9 @@ void SqliteMessages::gather(const Gather &gather, Millis now) {
     int64_t bytes = int64_t{16} << 20;
     std::vector<std::pair<int64_t, int64_t>> strays;  // id and backlog
     for (const auto &[first, last] : due_ranges(now)) {
-        auto rows = rows_of(gather.path, gather.partition, 0, first, last);
+        auto rows = rows_of(gather.path, gather.partition, gather.backlog, first, last);
         for (int32_t left = gather.most; left > 0 && bytes > 0 && rows.next(); --left) {
-            if (const int64_t backlog = backlog_of(rows.bytes("key")); has_backlog(gather.path, backlog)) {
+            if (const int64_t backlog = backlog_for(gather.path, rows); backlog != 0) {
                 strays.emplace_back(rows.number("id"), backlog);
                 bytes -= rows.number("size");
             }
@@ -287,11 +306,8 @@ void SqliteMessages::gather(const Gather &gather, Millis now) {
 }
 
 Survey SqliteMessages::survey(std::span<const Claim> claims, Millis now) {
-    Survey survey{file_.number(sqlite_sql::count_parked)};
+    Survey survey{file_.number(sqlite_sql::count_parked, Survey::kMaxParked)};
     survey.cost = survey.parked;
-    for (auto rows = file_.query(sqlite_sql::count_deferred); rows.next();) {
-        survey.cost += survey.deferred.emplace_back(deferred_in(rows)).count;
-    }
     for (const Claim &claim : claims) {
         Waiting &waiting = survey.partitions.emplace_back();
         if (auto row = file_.query(sqlite_sql::count_due, claim.path, claim.partition, last_due(now)); row.next()) {
@@ -301,11 +317,14 @@ Survey SqliteMessages::survey(std::span<const Claim> claims, Millis now) {
         if (waiting.count > 0) {
             note_oldest(claim, 0, now, waiting);
         }
-        for (auto rows = file_.query(sqlite_sql::backlogs_due, claim.path, claim.partition, kParked); rows.next();
-             survey.cost += kSurveyCostOfBacklog) {
+        auto rows = file_.query(sqlite_sql::backlogs_due, claim.path, claim.partition, kParked);
+        for (int64_t seen = 0; seen < Waiting::kMaxCounted && rows.next(); ++seen, ++survey.cost) {
             waiting.count += rows.number("count");
             waiting.size += rows.number("size");
-            note_oldest(claim, rows.number("id"), now, waiting);
+            if (seen < Waiting::kMaxSearched) {
+                note_oldest(claim, rows.number("id"), now, waiting);
+                survey.cost += kSurveyCostOfBacklog;
+            }
         }
     }
     return survey;

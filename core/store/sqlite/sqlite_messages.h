@@ -41,6 +41,7 @@ class SqliteMessages {
 
   private:
     bool has_backlog(const std::string &path, int64_t backlog);
+    int64_t backlog_for(const std::string &path, const SqliteFile::Rows &message);
     SqliteFile::Rows rows_of(const std::string &path, int32_t partition, int64_t backlog, Millis first, Millis last);
     void read_backlog(const Read::Partition &partition, int64_t backlog, Millis backlog_due, Due &due, int64_t &budget);
     void note_oldest(const Claim &claim, int64_t backlog, Millis now, Waiting &waiting);

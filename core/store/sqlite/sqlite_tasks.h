@@ -1,6 +1,6 @@
 // SqliteTasks runs the statements in sql/tasks.sql. tasks.h describes what they do. The caller ends the transaction,
 // and also begins it, except for an exchange.
-// Knows: the tables tasks, task_kinds and task_hosts. Must never know: claims, states.
+// Knows: the tables tasks, task_kinds, task_groups and task_hosts. Must never know: claims, states.
 #pragma once
 
 #include <map>
@@ -30,16 +30,18 @@ class SqliteTasks {
   private:
     using Kinds = std::map<std::string, const TaskExchange::Offer *>;  // nullptr: the node does not serve it
     struct Queue;
+    class Allotment;
 
     void cancel(int64_t serial);
     Task find(int64_t serial, bool with_data);
     void add_outcome(const SqliteFile::Rows &task, Message outcome, Batch &outcomes);
-    Queue read_queue(const std::string &kind, int32_t room, Millis now);
+    Queue read_queue(const std::string &kind, const TaskExchange::Offer *offer, int32_t taken, Millis now);
+    std::vector<std::string> rings_for(const TaskExchange::Offer &offer);
     bool look(const TaskExchange &request, const Kinds &kinds, ExchangedTasks &result);
     void store_ends(const TaskExchange &request, ExchangedTasks &result);
     void change_hosts(const TaskExchange &request, Kinds &kinds, ExchangedTasks &result);
-    void sort(const TaskExchange &request, const Queue &queue, int32_t most, ExchangedTasks &result);
-    void take(const TaskExchange &request, Queue queue, int64_t &bytes, ExchangedTasks &result);
+    void sort(const TaskExchange &request, Queue &queue, int32_t most, ExchangedTasks &result);
+    void take(const TaskExchange &request, Queue &queue, int64_t &bytes, ExchangedTasks &result);
 
     SqliteFile &file_;
     SqliteMessages &messages_;

@@ -33,12 +33,13 @@ std::string of_state(const std::shared_ptr<const State> &state) {
 std::string of_message(const Message &m) {
     return words(m.actor.path, m.actor.key, m.count, m.due, m.name, m.is_of_task, m.schedule, m.attempts, m.error,
                  m.type, m.data, m.trace, m.origin, m.sender.path, m.sender.key, m.nonce, m.stored, m.starts,
-                 m.is_alone, m.backlog_due, m.is_final, m.is_discarded);
+                 m.is_alone, m.backlog_due, m.line, m.is_discarded);
 }
 
 std::string of_task(const Task &t) {
     return words(t.path, t.key, t.count, t.name, t.kind, t.serial, t.started, t.due, t.type, t.data, t.trace, t.terms,
-                 t.deadline, t.on_failure, t.node, t.run, t.runs, t.attempts, t.crashes, t.failures, t.error);
+                 t.deadline, t.on_failure, t.node, t.run, t.runs, t.attempts, t.crashes, t.failures, t.error,
+                 t.group_id);
 }
 
 // Plays one writer, some servers of tasks and an operator, and notes each answer.
@@ -56,7 +57,7 @@ class Sequence {
             {8, &Sequence::query},     {6, &Sequence::view},
             {4, &Sequence::edit},      {4, &Sequence::retry_or_discard},
             {2, &Sequence::move},      {2, &Sequence::rivals},
-            {4, &Sequence::recover}};
+            {4, &Sequence::recover},   {2, &Sequence::retry_tasks}};
         while (requests > 0) {
             const auto &[share, request] = kShares[random_.below(std::size(kShares))];
             if (one_in(30, share)) {
@@ -150,8 +151,13 @@ class Sequence {
                 post.message.origin = "origin";
                 post.message.sender = one_in(3) ? ActorId() : any_actor();
             }
+            if (!one_in(4)) {
+                post.message.line = line_of(post.message.actor.key, {"", pick({"a", "b"})});
+            }
             if (one_in(3)) {
-                post = {post.message, pick({"x", "y", "z"}), now_ + below(4000), below(9), below(2), one_in(2)};
+                post = {
+                    post.message, pick({"x", "y", "z"}), one_in(4) ? kNever : now_ + below(4000), below(9), below(2),
+                    one_in(2)};
             }
         }
         for (int left = below(3); left > 0; --left) {
@@ -173,7 +179,7 @@ class Sequence {
             const bool starts = !outcome.name.empty() && !one_in(5);
             batch.tasks.push_back(std::make_shared<const Task>(Task{
                 outcome.actor.path, outcome.actor.key, outcome.count, outcome.name, starts ? pick({"mail", "pay"}) : "",
-                ++last_number_, now_, any_time(), "Send", fresh(), "trace", "terms", pick({"", "tenant"}),
+                ++last_number_, now_, any_time(), "Send", fresh(), "trace", "terms", pick({"", "tenant", "other"}),
                 one_in(4) ? any_time() : 0, pick({"", "of the failure"}), fresh()}));
             batch.reminders.push_back({Reminder::Change::cancel, outcome});
         }
@@ -185,11 +191,12 @@ class Sequence {
                 continue;
             } else if (fate < 4) {
                 const auto then = static_cast<Attempt::Then>(fate);
-                batch.attempts.push_back({row_of(message), then, below(2), pick({"", "no"}), below(2), one_in(2),
-                                          then == Attempt::Then::parks && one_in(3), now_ + below(20)});
-                if (Attempt &last = batch.attempts.back(); !message.name.empty() && last.due % 2 == 0) {
-                    last.due = kAtClaim;
+                Attempt attempt{row_of(message), then, below(2), pick({"", "no"}), below(2), one_in(2)};
+                if (then == Attempt::Then::yields) {  // a line of its own must be the same in both stores
+                    attempt.message.line = message.line != 0 ? message.line : line_of("", {"", message.data});
+                    attempt.due = one_in(4) ? kAtClaim : any_time();
                 }
+                batch.attempts.push_back(attempt);
             } else {
                 batch.handled.push_back(row_of(message));
             }
@@ -197,10 +204,11 @@ class Sequence {
         const ActorId actor = any_actor();
         const int32_t partition = partition_of_key(actor.key, counts_[actor.path]);
         if (one_in(2)) {
-            batch.backlogs.push_back({actor, partition, one_in(3) ? kAtClaim : any_time()});
+            batch.backlogs.push_back(
+                {actor, partition, one_in(3) ? kAtClaim : any_time(), one_in(4) ? line_of(actor.key, {"", "a"}) : 0});
         }
         if (one_in(2)) {
-            batch.gathers.push_back({actor.path, partition, 1 + below(5)});
+            batch.gathers.push_back({actor.path, partition, 1 + below(5), one_in(3) ? backlog_of(actor.key) : 0});
         }
         if (one_in(2)) {
             Receipt receipt{actor,    pick({"x", "y", "z"}), now_ + below(4000), below(9), below(2), "Paid", fresh(),
@@ -208,7 +216,6 @@ class Sequence {
             const auto known =
                 must(store_.queries().recall({.ids = {{actor, receipt.once}}, .now = now_})).at(0).receipt;
             note("receipt", known ? known->expires : 0);
-            receipt.expires = known && one_in(2) ? known->expires : receipt.expires;
             receipt.frees_id = one_in(3);
             batch.receipts.push_back(receipt);
         }
@@ -269,9 +276,12 @@ class Sequence {
         for (Due &due : must(store_.commits().read(request))) {
             const auto backlogs = std::ranges::find_if(due.messages, &Message::backlog_due);
             std::ranges::stable_sort(backlogs, due.messages.end(), {},
-                                     [](const Message &each) { return std::pair(each.backlog_due, each.actor.key); });
-            note("read", due.is_claimed, due.strays, due.has_more, due.has_backlogs, sorted(due.full),
-                 list(due.skipped, [](auto &each) { return words(each.key, each.size); }),
+                                     [](const Message &each) { return std::pair(each.backlog_due, each.data); });
+            std::ranges::sort(due.full);
+            std::ranges::sort(due.mixed);
+            const auto of_id = [](int64_t id) { return words(id); };
+            note("read", due.is_claimed, due.strays, due.has_more, due.has_backlogs, list(due.full, of_id),
+                 list(due.mixed, of_id), list(due.skipped, [](auto &each) { return words(each.key, each.size); }),
                  list(due.messages, of_message));
         }
     }
@@ -281,9 +291,9 @@ class Sequence {
         std::erase_if(runs_, [&](const ExchangedTasks::Own &own) {
             const bool ends = one_in(2);
             if (ends) {
-                request.ends.push_back({static_cast<TaskEnd::Then>(below(4)), own.serial, own.run + one_in(8),
+                request.ends.push_back({static_cast<TaskEnd::Then>(below(5)), own.serial, own.run + one_in(8),
                                         one_in(2) ? 0 : any_time(), below(2), below(2), pick({"", "no luck"}),
-                                        pick({"Sent", "Sent", ""}), fresh(), "of the outcome"});
+                                        pick({"Sent", "Sent", ""}), fresh(), "of the outcome", pick({"#1", "#12"})});
             }
             return ends;
         });
@@ -293,8 +303,12 @@ class Sequence {
             one_in(2) ? std::vector<std::string>{request.node == "x" ? "y" : "x"} : std::vector<std::string>();
         for (const char *kind : {"mail", "pay"}) {
             if (!one_in(4)) {
-                request.offers.push_back(
-                    {kind, below(4), below(2), one_in(4) ? 3 : 0, one_in(6) ? 40'000 : 0, one_in(4)});
+                request.offers.push_back({kind, below(5), below(2), one_in(4) ? 3 : 0, one_in(6) ? 40'000 : 0,
+                                          one_in(4), one_in(4) ? 2 : 0, pick({"#1", "#12", "#2"}), one_in(8)});
+                for (int left = below(4); left > 0; --left) {
+                    request.offers.back().groups.push_back(
+                        group_of({.kind = kind, .group = pick({"tenant", "other"})}));
+                }
             }
         }
         request.tends = one_in(2);
@@ -346,10 +360,7 @@ class Sequence {
              list(survey.tasks, [](const TasksOfKind &k) {
                  return words(k.kind, k.waiting, k.running, k.since, k.failing, k.failing_since, k.error, k.has_host,
                               k.oldest.path, k.oldest.key, k.failed.path, k.failed.key, k.failed.attempts, k.delayed,
-                              k.parked);
-             }));
-        note("deferred", list(survey.deferred, [](const Deferred &each) {
-                 return words(each.actor.path, each.actor.key, each.error, each.count);
+                              k.parked, k.failed.name, k.return_reason);
              }));
         const RecordedSchema schema{actor.path, std::to_string(actor.key.size()), now_ % 2 == 0, "{}"};
         std::vector<std::string> schemas;
@@ -403,6 +414,14 @@ class Sequence {
         note("retry or discard", must(one_in(2) ? store_.admin().retry(selection) : store_.admin().discard(selection)));
         list_all();
         read();  // until then, PostgreSQL may leave the retried messages out of a survey
+    }
+
+    void retry_tasks() {
+        std::vector<int64_t> serials;
+        for (const ListedTask &each : must(store_.admin().list_tasks({}))) {
+            one_in(2) ? serials.push_back(each.task.serial) : void();
+        }
+        note("retry tasks", must(store_.admin().retry_tasks(serials, now_)));
     }
 
     void move() {

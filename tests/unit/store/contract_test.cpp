@@ -125,7 +125,7 @@ TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {
                 all[0].error == bytes);
     EXPECT_TRUE(due({.busy = {bytes}}).empty());
     commit({.backlogs = {{{kPath, bytes}, 0, kAtClaim}}, .gathers = {{kPath, 0, 9}}, .now = 100});
-    EXPECT_EQ(results({.full_at = 1}).at(0).full, std::vector{bytes});
+    EXPECT_EQ(results({.full_at = 1}).at(0).full, std::vector{backlog_of(bytes)});
     erase({kPath, bytes + "2"});
     EXPECT_EQ(load(bytes + "2"), "none");
 }
@@ -267,16 +267,28 @@ TEST_P(StoreContract, PostCountsOnceForItsActorUntilItExpires) {
     EXPECT_EQ(message_pages({}), "124875|");
 }
 
-TEST_P(StoreContract, FreedIdCanBeUsedAgainButALaterOneStays) {
+TEST_P(StoreContract, OnlyTheIdOfAnAwaitedPostCanBeFreed) {
     start();
-    commit({.posts = {post("a", "1", "x"), post("a", "2", "y")}});
-    const MessageId first = row_of(due().at(0));
-    commit({.handled = {first},
-            .receipts = {{.actor = {kPath, "a"}, .once = "x", .expires = 1000, .type = "Failure", .frees_id = true},
-                         {.actor = {kPath, "a"}, .once = "y", .expires = 999, .type = "Failure", .frees_id = true}}});
-    commit({.receipts = {{.actor = {kPath, "a"}, .once = "z", .expires = 1000, .type = "Failure", .frees_id = true}}});
+    Batch batch{.posts = {post("a", "1", "x"), post("a", "2", "y")}};
+    batch.posts[0].is_awaited = true;
+    commit(batch);
+    const auto freed = [](const char *id) { return Receipt{.actor = {kPath, "a"}, .once = id, .frees_id = true}; };
+    commit({.handled = {row_of(due().at(0))}, .receipts = {freed("x"), freed("y"), freed("z")}});
     commit({.posts = {post("a", "3", "x"), post("a", "4", "y"), post("a", "5", "z")}});
     EXPECT_EQ(message_pages({}), "235|");
+}
+
+TEST_P(StoreContract, IdOfAStoredPostExpiresOnlyAfterItsEnd) {
+    start();
+    const Post waiting{post("a", "1").message, "x"};
+    commit({.posts = {waiting}});
+    commit({.posts = {waiting}, .now = kAtClaim - 5000});
+    EXPECT_EQ(message_pages({}), "1|");
+    commit({.handled = {row_of(due().at(0))}, .receipts = {{{kPath, "a"}, "x", 2000, 0, 0, "Sum"}}});
+    commit({.posts = {waiting}, .now = 2000});
+    EXPECT_EQ(message_pages({}), "");
+    commit({.posts = {waiting}, .now = 2001});
+    EXPECT_EQ(message_pages({}), "1|");
 }
 
 TEST_P(StoreContract, DiscardKeepsAMessageUntilItsSenderIsToldAndNoRetryRunsIt) {
@@ -287,19 +299,17 @@ TEST_P(StoreContract, DiscardKeepsAMessageUntilItsSenderIsToldAndNoRetryRunsIt) 
     }
     commit(batch);
     const std::vector<Message> all = due();
-    commit({.attempts = {failure(all[0], "no", Attempt::Then::waits),
-                         {row_of(all[1]), Attempt::Then::parks, 1, "no", 0, false, true}}});
-    EXPECT_EQ(must(store->admin().retry({})), 0);
+    commit({.attempts = {failure(all[0], "no", Attempt::Then::waits), parking(all[1], "no")}});
     EXPECT_EQ(must(store->admin().discard({.path = kPath})), 4);
     EXPECT_EQ(must(store->admin().retry({})), 0);
-    EXPECT_EQ(must(store->admin().discard({.only_parked = true})), 2);
+    EXPECT_EQ(must(store->admin().discard({.only_parked = true})), 3);
     Batch told;
     for (const auto &[row, message] : must(store->admin().list_messages({.only_parked = true}))) {
         EXPECT_TRUE(message.is_discarded);
         EXPECT_EQ(message.origin, "o");
         told.handled.push_back(row);
     }
-    EXPECT_EQ(message_pages({}), "13|");
+    EXPECT_EQ(message_pages({}), "123|");
     EXPECT_TRUE(must(store->commits().commit(told)));
     EXPECT_EQ(message_pages({}), "");
     start();
@@ -323,7 +333,6 @@ TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
     const Receipt open = must(store->queries().recall({claims, {{{kPath, "a"}, "x"}}})).at(0).receipt.value();
     EXPECT_TRUE(open.digest == -5 && open.client == 6 && open.is_awaited && open.type.empty());
     commit({.receipts = {{{kPath, "a"}, "x", 1000, -5, 6, "Sum", "12"}, {{kPath, "a"}, "y", 1000, 1, 0, "Sum", "34"}}});
-    commit({.receipts = {{{kPath, "a"}, "x", 999, -5, 6, "Sum", "of an earlier post with this id"}}});
     const auto found =
         must(store->queries().recall({claims, {{{kPath, "a"}, "x"}, {{kPath, "a"}, "y"}, {{kPath, "a"}, "x"}}, 0, 3}));
     ASSERT_EQ(found.size(), 2u);
@@ -484,15 +493,58 @@ TEST_P(StoreContract, RowKeepsItsNonceAndItsRecordedStarts) {
     }
 }
 
-TEST_P(StoreContract, MessageThatYieldsLeavesItsBacklogAndIsDueLater) {
+TEST_P(StoreContract, LineHoldsUpOnlyThePostsOfItsSender) {
     start();
-    commit({.posts = {post("a", "1"), post("a", "2")}});
-    const Message first = due().at(0);
-    commit({.attempts = {failure(first, "no", Attempt::Then::waits)}});
-    commit({.attempts = {{.message = row_of(first), .then = Attempt::Then::yields, .attempts = 2, .due = 200}}});
-    EXPECT_EQ(data_of(due()), "2");
-    EXPECT_EQ(data_of(due({.now = 200})), "12");
-    EXPECT_EQ(due({.now = 200}).at(0).attempts, 2);
+    commit({.posts = {post_from("x", "1"), post_from("y", "a"), post_from("x", "2"), post("a", "-")}});
+    const std::vector<Message> all = due();
+    commit({.attempts = {yielding_of(all.at(0), 1, "no", 200)}});
+    EXPECT_EQ(data_of(due()), "a-");
+    EXPECT_EQ(results({}).at(0).strays, 1);
+    EXPECT_FALSE(results({}).at(0).has_backlogs);
+    commit({.posts = {post_from("x", "3")}, .gathers = {{kPath, 0, 9}}});
+    EXPECT_EQ(results({.full_at = 3 * kRowSize}).at(0).full, std::vector{all[0].line});
+    EXPECT_EQ(data_of(due({.now = 200})), "a-1");
+    EXPECT_EQ(data_of(due({.now = 200, .busy = {"a"}})), "");
+    commit({.handled = {row_of(all[0])}});
+    EXPECT_EQ(data_of(due({.now = 200})), "a-23");
+    EXPECT_EQ(must(store->admin().view_key({{kPath, "a"}, 9, 9})).waiting.found.size(), 4u);
+    EXPECT_EQ(erase({kPath, "a"}), 4);
+}
+
+TEST_P(StoreContract, LineTakesItsPostsFromTheBacklogOfItsKeyAndWaitsWhileThatIsHeld) {
+    start();
+    commit({.backlogs = {{{kPath, "a"}, 0, kAtClaim}},
+            .posts = {post_from("x", "1"), post_from("x", "2"), post_from("y", "a"), post_from("x", "3")},
+            .gathers = {{kPath, 0, 9}}});
+    const Message first = must(store->admin().list_messages({})).at(0).message;
+    commit({.attempts = {yielding_of(first, 1, "no", 50)}, .posts = {post_from("x", "4")}, .gathers = {{kPath, 0, 9}}});
+    EXPECT_EQ(data_of(due()), "");
+    commit({.handled = {}, .backlogs = {{{kPath, "a"}, 0, 60}}});
+    EXPECT_EQ(data_of(due()), "1a");
+    EXPECT_EQ(results({}).at(0).mixed, std::vector{backlog_of("a")});
+    commit({.gathers = {{kPath, 0, 2, backlog_of("a")}}});
+    commit({.handled = {row_of(first)}});
+    EXPECT_EQ(data_of(due()), "2a");
+    commit({.gathers = {{kPath, 0, 9, backlog_of("a")}}});
+    EXPECT_EQ(data_of(due()), "234a");
+    EXPECT_TRUE(results({}).at(0).mixed.empty());
+}
+
+TEST_P(StoreContract, LineThatNeedsAReleaseWaitsForAClaimOrARetryAndEndsWithItsMessage) {
+    start();
+    commit({.reminders = {reminder("r", 10, "R", Change::renew, "daily")}});
+    const auto defer = [&] {
+        commit({.attempts = {yielding_of(due().at(0), 0, "no", kAtClaim)}});
+        EXPECT_EQ(data_of(due({.now = INT64_MAX})), "");
+    };
+    defer();
+    start();
+    defer();
+    EXPECT_EQ(must(store->admin().retry({})), 1);
+    defer();
+    commit({.reminders = {reminder("r", 20, "S", Change::renew, "daily")}});
+    EXPECT_EQ(data_of(due()), "S");
+    EXPECT_EQ(must(store->admin().retry({})), 0);
 }
 
 TEST_P(StoreContract, BacklogHidesItsKeyUntilItIsDue) {
@@ -510,7 +562,7 @@ TEST_P(StoreContract, BacklogHidesItsKeyUntilItIsDue) {
     EXPECT_EQ(data_of(due({.now = 200, .busy = {"a"}})) + data_of(due({.now = 200, .backlogs = 0})), "xx");
     EXPECT_EQ(due({.now = 200}).back().backlog_due, 200);
     EXPECT_TRUE(results({.now = 200, .backlogs = 1}).at(0).has_more);
-    EXPECT_EQ(results({.full_at = 4 * kRowSize + 4}).at(0).full, std::vector<std::string>{"a"});
+    EXPECT_EQ(results({.full_at = 4 * kRowSize + 4}).at(0).full, std::vector{backlog_of("a")});
     EXPECT_TRUE(results({.full_at = 4 * kRowSize + 5}).at(0).full.empty());
 
     commit({.handled = {row_of(all[0])}, .reminders = {reminder("r", 0, "", Change::cancel)}});
@@ -555,16 +607,19 @@ TEST_P(StoreContract, BacklogsCountTheirMessagesThroughAllChanges) {
     for (int round = 0; round < 150; ++round) {
         const auto key = [&] { return std::string(1, static_cast<char>('a' + random.below(3))); };
         Batch batch{.backlogs = {{{kPath, key()}, 0, random.below(2) == 0 ? kAtClaim : 50}},
-                    .posts = {post(key(), std::string(random.below(9), 'x')), post(key(), "")},
-                    .gathers = {{kPath, 0, static_cast<int32_t>(random.below(4))}},
+                    .posts = {post(key(), std::string(random.below(9), 'x')), post_from(key(), "")},
+                    .gathers = {{kPath, 0, static_cast<int32_t>(random.below(4))}, {kPath, 0, 2, backlog_of("a")}},
                     .now = 100};
         if (random.below(4) == 0) {
             batch.reminders = {reminder("r", 50, "R", static_cast<Change>(random.below(3)))};
         }
         for (const StoredMessage &row : must(store->admin().list_messages({}))) {
             if (const uint64_t fate = random.below(12); row.message.due != kParked && fate < 5) {
-                fate < 3 ? batch.attempts.push_back(failure(row.message, "no", static_cast<Attempt::Then>(fate)))
-                         : batch.handled.push_back(row_of(row.message));
+                const auto then = static_cast<Attempt::Then>(fate);
+                fate < 4
+                    ? batch.attempts.push_back(then == Attempt::Then::yields ? yielding_of(row.message, 1, "no", 50)
+                                                                             : failure(row.message, "no", then))
+                    : batch.handled.push_back(row_of(row.message));
             }
         }
         commit(batch);

@@ -139,6 +139,12 @@ class StoreFixture : public testing::Test {
         return {row_of(message), then, message.attempts + 1, error};
     }
 
+    static Post post_from(const std::string &sender, const std::string &data) {
+        Post made = post("a", data);
+        made.message.line = line_of("a", {kPath, sender});
+        return made;
+    }
+
     static Attempt parking(const Message &message, const std::string &error) {
         return failure(message, error, Attempt::Then::parks);
     }

@@ -312,8 +312,9 @@ TEST_F(PostgresFaults, UploadBecomesAStateOnlyWhenACommitNamesIt) {
 
 TEST_F(PostgresFaults, SqlHasTheConstantsOfTheHeaders) {
     start();
-    const std::vector<int64_t> own{kPost, kOverdue, kAtClaim, kParked, kRowSize, Clear::kMaxCleared};
-    EXPECT_EQ(psql("SELECT motet.due_of_post(), motet.overdue(), motet.at_claim(), motet.parked(), motet.row_size(), "
+    const std::vector<int64_t> own{kPost, kOverdue, kAtClaim, kParked, kNever, kRowSize, Clear::kMaxCleared};
+    EXPECT_EQ(psql("SELECT motet.due_of_post(), motet.overdue(), motet.at_claim(), motet.parked(), motet.never(), "
+                   "motet.row_size(), "
                    "motet.most_cleared()"),
               joined(own, "|", [](int64_t number) { return std::to_string(number); }));
 }

@@ -178,18 +178,77 @@ TEST_P(StoreTasks, DeadlineEndsOnlyThoseThatNoNodeHas) {
     EXPECT_EQ(counts(), "0 0 0 0 0");
 }
 
-TEST_P(StoreTasks, GroupsTakeTurnsAndAnInterruptedTaskGetsTheNext) {
+TEST_P(StoreTasks, FreePlaceGoesToTheGroupWithTheFewestAndEqualOnesTakeTurns) {
     Batch many;
     for (int serial = 1; serial <= 300; ++serial) {
         many.tasks.push_back(task(std::to_string(serial), serial));
     }
     commit(many);
-    EXPECT_EQ(exchange(request("x", 2)).next_due, now) << "some have no turn yet";
-    commit({.tasks = {task("a", 401, 20, "other"), task("b", 402, 20, "other")}});
-    EXPECT_EQ(taken(request("x", 2)), "3 401");
-    EXPECT_EQ(taken(request("x", 3, {{.serial = 1, .run = 1}})), "4 402 1");
+    EXPECT_EQ(exchange(request("x", 2)).next_due, now) << "some are not ready yet";
+    for (int serial = 1; serial <= 5; ++serial) {
+        const std::string name = std::to_string(serial);
+        commit({.tasks = {task(name, 400 + serial, 20, "b"), task(name, 500 + serial, 20, "c")}});
+    }
+    EXPECT_EQ(taken(request("y", 4)), "401 402 501 502") << "the first group runs two on another node";
+    for (const char *expected : {"403", "503", "404", "504"}) {
+        EXPECT_EQ(taken(request("y", 1)), expected) << "its offer says that the others have ended";
+    }
+    EXPECT_EQ(taken(request("y", 5)), "3 4 5 405 505");
     commit({.tasks = {task("")}});
-    EXPECT_EQ(counts(), "0 0 2 0 0");
+    EXPECT_EQ(counts(), "0 0 10 0 0");
+}
+
+TEST_P(StoreTasks, LimitOfAGroupHoldsForAllNodesAndStartsNoTimerForTheRate) {
+    commit({.tasks = {task("a", 1), task("b", 2), task("c", 3), task("a", 4, 10, "other")}});
+    TaskExchange strict = request("x", 9);
+    strict.offers[0].group_limit = 2;
+    EXPECT_EQ(taken(strict), "1 2 4");
+    now += 1000;
+    TaskExchange other = request("y", 9);
+    other.offers[0].spacing = 500'000;
+    const ExchangedTasks blocked = exchange(other);
+    EXPECT_TRUE(blocked.taken.empty() && blocked.next_due == 0);
+    strict.now = now;
+    strict.offers[0].groups = {group_of(*task("a", 1))};
+    EXPECT_EQ(taken(strict), "3");
+}
+
+TEST_P(StoreTasks, ManyGroupsWhoseTasksWereCanceledHideNoOther) {
+    Batch started, canceled;
+    for (int serial = 1; serial <= kMostSorted + 10; ++serial) {
+        started.tasks.push_back(task("a", serial, 10, std::to_string(serial)));
+        canceled.tasks.push_back(task("a", 0, 10, std::to_string(serial)));
+    }
+    commit(started);
+    EXPECT_EQ(taken(request("x")) + taken(request("x")), "");
+    commit(canceled);
+    commit({.tasks = {task("a", 999)}});
+    EXPECT_EQ(exchange(request("x", 1)).next_due, now);
+    EXPECT_EQ(taken(request("x", 1)), "999");
+}
+
+TEST_P(StoreTasks, ReleaseThatHasGivenOneBackNeverGetsItAgainAndKeepsItsRate) {
+    const auto of_release = [&](const char *release, std::vector<TaskEnd> ends = {}) {
+        TaskExchange made = request(release, 9, ends);
+        made.offers[0] = {.kind = "mail", .room = 9, .spacing = 60'000'000, .release = release};
+        made.offers[0].unused_starts = static_cast<int32_t>(ends.size());
+        return made;
+    };
+    now = 100'000;
+    commit({.tasks = {task("a", 1), task("b", 2)}});
+    EXPECT_EQ(taken(of_release("#1")), "1");
+    const TaskEnd back{.then = Then::returns, .serial = 1, .run = nonce, .error = "unknown", .release = "#1"};
+    EXPECT_EQ(taken(of_release("#1", {back})), "2");
+    now += 60'000;
+    EXPECT_TRUE(exchange(of_release("#1")).backlogged.empty());
+    EXPECT_EQ(counts(), "1 0 1 0 0");
+    EXPECT_EQ(must(store->queries().survey({}, now)).tasks.at(0).return_reason, "unknown");
+    EXPECT_EQ(must(store->admin().retry_tasks(std::vector<int64_t>{1}, now)), 1);
+    EXPECT_EQ(taken(of_release("#1")), "1");
+    TaskEnd again = back;
+    again.run = nonce;
+    EXPECT_EQ(taken(of_release("#1", {again})), "");
+    EXPECT_EQ(taken(of_release("#12")), "1");
 }
 
 TEST_P(StoreTasks, LimitAndRateOfOneNodeHoldForAll) {

@@ -63,10 +63,10 @@ struct ClassOptions {
     // such as pay(note), and methods such as nudge(). Otherwise work that would lose such a value waits for another
     // release (docs/changes.md).
     std::vector<std::string> retired = {};
-    // How often the method of a post or reminder may fail or end its process, before that call is parked. Accepted: 1
-    // to 1000000. Default: 20.
+    // How often the method of a post or reminder may fail or end its process, before Motet gives that call up.
+    // Accepted: 1 to 1000000. Default: 20.
     std::optional<int> attempts = {};
-    // The least time for which the idempotency key of a call is remembered, with its result. Default: 168h.
+    // For how long after the end of a call its idempotency key is remembered, with its result. Default: 168h.
     std::optional<Duration> remember_ids = {};
     // Posts from outside are refused when the stored calls that wait for one key have this size, such as 1GiB. Each
     // counts with its arguments and 256 bytes. Default: 256MiB.
@@ -118,7 +118,7 @@ struct TaskClassOptions {
     // Former names of the class, whose stored tasks it runs too.
     std::vector<std::string> was = {};
     // Parameters and methods that were removed, such as send(note) and fax(). A stored task runs without such a
-    // parameter, and one of such a method is refused (docs/changes.md).
+    // parameter, and one of such a method waits for a release that has it (docs/changes.md).
     std::vector<std::string> retired = {};
 };
 
@@ -221,6 +221,9 @@ struct ServeOptions {
     // How many of these tasks run at once on all nodes together. Without it, only the limit of each node applies.
     // Accepted: 1 to 1000000.
     std::optional<int> cluster_limit = {};
+    // How many tasks of one group run at once on all nodes together. Without it, a group can take all places while no
+    // other waits. Accepted: 1 to 1000000.
+    std::optional<int> group_limit = {};
     // How many attempts begin in a second on all nodes together, at even gaps, such as 0.5. Repetitions count too.
     // Accepted: 0.00001 to 1000000.
     std::optional<double> rate = {};
@@ -230,6 +233,7 @@ namespace detail {
 inline void set_options(Props &props, const ServeOptions &options) {
     detail::set_if_given(props, "tasks.attempt-timeout", options.attempt_timeout);
     detail::set_if_given(props, "tasks.cluster-limit", options.cluster_limit);
+    detail::set_if_given(props, "tasks.group-limit", options.group_limit);
     detail::set_if_given(props, "tasks.rate", options.rate);
 }
 }  // namespace detail

@@ -18,6 +18,11 @@ static std::set<const store::Table *> tables_to_blame(const Request &step, const
     return named == tables.end() ? tables : std::set{*named};
 }
 
+// Returns whether a failed step is a refusal that ends its message, which is not a fault.
+static bool is_answer(const Step &step) {
+    return step.fate == Fate::ends && decode_failure(view_of(step.reply->data)).code() == Code::REFUSAL;
+}
+
 void Committer::add(Request step) {
     awaited_steps_ -= awaited_steps_ > 0 && step.step->handled && is_unstored(*step.step->handled) ? 1 : 0;
     if (!aside_.take(step)) {
@@ -130,10 +135,10 @@ void Committer::build_batch(Nanos now) {
         const Request &next = steps_[steps];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
         MOTET_ASSERT(!next.step->handled || next.step->handled->actor == actor.id);  // invariant 3 of DurableActor
-        if (next.step->frees_id && repeats_id(builder.batch(), *next.step->handled)) {
+        if (next.step->fate == Fate::is_withdrawn && repeats_id(builder.batch(), *next.step->handled)) {
             break;
         }
-        builder.add(actor.id, actor.partition->id.second, *next.step, next.upload);
+        builder.add(actor.id, *next.step, next.upload);
         builder.add_rows(actor.id, *actor.partition->layout, *next.step);
         if (partitions.insert(actor.partition.get()).second) {
             touched.insert(parts_.partitions.find(*next.cell));
@@ -285,7 +290,7 @@ void Committer::confirm_steps(size_t count, Now now) {
         const Step &step = *steps_.front().step;
         Output &output = DurableActor::of(&cell)->output();
         MOTET_ASSERT(!DurableActor::of(&cell)->is_void(step.load));
-        report_.failed_messages += step.error || step.frees_id ? 1 : 0;
+        report_.failed_messages += step.fate && !is_answer(step) ? 1 : 0;
         aside_.confirmed(steps_.front(), now.mono);
         if (queue_.faults().has_rejections()) {
             for (const store::Table *table : tables_written_by(steps_.front())) {

@@ -7,7 +7,6 @@
 #include "core/entity/step/indexes.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
-#include "core/features/contract/contracts.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/store/rules.h"
 
@@ -15,32 +14,21 @@ namespace motet::durable {
 
 namespace {
 
-void report_parked(Cell &actor, const Step &step) {
+// Work that is parked, or that has used up its attempts, is a dead letter.
+void report_given_up(Cell &actor, const Step &step) {
     const store::Message &message = *step.handled;
-    const char *outcome = !step.reminders.empty() ? "is parked under a new id, while its schedule goes on"
-                          : Origin::of(message).failed.type.empty() ? "is parked until `motet state retry`"
-                                                                    : "is parked, which its sender is told";
-    const std::string why = "the stored call " + store::public_id(message) + " has failed " +
-                            std::to_string(message.attempts + 1) + " times, and " + outcome + ": " + *step.error;
-    actor.system().dead_letters().take(make_envelope(message), Code::UNHANDLED, actor, 0, why);
-}
-
-// It leaves out the error, because that is about the message of another sender, and the caller can be a client.
-std::string describe_holdup(const Step &step) {
-    return "it waits behind a stored " + printable(step.handled->type) + ", which " +
-           (step.awaits_release ? "needs a host of another release" : "keeps failing") +
-           "; `motet state messages` shows why";
-}
-
-void warn_of_failure(Cell &actor, const Step &step) {
-    System &system = actor.system();
-    if (const std::optional<std::string> more = system.log().admit("refused posts", system.clock().mono())) {
-        const OwnedEnvelope message(make_envelope(*step.handled));
-        const char *type = system.types().name(message->type());
-        system.log().warning(name_in_text(step.handled->actor) + " has refused a stored " +
-                             printable(type ? type : "call") + ", and no caller waits for that: " +
-                             printable(decode_failure(view_of(step.reply->data)).message()) + *more);
+    const bool is_refused = decode_failure(view_of(step.reply->data)).code() == Code::REFUSAL;
+    if (is_refused && step.fate != Fate::is_parked) {
+        return;
     }
+    const std::string cause =
+        is_refused ? "was refused" : "has failed " + std::to_string(message.attempts + 1) + " times";
+    const char *outcome = step.fate != Fate::is_parked ? "its sender is told"
+                          : !step.reminders.empty()    ? "is parked under a new id, while its schedule goes on"
+                                                       : "is parked until `motet state retry`";
+    const std::string why =
+        "the stored call " + store::public_id(message) + " " + cause + ", and " + outcome + ": " + step.error;
+    actor.system().dead_letters().take(make_envelope(message), Code::UNHANDLED, actor, 0, why);
 }
 
 }  // namespace
@@ -220,7 +208,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     if (!opened.ok()) {
         return actor.posts().refuse(std::move(post), opened.status().code(), opened.status().message());
     }
-    auto &[stored, wants_reply, repetition, is_outdated] = opened.value();
+    auto &[stored, wants_reply, repetition, lasts, is_outdated] = opened.value();
     store::Receipt receipt{actor.id, stored.once, stored.expires,   stored.digest, stored.client,
                            {},       {},          stored.is_awaited};
     if (const Status room = wants_reply ? replies.check_room(receipt) : Status(); !room.ok()) {
@@ -243,6 +231,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     taken.wants_reply = wants_reply;
     taken.repetition = repetition;
     taken.receipt = std::move(receipt);
+    taken.known_until = batch.now + lasts;
     const bool is_new = !stored.once.empty() && ids_.add(key, stored.once);
     if (const store::Receipt *running = is_new ? nullptr : deliveries->find_unstored(key, stored.once)) {
         taken.post = std::move(post);
@@ -257,7 +246,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
             return turn.is_over ? actor.posts().put_back(std::move(taken.post)) : void(++started);
         }
         turn.has_unsettled = true;
-    } else if (deliveries->is_full(key)) {
+    } else if (deliveries->is_full(stored.message)) {
         taken.kind = Taken::Kind::refused;
     } else {
         batch.posts.push_back(std::move(stored));
@@ -313,11 +302,10 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
         return incoming.refuse(std::move(taken.post), Code::UNTRUSTED,
                                "another caller has used this idempotency key, and a client gets only its own results");
     }
-    if (!is_same_digest(taken.receipt.digest, known.digest) &&
-        !has_digest_in_other_release(Contracts::of(taken.actor->system()), *taken.post, known.digest)) {
+    if (!is_same_digest(taken.receipt.digest, known.digest)) {
         return incoming.refuse(std::move(taken.post), Code::ALREADY_EXISTS,
-                               "an earlier call with this idempotency key and other arguments was accepted, and "
-                               "counts; use a new key only if this is a new request");
+                               "an earlier call with this idempotency key and another method or other arguments was "
+                               "accepted, and counts; use a new key only if this is a new request");
     }
     if (is_stored && known.type.empty()) {
         deliveries->expect(actor.id.key, now);
@@ -328,9 +316,6 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
     }
     if (known.type.empty()) {
         replies.add(taken.receipt, *taken.post, *taken.actor, taken.wants_reply, taken.repetition);
-        if (is_stored && taken.wants_reply && taken.repetition == 0) {
-            replies.explain_wait(taken.receipt);
-        }
     } else {
         AwaitedReplies::answer(known, *taken.post->sender(), *taken.actor, taken.post->trace());
     }
@@ -355,10 +340,13 @@ void PartitionWriter::settle(std::span<store::Recalled> &answers, Nanos now) {
         if (taken.kind == Taken::Kind::unstored && ids_.lacks_stored(actor.id.key)) {
             ids_.add_stored(actor.id.key, listed);
         }
-        if (!known && taken.kind == Taken::Kind::stored && taken.receipt.expires > wall_time(taken.actor->system())) {
+        if (known) {
+            answer(taken, *known, true, now);
+        } else if (taken.kind == Taken::Kind::stored && taken.known_until > wall_time(taken.actor->system())) {
             actor.posts().put_back(std::move(taken.post));  // the post that had its id has failed meanwhile
-        } else if (known || taken.kind == Taken::Kind::stored) {
-            answer(taken, known ? *known : taken.receipt, true, now);
+        } else if (taken.kind == Taken::Kind::stored) {
+            actor.posts().refuse(std::move(taken.post), Code::OUTCOME_UNKNOWN,
+                                 "the store was away for longer than it remembers the idempotency key");
         } else if (taken.kind == Taken::Kind::unstored) {
             if (const Status room = replies.check_room(taken.receipt); !room.ok()) {
                 actor.posts().refuse(std::move(taken.post), room.code(), room.message());
@@ -418,23 +406,14 @@ void PartitionWriter::confirmed(Cell &cell, const Step &step, Now now) {
     if (step.is_rejection) {
         unloaded.emplace_back(&cell);
     }
-    if (step.error) {  // the posts that it has dropped are in the store, and none may overtake them
-        put_back_unstored(&cell);
-    }
-    if (step.parks) {
-        report_parked(cell, step);
-    } else if (step.error) {
+    if (step.comes_again()) {
+        put_back_unstored(&cell);  // the calls that it has dropped are in the store, and none may overtake them
         if (const Origin origin = Origin::of(*step.handled); origin.kind == Origin::Kind::caller) {
             replies.fail(step.handled->actor.key, origin.id,
-                         "its method has failed, and will run again: " + *step.error);
+                         "its method has failed, and will run again: " + step.error);
         }
-    } else if (step.reply && is_engines(step.reply->type) && !reports_failure(*step.handled)) {
-        warn_of_failure(cell, step);
-    }
-    if (step.holds_up_key() && (step.awaits_release || step.handled->attempts >= 2)) {  // two repetitions take 0.3 s
-        replies.hold_up(step.handled->actor.key, describe_holdup(step));
-    } else if (step.handled) {
-        replies.resume(step.handled->actor.key);
+    } else if (step.fate == Fate::ends || step.fate == Fate::is_parked) {
+        report_given_up(cell, step);
     }
     if (deliveries) {
         deliveries->confirmed(*DurableActor::of(&cell), step, now);

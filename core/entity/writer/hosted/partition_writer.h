@@ -109,6 +109,7 @@ class PartitionWriter {
         bool wants_reply = false;
         int64_t repetition = 0;                   // as in PostFields
         store::Receipt receipt;                   // that it would get
+        store::Millis known_until = 0;            // at least, if a post with its id has been stored by now
         std::unique_ptr<store::Message> message;  // of an unstored one
     };
 

@@ -108,7 +108,7 @@ Status DueMessages::read(Round &round) {
 
 // The highest value stays for the interval of a scrape. A message that has failed is late on purpose.
 void DueMessages::note_lag(const store::Message &message, store::Millis wall, Nanos now) {
-    if (message.due > store::kOverdue && message.attempts == 0 && (wall - message.due) * kMillisecond > report_.lag) {
+    if (message.due > store::kOverdue && message.error.empty() && (wall - message.due) * kMillisecond > report_.lag) {
         report_.lag = (wall - message.due) * kMillisecond;
         lag_ends_ = now + 30 * kSecond;
     }

@@ -139,7 +139,6 @@ void Surveyor::count(Pass pass, const IsEmpty &is_empty) {
             waiting.add(*layouts[i], survey.partitions[i], query.now);
         }
         waiting.write_to(pass.report);
-        deferred_.add_problems(survey.deferred, begin, pass.report.waiting.problems);
         tasks_.add(survey.tasks, query.now, pass.report);
         has_open_tasks_ = std::ranges::any_of(survey.tasks, [](const store::TasksOfKind &kind) {
             return kind.waiting + kind.running + kind.failing > 0;

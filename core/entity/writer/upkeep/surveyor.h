@@ -68,7 +68,6 @@ class Surveyor {
     Pace count_;
     Pace inspection_;
     bool is_idle_ = false;
-    DeferredMessages deferred_;
     TaskReport tasks_;
     bool has_open_tasks_ = false;
     std::map<std::string, int> unhosted_;  // in how many inspections in a row

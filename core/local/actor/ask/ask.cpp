@@ -40,6 +40,19 @@ static std::unique_ptr<Span> start_call_span(System &system, const ActorRef &tar
     return span;
 }
 
+// Returns a copy of a post that has its CallHashes; nullptr if it needs none, or has them.
+static Envelope *with_hashes(System &system, const Envelope &question) {
+    const MethodRules *rules = system.extensions().methods();
+    std::optional<PostFields> post = rules ? decode<PostFields>(question.payload()) : std::nullopt;
+    if (!post || post->id.empty() || post->arguments != 0) {
+        return nullptr;
+    }
+    const CallHashes hashes = rules->hashes_of(post->type, post->payload);
+    post->signature = hashes.signature;
+    post->arguments = hashes.arguments;
+    return question.copy_with(encode_post(*post));
+}
+
 Ask::Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, AskDone done,
          std::unique_ptr<Reader> reader, Ref within)
     : Call(*this, system.clock(), start, deadline, reader ? reader->window.granted() : Credit(), &target),
@@ -203,6 +216,9 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
         ask->span_ = start_call_span(*ask->system_, *ask->target_, *question);
     }
     if (question->type() == types::post && ask->kind_ == Kind::question && !ask->is_stream()) [[unlikely]] {
+        if (Envelope *complete = with_hashes(*ask->system_, *question)) {
+            held.reset(question = complete);
+        }
         ask->repeater_ = PostRepeater::of(*ask->target_, *question, ask->deadline() - ask->start());
     }
     if (Status refused = ask->open(options); !refused.ok()) {

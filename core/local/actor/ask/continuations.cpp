@@ -7,6 +7,7 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/run_span.h"
 
 namespace motet {
@@ -67,8 +68,36 @@ Code Continuations::add(const Ptr<Future> &future, const Context &context, std::
         exclusive_ = &waiting;
         owner_.inbox().set_awaits(true);
     }
+    if (owner_.output_gate() || (is_exclusive && owner_.props().class_type != 0)) {
+        limit(*handled);
+    }
     future->then(std::move(wake));
     return Code::OK;
+}
+
+// The time counts from the first wait of a method, or from its last item. An attempt of a task has a limit of its own.
+void Continuations::limit(const Envelope &handled) {
+    System &system = owner_.system();
+    const Call *call = Call::of(handled.sender());
+    const Nanos most = system.monitor().overruns().limit;
+    if (most == 0 || (limited_at_ >= 0 && !(call && call->last_item_at() > limited_at_)) ||
+        (!owner_.output_gate() && is_task_attempt(handled))) {
+        return;
+    }
+    const auto cancel = [](RefCounted &object, int64_t type, uint64_t) {
+        auto &actor = static_cast<Cell &>(object);
+        actor.system().monitor().overruns().cancel(actor, static_cast<TypeId>(type), true);
+    };
+    limited_at_ = system.clock().mono();
+    system.timers().cancel(limit_);
+    system.timers().schedule(limit_, most, {cancel, Ptr<RefCounted>(&owner_), handled.type()});
+}
+
+void Continuations::note_end() {
+    if (limited_at_ >= 0 && (owner_.output_gate() ? entries_.empty() : !exclusive_)) {
+        owner_.system().timers().cancel(limit_);
+        limited_at_ = -1;
+    }
 }
 
 Envelope *Continuations::take_exclusive_tick() {
@@ -96,6 +125,7 @@ void Continuations::cancel_all() {
         owner_.inbox().set_awaits(false);
     }
     const std::map<uint64_t, std::unique_ptr<Entry>> ended = std::exchange(entries_, {});
+    note_end();
     std::set<const Message *> given_up;  // a message can have several continuations
     for (const auto &[number, entry] : ended) {
         entry->future->cancel();

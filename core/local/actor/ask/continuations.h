@@ -66,11 +66,18 @@ class Continuations {
     // Takes a tick that has reached the front of the mailbox, and returns its entry; nullptr if that was cancelled.
     std::unique_ptr<Entry> take(Envelope *tick);
 
+    // Follows each continuation that has run.
+    void note_end();
+
     // Ends all continuations without running them. A reply that they have not seen becomes a dead letter.
     void cancel_all();
 
   private:
+    void limit(const Envelope &handled);
+
     Cell &owner_;
+    Timer limit_;            // of a method that waits here, since no meter shows that
+    Nanos limited_at_ = -1;  // negative: the timer is not set
     uint64_t last_ = 0;
     Entry *exclusive_ = nullptr;
     std::map<uint64_t, std::unique_ptr<Entry>> entries_;

@@ -73,7 +73,7 @@ bool is_entity_without_store(const Cell &actor) { return actor.entity_group() &&
 
 ActorMonitor::ActorMonitor(System &system, bool is_simulated)
     : system_(system), slow_after_(system.config().duration("actor.slow-handler-after")),
-      meters_(make_counted<Meters>(is_simulated)), asks_(std::make_unique<AskWatch>(system)),
+      meters_(make_counted<Meters>(is_simulated)), overruns_(system), asks_(std::make_unique<AskWatch>(system)),
       calls_(std::make_unique<RecentCalls>(!is_simulated)) {}
 
 ActorMonitor::~ActorMonitor() = default;
@@ -108,7 +108,7 @@ void ActorMonitor::close() {
 MonitorTag ActorMonitor::tag_of_child(const Cell &parent, const ActorName &name, const Props &props) {
     const MonitorTag above = parent.state().tag();
     MonitorTag tag{above.group, props.is_metered || props.has_program_handlers(), false,
-                   static_cast<bool>(props.entities)};
+                   static_cast<bool>(props.entities), props.class_type != 0};
     const bool is_user_guardian = parent.parent() && !parent.parent()->parent() && parent.tree().name().is("user");
     if (above.is_metered || is_user_guardian) {
         tag.group = groups_.below(above.group, name);
@@ -229,6 +229,12 @@ void ActorMonitor::add_rates(MonitorReport &report) {
         AskCounts::rates(time_ - before.time, before.asks, history_.back().asks, before.groups, report.groups);
 }
 
+// Returns whether a handler is a method or hook of an entity. Tasks and plain actors have rules of their own.
+bool ActorMonitor::is_method(const Meters::Running &running, const std::set<std::string> &slow_groups) const {
+    return running.actor->state().tag().has_methods &&
+           !slow_groups.contains(groups_.name(running.actor->state().tag().group));
+}
+
 void ActorMonitor::add_handlers(const Meters::Sample &sample, const std::set<std::string> &slow_groups,
                                 Findings &findings) {
     constexpr size_t kMaxOfKind = 50;  // that block, and that await
@@ -254,7 +260,7 @@ void ActorMonitor::add_handlers(const Meters::Sample &sample, const std::set<std
             (!blocks || stalls[dispatcher] < kMonitorTick)) {
             continue;
         }
-        if (blocks) {
+        if (blocks && !is_method(running, slow_groups)) {
             findings.hang_time = std::max(findings.hang_time, std::min(running.age, time_ - progress_at_));
         }
         if (waits && running.waits != Meter::kWaiting && findings.awaiting.size() < kMaxAwaiting) {
@@ -269,6 +275,19 @@ void ActorMonitor::add_handlers(const Meters::Sample &sample, const std::set<std
                                                 running.stack});
         }
     }
+}
+
+void ActorMonitor::cancel_overdue(const Meters::Sample &sample, const std::set<std::string> &slow_groups) {
+    const Nanos limit = overruns_.limit;
+    const std::unordered_set<const ActorRef *> streaming = find_streaming(system_, sample, limit);
+    std::vector<Meters::Running> overdue;
+    for (const Meters::Running &running : sample.running) {
+        if (limit > 0 && running.age >= limit && is_method(running, slow_groups) &&
+            !streaming.contains(running.actor.get())) {
+            overdue.push_back(running);
+        }
+    }
+    overruns_.review(overdue);
 }
 
 void ActorMonitor::add_actors(const Meters::Sample &sample, Nanos elapsed, MonitorReport &report) {
@@ -360,6 +379,7 @@ void ActorMonitor::tick() {
         slow_groups = slow_groups_;
     }
     add_handlers(sample, slow_groups, findings);
+    cancel_overdue(sample, slow_groups);
     add_actors(sample, elapsed, report);
     diagnose(report, slow_after_);
     faults_.report(now, report);

@@ -17,6 +17,7 @@
 #include "core/local/actor/monitor/faults.h"
 #include "core/local/actor/monitor/groups.h"
 #include "core/local/actor/monitor/meter.h"
+#include "core/local/actor/monitor/overruns.h"
 #include "core/local/actor/monitor/report.h"
 #include "core/local/actor/monitor/top_actors.h"
 #include "core/local/dispatch/timers.h"
@@ -64,6 +65,7 @@ class ActorMonitor {
     Meters &meters() { return *meters_; }
     RecentCalls &calls() { return *calls_; }
     AskWatch &asks() { return *asks_; }
+    Overruns &overruns() { return overruns_; }
     TopActors &top_actors() { return top_actors_; }
 
     // Lists a problem for some time, in place of the last one with this source and subject; a time of 0 removes that.
@@ -83,7 +85,7 @@ class ActorMonitor {
     std::vector<Awaiting> awaiting() const;
 
     // Returns for how long handlers have blocked while none has ended. Those that wait in a call of Motet do not count,
-    // nor do those of the dispatchers "blocking" and "pinned".
+    // nor do those of the dispatchers "blocking" and "pinned", nor methods, which have a limit of their own.
     Nanos hang_time() const;
 
     // Returns "has handled bank.Pay for 4 s, and 8412 messages wait"; empty if the actor is not slow and nothing waits.
@@ -108,7 +110,9 @@ class ActorMonitor {
     void schedule();
     std::vector<GroupReport> count_groups() const;
     void add_rates(MonitorReport &report);
+    bool is_method(const Meters::Running &running, const std::set<std::string> &slow_groups) const;
     void add_handlers(const Meters::Sample &sample, const std::set<std::string> &slow_groups, Findings &findings);
+    void cancel_overdue(const Meters::Sample &sample, const std::set<std::string> &slow_groups);
     void add_actors(const Meters::Sample &sample, Nanos elapsed, MonitorReport &report);
     void log_slow_handlers(const std::vector<HandlerReport> &handlers);
 
@@ -118,6 +122,7 @@ class ActorMonitor {
     Groups groups_;
     TopActors top_actors_;
     Faults faults_;
+    Overruns overruns_;
     const std::unique_ptr<AskWatch> asks_;
     const std::unique_ptr<RecentCalls> calls_;
     Timer timer_;

@@ -14,6 +14,7 @@ struct MonitorTag {
     bool is_metered : 1 = false;    // a program has written its handlers
     bool is_entity : 1 = false;     // it belongs to a key
     bool has_entities : 1 = false;  // the names of its children are keys
+    bool has_methods : 1 = false;   // its handlers are those of a class
 };
 
 }  // namespace motet

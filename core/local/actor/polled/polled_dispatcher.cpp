@@ -242,7 +242,7 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
                                                               : "its node lost the quorum lease while the handler ran");
     }
     // A durable actor restarts from its stored state, so that no field keeps a change of the dropped step.
-    const bool is_interrupted = turn.cancelled && code != Code::OK && !turn.cell->output_gate();
+    const bool is_interrupted = turn.cancelled && !turn.is_overdue && code != Code::OK && !turn.cell->output_gate();
     if (is_interrupted) {
         turn.cell->state().cold().is_interrupted = true;
     }
@@ -314,6 +314,20 @@ void PolledDispatcher::cancel(const Cell &cell) {
         }
     }
     replies_.add({DeliveryKind::cancel, number});
+}
+
+// The engine cannot see whether a delegated actor still runs that handler, so the error marks a cancel that always
+// applies.
+void PolledDispatcher::cancel_overdue(const Cell &cell) {
+    const uint64_t number = cell.polled()->number();
+    std::unique_lock lock(mutex_);
+    const auto turn = turns_.find(number);
+    const bool is_delegated = turn == turns_.end();
+    if (!is_delegated) {
+        turn->second.cancelled = turn->second.is_overdue = true;
+    }
+    lock.unlock();
+    replies_.add({DeliveryKind::cancel, number, Status(is_delegated ? Code::TIMEOUT : Code::OK)});
 }
 
 // Returns false if another handler of the actor runs by now.
@@ -390,7 +404,7 @@ void PolledDispatcher::add_replies(Batch &batch) {
             const std::lock_guard lock(mutex_);
             return is_cancelled(reply.number);
         };
-        if (reply.kind != DeliveryKind::cancel || still_applies()) {
+        if (reply.kind != DeliveryKind::cancel || !reply.status.ok() || still_applies()) {
             batch.add(reply);
         }
     }

@@ -85,6 +85,9 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // Cancels the handler of one actor, unless it produces a stream, which is canceled through its call.
     void cancel(const Cell &cell);
 
+    // Cancels the handler of one actor, whatever it is, because it has exceeded its time limit.
+    void cancel_overdue(const Cell &cell);
+
     // Ends the open turn of an actor without its handler, whose later calls then fail. Returns false if there is none.
     bool abandon_turn(const Cell &cell);
 
@@ -102,6 +105,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
         Ptr<Cell> cell;
         std::shared_ptr<RunSpan> span;  // see Batch::add_checkout()
         bool cancelled = false;
+        bool is_overdue = false;  // unlike other cancels, this one is a bug of the handler
     };
 
     // Return nullptr unless the language has the turn of the actor: as a delegation, or in any way.

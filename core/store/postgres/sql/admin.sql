@@ -17,7 +17,7 @@ BEGIN
 END $$;
 
 -- The newest posts come first. Without claims, each sender has guessed the number of partitions.
-CREATE FUNCTION motet.places_of_posts(its_path text, its_hash bigint)
+CREATE FUNCTION motet.places_of_posts(its_path text, its_hash bigint, most_lines bigint)
 RETURNS TABLE (its_part int, its_backlog bigint, its_due bigint) LANGUAGE plpgsql STABLE AS $$
 DECLARE
     own int := motet.part_of(its_hash, motet.count_of(its_path));
@@ -27,8 +27,10 @@ BEGIN
         its_part := CASE WHEN own IS NULL THEN (SELECT min(part) FROM motet.messages WHERE path = its_path
             AND part > its_part) WHEN its_part < 0 THEN own END;
         EXIT WHEN its_part IS NULL;
-        FOR its_backlog, its_due IN
-                VALUES (0, motet.due_of_post()), (motet.backlog_of(its_hash), motet.due_of_post()), (0, motet.parked()) LOOP
+        FOR its_backlog, its_due IN VALUES (0, motet.due_of_post()), (motet.backlog_of(its_hash), motet.due_of_post())
+                UNION ALL (SELECT id, motet.due_of_post() FROM motet.backlogs WHERE key_backlog = motet.backlog_of(its_hash)
+                    AND id <> key_backlog AND path || '' = its_path ORDER BY id + 0 LIMIT most_lines)
+                UNION ALL VALUES (0, motet.parked()) LOOP
             RETURN NEXT;
         END LOOP;
     END LOOP;
@@ -39,7 +41,7 @@ CREATE FUNCTION motet.find_waiting(its_path text, its_key bytea, its_hash bigint
 RETURNS TABLE (its_place tid, its_id bigint) LANGUAGE plpgsql STABLE AS $$
 BEGIN
     FOR its_place, its_id IN SELECT CASE WHEN m.number < most_read THEN m.place END, CASE WHEN m.number < most_read THEN m.id END
-        FROM motet.places_of_posts(its_path, its_hash) p, LATERAL (
+        FROM motet.places_of_posts(its_path, its_hash, most_read) p, LATERAL (
             SELECT ctid AS place, id, key = its_key AND name IS NULL AS is_own, row_number() OVER (ORDER BY id) AS number
             FROM motet.messages WHERE (path, part, backlog, due) = (its_path, p.its_part, p.its_backlog, p.its_due)
             ORDER BY id LIMIT most_read) m
@@ -144,6 +146,8 @@ BEGIN
         UPDATE motet.states s SET type = new_type, version = coalesce(new_version, s.version), data = new_data, saved = now()
             WHERE (path, key) = (its_path, motet.short(its_key));
         PERFORM motet.suspend(its_path, its_key, its_hash, false);
+        UPDATE motet.backlogs SET due = motet.overdue()
+            WHERE key_backlog = motet.backlog_of(its_hash) AND id <> key_backlog AND path || '' = its_path;
         PERFORM motet.edit_rows(ARRAY(
             SELECT ('put', name, kind, NULL, NULL, NULL, NULL, ARRAY[row_key], NULL, ARRAY[new_json], NULL)::motet.row_write
             FROM motet.row_tables WHERE path = its_path AND kind = 'state' AND motet.has_table(name)));
@@ -153,7 +157,7 @@ BEGIN
     COMMIT;
 END $$;
 
--- Deletes these messages. One whose sender can still be waiting is parked instead, until a commit replaces it by its
+-- Deletes these messages. One that has an origin is parked instead, until a commit replaces it by its
 -- outcome. That update moves its row, so the deletion does not find it.
 CREATE FUNCTION motet.discard_messages(places tid[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
@@ -164,7 +168,7 @@ BEGIN
         PERFORM motet.resize(b.path, b.backlog, -b.count, -b.sum);
     END LOOP;
     UPDATE motet.messages SET due = motet.parked(), backlog = 0, starts = 0, is_discarded = true, resumes = NULL
-        WHERE ctid = ANY (places) AND origin IS NOT NULL AND (due <> motet.parked() OR resumes IS NOT NULL);
+        WHERE ctid = ANY (places) AND origin IS NOT NULL;
     DELETE FROM motet.messages WHERE ctid = ANY (places) AND NOT is_discarded;
 END $$;
 
@@ -175,7 +179,8 @@ DECLARE
     p record;
     places tid[] := '{}';
 BEGIN
-    FOR p IN SELECT * FROM motet.places_of_posts(its_path, its_hash) LOOP
+    FOR p IN SELECT * FROM motet.places_of_posts(its_path, its_hash, NULL) LOOP
+        EXIT WHEN cardinality(places) = most;
         places := places || ARRAY(SELECT ctid FROM motet.messages
             WHERE (path, part, backlog, due) = (its_path, p.its_part, p.its_backlog, p.its_due) AND key = its_key
                 AND name IS NULL AND NOT is_discarded ORDER BY id DESC LIMIT most - cardinality(places));
@@ -198,7 +203,7 @@ END $$;
 CREATE FUNCTION motet.all_sent(its_path text, its_key bytea) RETURNS motet.handled[]
 LANGUAGE plpgsql STABLE SET enable_seqscan = on AS $$
 BEGIN
-    RETURN ARRAY(SELECT (path, part, motet.backlog_of(hash), due, id)::motet.handled FROM motet.messages
+    RETURN ARRAY(SELECT (path, part, motet.backlog_of(hash), due, id, line)::motet.handled FROM motet.messages
         WHERE (sender_path, sender_key) = (its_path, its_key));
 END $$;
 
@@ -220,7 +225,7 @@ BEGIN
     PERFORM motet.hold_commits();
     FOREACH h IN ARRAY sent LOOP
         UPDATE motet.messages SET origin = anonymous, sender_path = NULL, sender_key = NULL
-            WHERE (path, part, due, id) = (h.path, h.part, h.due, h.id) AND backlog IN (0, h.backlog);
+            WHERE (path, part, due, id) = (h.path, h.part, h.due, h.id) AND backlog IN (0, h.backlog, h.line);
     END LOOP;
     changed := motet.erase_posts(its_path, its_key, its_hash, most);
     replies := motet.erase_replies(its_path, its_key, reached, false, CASE WHEN changed < most THEN most ELSE 0 END,
@@ -309,17 +314,22 @@ LANGUAGE plpgsql AS $$
 DECLARE
     places tid[];
     serials bigint[];
+    woken bigint;
 BEGIN
     CALL motet.enter();
     places := motet.lock_and_select(true, its_id, its_nonce, its_path, its_key);
     UPDATE motet.messages SET resumes = NULL, attempts = 0, error = NULL,
             due = coalesce(resumes, CASE WHEN name IS NULL THEN motet.due_of_post() ELSE motet.overdue() END)
-        WHERE ctid = ANY (places) AND NOT is_final AND NOT is_discarded;
+        WHERE ctid = ANY (places) AND NOT is_discarded;
     GET DIAGNOSTICS changed = ROW_COUNT;
     IF its_id IS NULL THEN
         serials := motet.select_parked_tasks(its_path, its_key);
-        UPDATE motet.tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL WHERE serial = ANY (serials);
-        changed := changed + cardinality(serials);
+        UPDATE motet.tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL, barred = ''
+            WHERE serial = ANY (serials);
+        UPDATE motet.backlogs SET due = motet.overdue() WHERE id <> key_backlog AND due = motet.at_claim()
+            AND (its_path IS NULL OR path = its_path) AND (its_key IS NULL OR key = its_key);
+        GET DIAGNOSTICS woken = ROW_COUNT;
+        changed := changed + cardinality(serials) + woken;
     END IF;
     UPDATE motet.store SET revision = revision + 1;
     COMMIT;
@@ -333,10 +343,10 @@ BEGIN
     CALL motet.enter();
     LOCK motet_private.write_lock IN ROW SHARE MODE;
     PERFORM motet.lock_tasks(serials);
-    UPDATE motet.tasks SET state = 'new', due = now + motet.clock_lead(now)
-        WHERE serial = ANY (serials) AND state = 'delayed' AND failures > 0;
+    UPDATE motet.tasks SET state = 'new', due = now + motet.clock_lead(now), barred = ''
+        WHERE serial = ANY (serials) AND (state = 'delayed' AND failures > 0 OR state IN ('new', 'ready') AND barred <> '');
     GET DIAGNOSTICS changed = ROW_COUNT;
-    UPDATE motet.tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL
+    UPDATE motet.tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL, barred = ''
         WHERE serial = ANY (serials) AND state = 'parked';
     GET DIAGNOSTICS resumed = ROW_COUNT;
     changed := changed + resumed;
@@ -491,6 +501,8 @@ BEGIN
         INSERT INTO motet.receipts (path, key, once, expires, digest, client, is_awaited, type, data)
             SELECT target, key, once, expires, digest, client, is_awaited, type, data FROM motet.receipts
             WHERE path = source ON CONFLICT DO NOTHING;
+        DELETE FROM motet.receipts r WHERE path = source AND expires + 0 = motet.never()  -- their posts have gone
+            AND (SELECT true FROM motet.states WHERE (path, key) = (source, r.key)) IS NULL;
         INSERT INTO motet.claims (path, part, count) VALUES (target, 0, parts) ON CONFLICT DO NOTHING;
         UPDATE motet.claims SET owner = 0 WHERE path IN (source, target);
     END IF;

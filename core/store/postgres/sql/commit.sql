@@ -19,14 +19,14 @@ CREATE PROCEDURE motet.commit(
     row_writes motet.row_write[], counters motet.row_counter[], marks motet.row_mark[],
     task_changes motet.task_change[],
     handled motet.handled[], attempts motet.attempt[], backlogs motet.backlog[], reminders motet.reminder[],
-    freed motet.receipt[], receipts motet.receipt[], posts motet.post[], paths text[], gathers motet.part[],
+    freed motet.receipt[], receipts motet.receipt[], posts motet.post[], paths text[], gathers motet.gathering[],
     purge_limit bigint, INOUT purged bigint,
     OUT has_repeats bool, OUT era text, OUT last_id bigint, OUT xid xid8)
 LANGUAGE plpgsql AS $$
 DECLARE
     its_node text;
     a motet.actor;
-    g motet.part;
+    g motet.gathering;
 BEGIN
     CALL motet.enter();
     IF (reminders IS NOT NULL OR posts IS NOT NULL) AND motet.has_moved() THEN
@@ -88,7 +88,7 @@ BEGIN
         PERFORM motet.remove(handled);
     END IF;
     IF attempts IS NOT NULL THEN
-        PERFORM motet.record(attempts);
+        PERFORM motet.record(attempts, now);
     END IF;
     IF backlogs IS NOT NULL THEN
         PERFORM motet.set_backlogs(backlogs);

@@ -14,15 +14,16 @@ INSERT INTO motet.schemas (class, fingerprint, is_hosted, json) SELECT class, fi
 
 -- name: copy_messages()
 INSERT INTO motet.messages (path, key, hash, count, id, due, part, backlog, size, nonce, stored, attempts, starts,
-    is_alone, is_of_task, is_final, is_discarded, name, label, schedule, error, type, data, trace, origin, sender_path,
+    is_alone, is_of_task, line, is_discarded, name, label, schedule, error, type, data, trace, origin, sender_path,
     sender_key, resumes)
 SELECT path, key, hash, count, id, due, part, backlog, size, nonce, stored, attempts, starts, is_alone <> 0,
-    is_of_task <> 0, is_final <> 0, is_discarded <> 0, name, motet.label_of(path, key, name, is_of_task <> 0), schedule,
+    is_of_task <> 0, line, is_discarded <> 0, name, motet.label_of(path, key, name, is_of_task <> 0), schedule,
     error, type, data, trace, origin, sender_path, sender_key, resumes
 FROM copied;
 
 -- name: copy_backlogs()
-INSERT INTO motet.backlogs (path, id, part, due, count, size, key) SELECT path, id, part, due, count, size, key FROM copied;
+INSERT INTO motet.backlogs (path, id, key_backlog, part, due, count, size, key)
+SELECT path, id, key_backlog, part, due, count, size, key FROM copied;
 
 -- name: copy_receipts()
 INSERT INTO motet.receipts (path, key, once, expires, digest, client, is_awaited, type, data)
@@ -32,9 +33,9 @@ SELECT path, motet.short(key), once, expires, digest, client, is_awaited <> 0, t
 INSERT INTO motet.task_kinds (kind, is_paused) SELECT kind, is_paused <> 0 FROM copied;
 
 -- name: copy_tasks()
-INSERT INTO motet.tasks (serial, state, kind, started, due, deadline, line, runs, attempts, crashes, failures, error, path,
+INSERT INTO motet.tasks (serial, state, kind, started, due, deadline, group_id, runs, attempts, crashes, failures, error, path,
     key, hash, count, name, label, group_name, type, data, trace, terms, on_failure, late)
-SELECT serial, CASE WHEN state IN ('ready', 'running') THEN 'new' ELSE state END, kind, started, due, deadline, line, runs,
+SELECT serial, CASE WHEN state IN ('ready', 'running') THEN 'new' ELSE state END, kind, started, due, deadline, group_id, runs,
     attempts, crashes, failures, error, path, key, hash, count, name, motet.label_of(path, key, name, true), group_name,
     type, data, trace, terms, on_failure, late
 FROM copied;

@@ -1,20 +1,22 @@
 -- Posts, reminders, backlogs and receipts: first the parts of motet.commit(), and then the reads.
 
-CREATE TYPE motet.handled AS (path text, part int, backlog bigint, due bigint, id bigint);
-CREATE TYPE motet.attempt AS (path text, part int, backlog bigint, due bigint, id bigint, next text, attempts int,
-    error bytea, starts int, is_alone bool, is_final bool, next_due bigint);
-CREATE TYPE motet.backlog AS (id bigint, path text, part int, due bigint, key bytea);
+CREATE TYPE motet.handled AS (path text, part int, backlog bigint, due bigint, id bigint, line bigint);
+CREATE TYPE motet.attempt AS (path text, part int, backlog bigint, due bigint, id bigint, line bigint, next text,
+    attempts int, error bytea, starts int, is_alone bool, line_due bigint);
+CREATE TYPE motet.backlog AS (id bigint, key_backlog bigint, path text, part int, due bigint, key bytea);
 CREATE TYPE motet.reminder AS (path text, key bytea, hash bigint, count int, due bigint, type bytea, data bytea,
     trace bytea, origin bytea, name bytea, is_of_task bool, schedule bytea, change text);
 CREATE TYPE motet.post AS (path text, key bytea, hash bigint, count int, due bigint, type bytea, data bytea,
     trace bytea, origin bytea, sender_path text, sender_key bytea, attempts int, error bytea, once bytea, expires bigint,
-    digest bigint, client bigint, is_awaited bool, path_number int);
+    digest bigint, client bigint, is_awaited bool, path_number int, line bigint);
 CREATE TYPE motet.receipt AS (path text, key bytea, once bytea, expires bigint, digest bigint, client bigint,
     is_awaited bool, type bytea, data bytea);
 CREATE TYPE motet.recalled_id AS (path text, key bytea, once bytea, lists_all bool);
 
 -- A partition with its floors; see postgres_floors.h.
 CREATE TYPE motet.part AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, most int);
+CREATE TYPE motet.gathering AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, most int,
+    backlog bigint);
 CREATE TYPE motet.polled AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, owner bigint);
 CREATE TYPE motet.reader AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, most int,
     owner bigint, most_backlogs int, most_ahead bigint, full_at bigint, seen bigint, busy bytea[]);
@@ -24,15 +26,15 @@ CREATE TYPE motet.reader AS (path text, part int, post_floor bigint, due_floor b
 --   snapshot      era and oldest_xid, and no reader
 --   first rows    the id of the first post, and the due time of the first reminder
 --   lost claim    none
---   has backlogs  none
---   message       all from backlog_due on
+--   has backlogs  count, which is 0 if they are all lines
+--   message       all from backlog on
 --   skipped       the same without the data, for a post whose key is busy
---   stray         the same without the data, for a message whose key has a backlog
---   full          the key of a backlog
-CREATE TYPE motet.finding AS (what text, reader int, era text, oldest_xid bigint, backlog_due bigint, id bigint,
+--   stray         the same without the data, for a message that belongs in another backlog
+--   full          backlog
+CREATE TYPE motet.finding AS (what text, reader int, era text, oldest_xid bigint, backlog bigint, backlog_due bigint, id bigint,
     due bigint, key bytea, count int, size int, nonce bigint, stored bigint, attempts int, starts int, is_alone bool,
     is_of_task bool, name bytea, schedule bytea, error bytea, type bytea, data bytea, trace bytea, origin bytea,
-    sender_path text, sender_key bytea);
+    sender_path text, sender_key bytea, line bigint);
 
 -- Logical replication copies rows, but no sequence. The store remembers the oid of its sequence, which differs in each
 -- such copy, unless that was made in the same steps. Then its sequence has at least never been called.
@@ -60,7 +62,7 @@ DECLARE
     is_over bool;
 BEGIN
     UPDATE motet.backlogs SET count = count + more, size = size + larger WHERE (id, path) = (its_id, its_path)
-        RETURNING count = 0 AND due <> motet.at_claim() INTO is_over;
+        RETURNING count = 0 AND (due <> motet.at_claim() OR id <> key_backlog) INTO is_over;
     IF is_over THEN
         DELETE FROM motet.backlogs WHERE (id, path) = (its_id, its_path);
     END IF;
@@ -74,7 +76,16 @@ BEGIN
     END IF;
 END $$;
 
--- The writer does not know whether a message is in the backlog of its key by now, so this and the next try both places.
+-- Returns the backlog into which a message must move next, or NULL if it is where it belongs. A message passes through
+-- the backlog of its key, since that can have earlier posts of its line.
+CREATE FUNCTION motet.backlog_for(its_path text, present bigint, its_hash bigint, its_line bigint) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce((SELECT id FROM motet.backlogs WHERE present = 0 AND (id, path) = (motet.backlog_of(its_hash), its_path)),
+        (SELECT id FROM motet.backlogs WHERE its_line <> present AND (id, path) = (its_line, its_path)));
+END $$;
+
+-- The writer does not know in which backlog a message is by now, so this and the next try all three places.
 CREATE FUNCTION motet.remove(handled motet.handled[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     b record;
@@ -82,37 +93,44 @@ BEGIN
     FOR b IN WITH gone AS (DELETE FROM motet.messages WHERE ctid = ANY (ARRAY(SELECT coalesce(
                 (SELECT ctid FROM motet.messages WHERE (path, part, backlog, due, id) = (h.path, h.part, 0, h.due, h.id)),
                 (SELECT ctid FROM motet.messages
-                    WHERE (path, part, backlog, due, id) = (h.path, h.part, h.backlog, h.due, h.id)))
+                    WHERE (path, part, backlog, due, id) = (h.path, h.part, h.backlog, h.due, h.id)),
+                (SELECT ctid FROM motet.messages WHERE (path, part, backlog, due, id) = (h.path, h.part, h.line, h.due, h.id)))
             FROM unnest(handled) h)) RETURNING path, backlog, size)
         SELECT path, backlog, count(*), sum(size) FROM gone WHERE backlog <> 0 GROUP BY 1, 2 LOOP
         PERFORM motet.resize(b.path, b.backlog, -b.count, -b.sum);
     END LOOP;
 END $$;
 
-CREATE FUNCTION motet.record(all_attempts motet.attempt[]) RETURNS void LANGUAGE plpgsql AS $$
+-- An overdue reminder that yields gets a time, so that a survey can tell how long it has waited.
+CREATE FUNCTION motet.record(all_attempts motet.attempt[], now bigint) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     a motet.attempt;
     m record;
     next_backlog bigint;
 BEGIN
     FOREACH a IN ARRAY all_attempts LOOP
-        SELECT * INTO m FROM (
+        SELECT one.* INTO m FROM unnest(ARRAY[0, a.backlog, a.line]) wanted, LATERAL (
             SELECT ctid AS place, backlog, size, key FROM motet.messages
-                WHERE (path, part, backlog, due, id) = (a.path, a.part, 0, a.due, a.id)
-            UNION ALL SELECT ctid, backlog, size, key FROM motet.messages
-                WHERE (path, part, backlog, due, id) = (a.path, a.part, a.backlog, a.due, a.id)) either;
+            WHERE (path, part, backlog, due, id) = (a.path, a.part, wanted, a.due, a.id) OFFSET 0) one LIMIT 1;
         CONTINUE WHEN NOT FOUND;
-        next_backlog := CASE a.next WHEN 'stays' THEN m.backlog WHEN 'waits' THEN a.backlog ELSE 0 END;
+        a.line_due := CASE a.next WHEN 'yields' THEN a.line_due END;
+        next_backlog := CASE a.next WHEN 'stays' THEN m.backlog WHEN 'waits' THEN coalesce(nullif(m.backlog, 0), a.backlog)
+            WHEN 'yields' THEN a.line ELSE 0 END;
         UPDATE motet.messages SET attempts = a.attempts, error = a.error, starts = a.starts, is_alone = a.is_alone,
-                is_final = a.is_final, backlog = next_backlog,
-                due = CASE a.next WHEN 'parks' THEN motet.parked() WHEN 'yields' THEN a.next_due ELSE due END
+                backlog = next_backlog, line = CASE a.next WHEN 'yields' THEN a.line ELSE line END,
+                due = CASE WHEN a.next = 'parks' THEN motet.parked()
+                    WHEN a.next = 'yields' AND due = motet.overdue() THEN greatest(now, due) ELSE due END
             WHERE ctid = m.place;
-        IF next_backlog > m.backlog THEN
-            INSERT INTO motet.backlogs AS own (id, path, part, due, count, size, key)
-                VALUES (a.backlog, a.path, a.part, motet.overdue(), 1, m.size, m.key)
-                ON CONFLICT (id, path) DO UPDATE SET count = own.count + 1, size = own.size + excluded.size;
-        ELSIF next_backlog < m.backlog THEN
-            PERFORM motet.resize(a.path, a.backlog, -1, -m.size);
+        IF next_backlog NOT IN (0, m.backlog) THEN
+            INSERT INTO motet.backlogs AS own (id, key_backlog, path, part, due, count, size, key)
+                VALUES (next_backlog, a.backlog, a.path, a.part, coalesce(a.line_due, motet.overdue()), 1, m.size, m.key)
+                ON CONFLICT (id, path) DO UPDATE SET count = own.count + 1, size = own.size + excluded.size,
+                    due = coalesce(a.line_due, own.due);
+        ELSIF a.next = 'yields' THEN
+            UPDATE motet.backlogs SET due = a.line_due WHERE (id, path) = (a.line, a.path);
+        END IF;
+        IF m.backlog NOT IN (0, next_backlog) THEN
+            PERFORM motet.resize(a.path, m.backlog, -1, -m.size);
         END IF;
     END LOOP;
 END $$;
@@ -122,9 +140,9 @@ DECLARE
     b motet.backlog;
 BEGIN
     FOREACH b IN ARRAY backlogs LOOP
-        IF b.due = motet.at_claim() THEN
-            INSERT INTO motet.backlogs (id, path, part, due, count, size, key)
-                VALUES (b.id, b.path, b.part, b.due, 0, 0, b.key)
+        IF b.due = motet.at_claim() AND b.id = b.key_backlog THEN
+            INSERT INTO motet.backlogs (id, key_backlog, path, part, due, count, size, key)
+                VALUES (b.id, b.id, b.path, b.part, b.due, 0, 0, b.key)
                 ON CONFLICT (id, path) DO UPDATE SET due = excluded.due;
         ELSE
             DELETE FROM motet.backlogs WHERE (id, path) = (b.id, b.path) AND count = 0;
@@ -161,9 +179,9 @@ BEGIN
         END IF;
         wanted := motet.label_of(r.path, r.key, r.name, r.is_of_task);
         IF r.change = 'renew' THEN
-            UPDATE motet.messages SET type = r.type, data = r.data, trace = r.trace
+            UPDATE motet.messages m SET type = r.type, data = r.data, trace = r.trace
                 WHERE label = wanted AND schedule = r.schedule AND due <> motet.parked()
-                    AND (due <> motet.at_claim() OR error IS NULL);
+                    AND (SELECT b.due FROM motet.backlogs b WHERE (b.id, b.path) = (m.line, r.path)) IS DISTINCT FROM motet.at_claim();
             CONTINUE WHEN FOUND;
         END IF;
         DELETE FROM motet.messages WHERE label = wanted RETURNING backlog, size INTO gone;
@@ -179,15 +197,13 @@ BEGIN
     END LOOP;
 END $$;
 
--- Forgets the receipts of posts that have failed, which leaves their idempotency keys unused. The addition keeps the
--- planner from taking the index of expiries.
+-- Forgets the receipts of posts that have failed, which leaves their idempotency keys unused.
 CREATE FUNCTION motet.forget_receipts(freed motet.receipt[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     r motet.receipt;
 BEGIN
     FOREACH r IN ARRAY freed LOOP
-        DELETE FROM motet.receipts WHERE (path, key, once) = (r.path, motet.short(r.key), r.once)
-            AND expires + 0 = r.expires AND is_awaited = r.is_awaited;
+        DELETE FROM motet.receipts WHERE (path, key, once) = (r.path, motet.short(r.key), r.once) AND is_awaited AND type IS NULL;
     END LOOP;
 END $$;
 
@@ -204,13 +220,12 @@ BEGIN
         EXCEPTION WHEN unique_violation THEN
         END;
     END IF;
-    INSERT INTO motet.receipts AS own (path, key, once, expires, digest, client, is_awaited, type, data)
+    INSERT INTO motet.receipts (path, key, once, expires, digest, client, is_awaited, type, data)
         SELECT DISTINCT ON (r.path COLLATE "C", r.key, r.once)
             path, motet.short(key), once, expires, digest, client, is_awaited, type, data
-        FROM unnest(receipts) WITH ORDINALITY r ORDER BY r.path COLLATE "C", r.key, r.once, expires DESC, ordinality DESC
+        FROM unnest(receipts) WITH ORDINALITY r ORDER BY r.path COLLATE "C", r.key, r.once, ordinality DESC
         ON CONFLICT (path, key, once) DO UPDATE SET expires = excluded.expires, digest = excluded.digest,
-            client = excluded.client, is_awaited = excluded.is_awaited, type = excluded.type, data = excluded.data
-        WHERE own.expires <= excluded.expires;
+            client = excluded.client, is_awaited = excluded.is_awaited, type = excluded.type, data = excluded.data;
 END $$;
 
 -- Returns whether it has left out a post because its idempotency key is known. `paths` lets it look up each count once.
@@ -230,9 +245,9 @@ BEGIN
         is_new[o.ordinality] := FOUND;
     END LOOP;
     INSERT INTO motet.messages (path, part, due, key, hash, count, type, data, trace, origin, sender_path, sender_key,
-            attempts, error, nonce, stored, size)
+            line, attempts, error, nonce, stored, size)
         SELECT path, motet.part_of(hash, coalesce(counts[path_number], count)), due, key, hash,
-            coalesce(counts[path_number], count), type, data, trace, origin, sender_path, sender_key, attempts, error,
+            coalesce(counts[path_number], count), type, data, trace, origin, sender_path, sender_key, nullif(line, 0), attempts, error,
             its_nonce, now, motet.row_size() + length(data)
         FROM unnest(posts) WITH ORDINALITY WHERE is_new[ordinality] ORDER BY ordinality;
     RETURN false = ANY (is_new);
@@ -248,22 +263,29 @@ BEGIN
     RETURN first;
 END $$;
 
-CREATE FUNCTION motet.gather(g motet.part, last_due bigint) RETURNS void LANGUAGE plpgsql AS $$
+CREATE FUNCTION motet.gather(g motet.gathering, last_due bigint) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     b record;
 BEGIN
-    FOR b IN WITH moved AS (UPDATE motet.messages SET backlog = motet.backlog_of(hash) WHERE ctid = ANY (ARRAY(
-            SELECT place FROM (
-                (SELECT ctid AS place, hash FROM motet.messages WHERE (path, part, backlog) = (g.path, g.part, 0)
+    IF g.backlog <> 0 THEN  -- the floors are those of the messages outside of backlogs
+        g.post_floor := 0;
+        g.due_floor := motet.overdue();
+    END IF;
+    FOR b IN WITH moved AS (UPDATE motet.messages SET backlog = motet.backlog_for(path, backlog, hash, line)
+            WHERE ctid = ANY (ARRAY(SELECT place FROM (
+                (SELECT ctid AS place, hash, line FROM motet.messages WHERE (path, part, backlog) = (g.path, g.part, g.backlog)
                     AND due BETWEEN g.due_floor AND last_due ORDER BY due, id LIMIT g.most)
                 UNION ALL
-                (SELECT ctid, hash FROM motet.messages
-                    WHERE (path, part, backlog, due) = (g.path, g.part, 0, motet.due_of_post())
+                (SELECT ctid, hash, line FROM motet.messages
+                    WHERE (path, part, backlog, due) = (g.path, g.part, g.backlog, motet.due_of_post())
                     AND id > g.post_floor ORDER BY id LIMIT g.most)) d
-            WHERE (SELECT true FROM motet.backlogs WHERE (id, path) = (motet.backlog_of(d.hash), g.path))))
+            WHERE motet.backlog_for(g.path, g.backlog, d.hash, d.line) IS NOT NULL))
             RETURNING backlog, size)
         SELECT backlog, count(*), sum(size) FROM moved GROUP BY 1 LOOP
         PERFORM motet.resize(g.path, b.backlog, b.count, b.sum);
+        IF g.backlog <> 0 THEN
+            PERFORM motet.resize(g.path, g.backlog, -b.count, -b.sum);
+        END IF;
     END LOOP;
 END $$;
 
@@ -276,18 +298,23 @@ DECLARE
     ahead bigint;
 BEGIN
     FOR b IN SELECT r.ordinality, r.path, r.part, r.most_ahead, d.* FROM unnest(readers) WITH ORDINALITY r, LATERAL (
-            SELECT id, due FROM motet.backlogs WHERE (path, part) = (r.path, r.part) AND due > 0 AND due <= last_due
-                AND key <> ALL (r.busy) ORDER BY due LIMIT r.most_backlogs) d WHERE with_backlogs[r.ordinality] LOOP
+            SELECT id, due FROM motet.backlogs own WHERE (path, part) = (r.path, r.part) AND due > 0 AND due <= last_due
+                AND key <> ALL (r.busy) AND (id = key_backlog OR (SELECT due > last_due FROM motet.backlogs
+                    WHERE (id, path) = (own.key_backlog, r.path)) IS NOT TRUE)
+            ORDER BY due LIMIT r.most_backlogs) d WHERE with_backlogs[r.ordinality] LOOP
         ahead := b.most_ahead;
-        FOR f IN SELECT 'message'::text, b.ordinality::int, NULL::text, NULL::bigint, b.due, id, due, key, count, size,
-                nonce, stored, attempts, starts, is_alone, is_of_task, name, schedule, error, type, data, trace, origin,
-                sender_path, sender_key
+        FOR f IN SELECT CASE WHEN line <> b.id AND (SELECT true FROM motet.backlogs WHERE (id, path) = (m.line, b.path))
+                    THEN 'stray' ELSE 'message' END,
+                b.ordinality::int, NULL::text, NULL::bigint, b.id, b.due, id, due, key, count, size, nonce, stored, attempts,
+                starts, is_alone, is_of_task, name, schedule, error, type, data, trace, origin, sender_path, sender_key, line
             FROM ((SELECT * FROM motet.messages WHERE (path, part, backlog) = (b.path, b.part, b.id)
                     AND due > motet.due_of_post() ORDER BY due, id LIMIT most_of_backlog)
                 UNION ALL
                 (SELECT * FROM motet.messages WHERE (path, part, backlog, due) = (b.path, b.part, b.id, motet.due_of_post())
                     ORDER BY id LIMIT most_of_backlog)) m LOOP
+            f.data := CASE f.what WHEN 'message' THEN f.data END;
             RETURN NEXT f;
+            CONTINUE WHEN f.what = 'stray';
             bytes := bytes - f.size;
             ahead := ahead - f.size;
             EXIT WHEN ahead <= 0 OR f.attempts > 0 OR f.starts > 0;
@@ -296,8 +323,8 @@ BEGIN
     END LOOP;
     f := NULL;
     f.what := 'full';
-    FOR f.reader, f.key IN SELECT r.ordinality, d.key FROM unnest(readers) WITH ORDINALITY r, LATERAL (
-            SELECT key FROM motet.backlogs WHERE (path, part) = (r.path, r.part) AND size > 0 AND size >= r.full_at
+    FOR f.reader, f.backlog IN SELECT r.ordinality, d.id FROM unnest(readers) WITH ORDINALITY r, LATERAL (
+            SELECT id FROM motet.backlogs WHERE (path, part) = (r.path, r.part) AND size > 0 AND size >= r.full_at
             OFFSET 0) d WHERE with_backlogs[r.ordinality] LOOP
         RETURN NEXT f;
     END LOOP;
@@ -338,14 +365,15 @@ BEGIN
     END LOOP;
     f.what := 'has backlogs';
     FOREACH f.reader IN ARRAY array_positions(with_backlogs, true) LOOP
+        f.count := (SELECT 1 FROM motet.backlogs WHERE (path, part) = ((readers[f.reader]).path, (readers[f.reader]).part)
+            AND id = key_backlog LIMIT 1);
         RETURN NEXT f;
     END LOOP;
     FOR f IN SELECT CASE
-                WHEN with_backlogs[r.ordinality] AND
-                    (SELECT true FROM motet.backlogs WHERE (id, path) = (motet.backlog_of(m.hash), r.path)) THEN 'stray'
+                WHEN with_backlogs[r.ordinality] AND motet.backlog_for(r.path, 0, m.hash, m.line) IS NOT NULL THEN 'stray'
                 WHEN m.key = ANY (r.busy) THEN 'skipped' ELSE 'message' END,
-            r.ordinality::int, NULL::text, NULL::bigint, NULL::bigint, id, due, key, count, size, nonce, stored, attempts,
-            starts, is_alone, is_of_task, name, schedule, error, type, data, trace, origin, sender_path, sender_key
+            r.ordinality::int, NULL::text, NULL::bigint, NULL::bigint, NULL::bigint, id, due, key, count, size, nonce, stored,
+            attempts, starts, is_alone, is_of_task, name, schedule, error, type, data, trace, origin, sender_path, sender_key, line
         FROM unnest(readers) WITH ORDINALITY r, LATERAL (
             (SELECT * FROM motet.messages WHERE (path, part, backlog) = (r.path, r.part, 0)
                 AND due BETWEEN first_dues[r.ordinality] AND last_due AND key <> ALL (r.busy)
@@ -419,7 +447,7 @@ BEGIN
 END $$;
 
 -- Returns one row for each partition, and then one that has only the number of parked messages.
-CREATE FUNCTION motet.survey(wanted motet.part[], last_due bigint)
+CREATE FUNCTION motet.survey(wanted motet.part[], last_due bigint, most_counted bigint, most_searched bigint, most_parked bigint)
 RETURNS TABLE (outside_backlogs bigint, in_backlogs bigint, backlogs bigint, bytes bigint, since bigint,
     oldest_key bytea, oldest_error bytea, parked bigint) LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
@@ -432,8 +460,9 @@ BEGIN
                 AND due BETWEEN w.due_floor AND last_due
             UNION ALL SELECT size FROM motet.messages
                 WHERE (path, part, backlog, due) = (w.path, w.part, 0, motet.due_of_post()) AND id > w.post_floor) due) outside,
-        LATERAL (SELECT count(*), sum(b.count)::bigint, sum(size)::bigint AS size, array_agg(id) AS ids
-            FROM motet.backlogs b WHERE w.has_backlogs AND (path, part) = (w.path, w.part) AND due > 0) inside
+        LATERAL (SELECT count(*), sum(b.count)::bigint, sum(size)::bigint AS size, (array_agg(id))[:most_searched] AS ids
+            FROM (SELECT * FROM motet.backlogs WHERE w.has_backlogs AND (path, part) = (w.path, w.part) AND due > 0
+                ORDER BY due LIMIT most_counted) b) inside
         LEFT JOIN LATERAL (SELECT d.* FROM unnest(
                 CASE WHEN outside.count > 0 THEN array_append(inside.ids, 0::bigint) ELSE inside.ids END) b(number),
             LATERAL (
@@ -446,13 +475,6 @@ BEGIN
                 AND id > CASE b.number WHEN 0 THEN w.post_floor ELSE 0 END ORDER BY id LIMIT 1)) d
             ORDER BY d.time LIMIT 1) oldest ON true
         ORDER BY w.ordinality;
-    parked := (SELECT count(*) FROM motet.messages WHERE due = motet.parked());
+    parked := (SELECT count(*) FROM (SELECT FROM motet.messages WHERE due = motet.parked() LIMIT most_parked) first);
     RETURN NEXT;
-END $$;
-
-CREATE FUNCTION motet.count_deferred() RETURNS TABLE (path text, key bytea, error bytea, count bigint) LANGUAGE plpgsql STABLE
-SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
-BEGIN
-    RETURN QUERY SELECT DISTINCT ON (m.path) m.path, m.key, m.error, count(*) OVER (PARTITION BY m.path)
-        FROM motet.messages m WHERE m.due = motet.at_claim() AND m.error IS NOT NULL ORDER BY m.path, m.id;
 END $$;

@@ -116,11 +116,8 @@ WHERE bytes < :most_bytes ORDER BY page.path, page.key;
 SELECT coalesce(long_key, key) AS key FROM motet.states s WHERE path = :path AND key >= motet.short(:first)
 ORDER BY s.key LIMIT :most;
 
--- name: survey(parts, last_due)
-SELECT * FROM motet.survey(:parts, :last_due);
-
--- name: count_deferred()
-SELECT * FROM motet.count_deferred();
+-- name: survey(parts, last_due, most_counted, most_searched, most_parked)
+SELECT * FROM motet.survey(:parts, :last_due, :most_counted, :most_searched, :most_parked);
 
 -- name: survey_tasks(now)
 SELECT * FROM motet.survey_tasks(:now);

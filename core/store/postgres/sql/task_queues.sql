@@ -1,4 +1,9 @@
--- The queue of each kind of tasks: its counts, its hosts, and the floors at which reads of the two indexes begin.
+-- The queue of each kind of tasks: its counts, its hosts, its rings, and the floor at which reads of the alarms begin.
+--
+-- Each group with ready tasks has a row in motet.task_groups. Those of one kind with the same `barred` form a ring, in
+-- which they take turns. Nearly all are in the ring that no release is barred from. A row is replaced and never updated,
+-- and the queue has the front of each ring, so no read passes over the rows of the past. A row stays until an exchange
+-- meets it, also if the tasks of its group have been canceled.
 --
 -- Only an exchange writes a queue, under a lock on its row in motet.task_kinds. Commits must not wait for that. So each
 -- transaction that changes tasks leaves a note instead, which the next exchange adds to the queue and deletes. Triggers
@@ -63,9 +68,9 @@ DECLARE
 BEGIN
     SELECT * INTO q FROM motet.task_queues WHERE kind = its_kind ORDER BY version DESC LIMIT 1;
     IF NOT FOUND THEN
-        SELECT its_kind, 0, '{}', 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, motet.lowest(), 0
-            INTO q.kind, q.version, q.hosts, q.waiting, q.delayed, q.running, q.failing, q.parked, q.turn, q.last_start,
-                q.ready_turn, q.ready_due, q.ready_serial, q.alarm, q.alarm_serial;
+        SELECT its_kind, 0, '{}', '{}', 0, 0, 0, 0, 0, 0, 0, motet.lowest(), 0
+            INTO q.kind, q.version, q.rings, q.hosts, q.waiting, q.delayed, q.running, q.failing, q.parked, q.turn,
+                q.last_start, q.alarm, q.alarm_serial;
     END IF;
     IF q.era IS DISTINCT FROM its_era THEN
         SELECT its_era, '0', '{}' INTO q.era, q.next_xid, q.open_xids;
@@ -108,29 +113,24 @@ BEGIN
     END IF;
 END $$;
 
-CREATE FUNCTION motet.has_ready_task(q motet.task_queues) RETURNS bool LANGUAGE plpgsql STABLE AS $$
+-- Returns the rings from which a release may take tasks.
+CREATE FUNCTION motet.rings_for(rings motet.task_ring[], release text) RETURNS motet.task_ring[] LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    ring motet.task_ring;
+    allowed motet.task_ring[] := '{}';
 BEGIN
-    RETURN EXISTS (SELECT FROM motet.tasks WHERE state = 'ready' AND kind = q.kind
-        AND (turn, due, serial) >= (q.ready_turn, q.ready_due, q.ready_serial));
-END $$;
-
--- Only the turn that has begun gets no further tasks, so this floor stops at the beginning of the next.
-CREATE FUNCTION motet.raise_ready_floor(INOUT q motet.task_queues) LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    SELECT turn, due, serial INTO q.ready_turn, q.ready_due, q.ready_serial FROM motet.tasks
-        WHERE state = 'ready' AND kind = q.kind AND (turn, due, serial) >= (q.ready_turn, q.ready_due, q.ready_serial)
-            AND turn <= q.turn ORDER BY turn, due, serial LIMIT 1;
-    IF NOT FOUND THEN
-        q.ready_turn := q.turn + 1;
-        q.ready_due := motet.lowest();
-        q.ready_serial := motet.lowest();
-    END IF;
+    FOREACH ring IN ARRAY rings LOOP
+        IF strpos(ring.barred, release || ' ') = 0 THEN
+            allowed := allowed || ring;
+        END IF;
+    END LOOP;
+    RETURN allowed;
 END $$;
 
 CREATE FUNCTION motet.survey_tasks(now bigint)
 RETURNS TABLE (kind text, waiting bigint, delayed bigint, running bigint, failing bigint, parked bigint, is_paused bool,
-    has_host bool, since bigint, oldest_path text, oldest_key bytea, failing_since bigint, failed_path text,
-    failed_key bytea, failures int, error bytea) LANGUAGE plpgsql STABLE
+    has_host bool, since bigint, oldest_path text, oldest_key bytea, return_reason bytea, failing_since bigint,
+    failed_path text, failed_key bytea, failed_name bytea, failures int, error bytea) LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_column
 DECLARE
@@ -143,13 +143,17 @@ BEGIN
                 EXISTS (SELECT FROM unnest(q.hosts) WHERE expires > now + lead)
             INTO waiting, delayed, running, failing, parked, has_host;
         CONTINUE WHEN waiting + delayed + running + parked = 0 AND NOT has_host AND NOT is_paused;
-        SELECT due - lead, path, key INTO since, oldest_path, oldest_key FROM (
-            (SELECT due, path, key FROM motet.tasks WHERE state = 'ready' AND kind = q.kind
-                AND (turn, due, serial) >= (q.ready_turn, q.ready_due, q.ready_serial) ORDER BY turn, due, serial LIMIT 1)
-            UNION ALL (SELECT due, path, key FROM motet.tasks WHERE kind = q.kind AND alarm IS NOT NULL
+        SELECT due - lead, path, key, CASE WHEN barred <> '' THEN error END INTO since, oldest_path, oldest_key, return_reason FROM (
+            (SELECT front.* FROM unnest(q.rings) r, LATERAL (SELECT t.* FROM (SELECT * FROM motet.task_groups
+                        WHERE (kind, barred) = (q.kind, r.barred) AND turn >= r.front ORDER BY turn LIMIT 100) g,
+                    LATERAL (SELECT due, serial, path, key, barred, error FROM motet.tasks WHERE state = 'ready'
+                        AND (group_id, barred) = (g.id, g.barred) AND turn >= g.first ORDER BY turn LIMIT 1) t LIMIT 1) front
+                ORDER BY due, serial LIMIT 1)
+            UNION ALL (SELECT due, serial, path, key, barred, error FROM motet.tasks WHERE kind = q.kind AND alarm IS NOT NULL
                 AND (alarm, serial) >= (q.alarm, q.alarm_serial) ORDER BY alarm, serial LIMIT 1)) either
             WHERE q.waiting > 0 LIMIT 1;
-        SELECT min(started) OVER (), path, key, failures, error INTO failing_since, failed_path, failed_key, failures, error
+        SELECT min(started) OVER (), path, key, name, failures, error
+            INTO failing_since, failed_path, failed_key, failed_name, failures, error
             FROM (SELECT * FROM motet.tasks WHERE q.failing > 0 AND kind = q.kind AND failures > 0 AND state <> 'parked'
                 ORDER BY started, serial LIMIT 100) oldest ORDER BY failures < 2, started, serial LIMIT 1;
         RETURN NEXT;

@@ -11,17 +11,19 @@ CREATE FUNCTION motet.foresight(is_offered bool) RETURNS int IMMUTABLE RETURN CA
 
 -- A change without a kind only cancels, and without a name it cancels all tasks of its actor.
 CREATE TYPE motet.task_change AS (path text, key bytea, name bytea, hash bigint, count int, kind text, serial bigint,
-    started bigint, due bigint, deadline bigint, group_name bytea, line bigint, type bytea, trace bytea, terms bytea,
+    started bigint, due bigint, deadline bigint, group_name bytea, group_id bigint, type bytea, trace bytea, terms bytea,
     on_failure bytea, late bytea, data bytea);
 CREATE TYPE motet.task_end AS (serial bigint, run bigint, next text, due bigint, attempts int, crashes int, error bytea,
-    type bytea, data bytea, origin bytea);
+    type bytea, data bytea, origin bytea, release text);
 CREATE TYPE motet.ended_task AS (place tid, path text, key bytea, count int, name bytea, trace bytea, hash bigint,
     label bytea, type bytea, data bytea, origin bytea);
-CREATE TYPE motet.task_offer AS (kind text, room int, places int, cluster_limit int, spacing bigint, is_failing bool);
-CREATE TYPE motet.due_task AS (place tid, serial bigint, line bigint, has_had_turn bool, is_late bool, size int);
+CREATE TYPE motet.task_offer AS (kind text, room int, places int, cluster_limit int, spacing bigint, is_failing bool,
+    group_limit int, release text, unused_starts int, groups bigint[]);
+CREATE TYPE motet.due_task AS (place tid, serial bigint, is_barred bool, is_late bool, size int);
+CREATE TYPE motet.met_group AS (place tid, id bigint, barred text, first bigint, next bigint, running int, number int);
 CREATE TYPE motet.found_task AS (serial bigint, kind text, path text, key bytea, count int, name bytea, started bigint,
     due bigint, deadline bigint, type bytea, data bytea, trace bytea, terms bytea, on_failure bytea, node text, run bigint,
-    runs int, attempts int, crashes int, failures int, error bytea);
+    runs int, attempts int, crashes int, failures int, error bytea, group_id bigint);
 CREATE TYPE motet.task_run AS (serial bigint, run bigint);
 CREATE TYPE motet.task_host AS (node text, kind text, lasts bool, is_failing bool);
 
@@ -31,7 +33,8 @@ CREATE TYPE motet.exchange AS (node text, now bigint, lead bigint, nonce bigint,
 
 CREATE FUNCTION motet.as_found(t motet.tasks, data bytea, lead bigint) RETURNS motet.found_task LANGUAGE sql IMMUTABLE AS $$
     SELECT (t.serial, t.kind, t.path, t.key, t.count, t.name, t.started, t.due - lead, t.deadline - lead, t.type, data,
-        t.trace, t.terms, t.on_failure, t.node, t.run, t.runs, t.attempts, t.crashes, t.failures, t.error)::motet.found_task
+        t.trace, t.terms, t.on_failure, t.node, t.run, t.runs, t.attempts, t.crashes, t.failures, t.error,
+        t.group_id)::motet.found_task
 $$;
 
 CREATE FUNCTION motet.lock_tasks(serials bigint[]) RETURNS void LANGUAGE plpgsql AS $$
@@ -69,9 +72,9 @@ BEGIN
         PERFORM motet.cancel_tasks(ended);
     END IF;
     INSERT INTO motet.tasks (serial, kind, state, started, due, deadline, path, key, hash, count, name, label, group_name,
-            line, type, data, trace, terms, on_failure, late)
+            group_id, type, data, trace, terms, on_failure, late)
         SELECT serial, kind, CASE WHEN due > now THEN 'delayed' ELSE 'new' END, started, greatest(due, now) + lead,
-            nullif(deadline, 0) + lead, path, key, hash, count, name, labels[ordinality], group_name, line, type, data,
+            nullif(deadline, 0) + lead, path, key, hash, count, name, labels[ordinality], group_name, group_id, type, data,
             trace, terms, on_failure, late
         FROM unnest(changes) WITH ORDINALITY WHERE kind IS NOT NULL;
 END $$;
@@ -109,14 +112,14 @@ DECLARE
     serials bigint[];
     ended motet.ended_task[];
 BEGIN
-    SELECT array_agg(e), array_agg(e.serial) INTO stays, serials FROM unnest(ends) e WHERE e.next IN ('waits', 'parks')
+    SELECT array_agg(e), array_agg(e.serial) INTO stays, serials FROM unnest(ends) e WHERE e.next IN ('waits', 'parks', 'returns')
         AND (SELECT run = e.run AND state = 'running' FROM motet.tasks WHERE serial = e.serial);
     IF serials IS NOT NULL THEN
-        UPDATE motet.tasks t SET node = NULL, run = NULL, (state, due, turn, deadline, attempts, crashes, failures, error) = (
+        UPDATE motet.tasks t SET node = NULL, run = NULL, (state, due, barred, deadline, attempts, crashes, failures, error) = (
                 SELECT CASE WHEN e.next = 'parks' THEN 'parked' WHEN e.due > x.now THEN 'delayed' ELSE 'new' END,
-                    greatest(e.due, x.now) + x.lead, CASE WHEN e.due = 0 AND e.next = 'waits' THEN 0 END,
-                    CASE WHEN e.next = 'waits' THEN t.deadline END, t.attempts + e.attempts, t.crashes + e.crashes,
-                    CASE WHEN e.error IS NOT NULL THEN t.failures + 1 WHEN e.due = 0 THEN t.failures ELSE 0 END,
+                    greatest(e.due, x.now) + x.lead, t.barred || CASE e.next WHEN 'returns' THEN e.release || ' ' ELSE '' END,
+                    CASE WHEN e.next <> 'parks' THEN t.deadline END, t.attempts + e.attempts, t.crashes + e.crashes,
+                    CASE WHEN e.error IS NOT NULL THEN t.failures + (e.next <> 'returns')::int WHEN e.due = 0 THEN t.failures ELSE 0 END,
                     coalesce(e.error, CASE WHEN e.due = 0 THEN t.error END)
                 FROM unnest(ARRAY[stays[array_position(serials, t.serial)]]) e)
             WHERE serial = ANY (serials);
@@ -146,23 +149,134 @@ BEGIN
     RETURN serials;
 END $$;
 
--- Each task gets the turn after the last one of its line, or after the one that has begun, whichever is later.
-CREATE FUNCTION motet.give_turns(due_tasks motet.due_task[], begun bigint) RETURNS void LANGUAGE plpgsql AS $$
+-- Makes due tasks ready, in their order. A group that is not in its ring joins the end.
+CREATE FUNCTION motet.make_ready(INOUT q motet.task_queues, places tid[]) LANGUAGE plpgsql AS $$
 DECLARE
-    places tid[];
-    turns bigint[];
+    g record;
+    its_front bigint;
 BEGIN
-    WITH lines AS MATERIALIZED (SELECT has_had_turn, array_agg(place ORDER BY ordinality) AS members,
-            coalesce((SELECT turn FROM motet.tasks WHERE line = d.line AND turn > 0 AND turn > begun
-                ORDER BY turn DESC LIMIT 1), begun) AS last
-        FROM unnest(due_tasks) WITH ORDINALITY d WHERE NOT is_late GROUP BY line, has_had_turn)
-    SELECT array_agg(place), array_agg(CASE WHEN has_had_turn THEN begun + 1 ELSE last + number END) INTO places, turns
-        FROM lines, unnest(members) WITH ORDINALITY m(place, number);
-    UPDATE motet.tasks SET state = 'ready', turn = turns[array_position(places, ctid)] WHERE ctid = ANY (places);
+    FOR g IN WITH ready AS (UPDATE motet.tasks SET state = 'ready', turn = q.turn + array_position(places, ctid)
+                WHERE ctid = ANY (places) RETURNING group_id, barred, turn)
+            SELECT barred, min(first) AS front, array_agg(group_id) AS ids, array_agg(first) AS firsts
+            FROM (SELECT group_id, barred, min(turn) AS first FROM ready GROUP BY 1, 2) groups GROUP BY 1 ORDER BY 2 LOOP
+        its_front := (SELECT front FROM unnest(q.rings) WHERE barred = g.barred);
+        IF its_front IS NULL THEN
+            its_front := g.front;
+            q.rings := q.rings || (g.barred, g.front)::motet.task_ring;
+        END IF;
+        INSERT INTO motet.task_groups (kind, barred, turn, id, first)
+            SELECT q.kind, g.barred, n.first, n.id, n.first FROM unnest(g.ids, g.firsts) n(id, first)
+            WHERE (SELECT true FROM motet.task_groups WHERE (id, barred) = (n.id, g.barred) AND -turn <= -its_front
+                ORDER BY -turn LIMIT 1) IS NULL;
+    END LOOP;
+    q.turn := q.turn + cardinality(places);
+END $$;
+
+-- Locks the next ready task of a group.
+CREATE FUNCTION motet.next_task(g motet.met_group, OUT place tid, OUT its_turn bigint, OUT size int) LANGUAGE plpgsql AS $$
+BEGIN
+    SELECT ctid, turn, length(data) INTO place, its_turn, size FROM motet.tasks
+        WHERE state = 'ready' AND (group_id, barred) = (g.id, g.barred) AND turn >= g.next
+        ORDER BY turn LIMIT 1 FOR UPDATE SKIP LOCKED;
+END $$;
+
+-- Chooses the tasks for the free places. It also returns the groups that have had their turn, and a busy one at the front
+-- of a ring, which would keep that front from moving.
+--
+-- The groups that run nothing come first, and the search stops when they have filled the places. If it gets to the end
+-- instead, the rings have no more groups than tasks run. Each further round then serves those with the fewest. The leases
+-- have the group of each running task, and width_bucket() is a binary search in them.
+CREATE FUNCTION motet.choose_tasks(its_kind text, rings motet.task_ring[], hosts motet.task_lease[], allowed bigint,
+    most_of_group int, INOUT bytes bigint, OUT chosen tid[], OUT served motet.met_group[], OUT is_cut_short bool)
+LANGUAGE plpgsql AS $$
+DECLARE
+    ring motet.task_ring;
+    g motet.met_group;
+    t record;
+    waiting motet.met_group[] := '{}';
+    rest motet.met_group[];
+    fronts motet.met_group[] := '{}';
+    twins bigint[] := '{}';  -- a group can be in several rings, but gets only one place in each round
+    met int := 0;
+    empty int := 0;
+    level int := 0;
+BEGIN
+    chosen := '{}';
+    <<search>> FOREACH ring IN ARRAY rings LOOP
+        FOR g IN WITH busy AS MATERIALIZED (SELECT ARRAY(SELECT unnest(groups) FROM unnest(hosts) ORDER BY 1) AS ids)
+                SELECT ctid, id, barred, first, first, width_bucket(id, (SELECT ids FROM busy))
+                    - width_bucket(id - 1, (SELECT ids FROM busy)), (turn = ring.front)::int
+                FROM motet.task_groups WHERE (kind, barred) = (its_kind, ring.barred) AND turn >= ring.front ORDER BY turn LOOP
+            EXIT search WHEN cardinality(chosen) >= allowed OR bytes <= 0 OR empty >= motet.most_sorted();
+            met := met + 1;
+            IF g.number = 1 THEN
+                g.number := met;
+                fronts := fronts || g;
+            END IF;
+            g.number := met;
+            IF g.running = 0 AND g.id <> ALL (twins) THEN
+                t := motet.next_task(g);
+                served := served || g;
+                empty := empty + (t.place IS NULL)::int;
+                CONTINUE WHEN t.place IS NULL;
+                chosen := chosen || t.place;
+                bytes := bytes - t.size;
+                g.next := t.its_turn + 1;
+                IF cardinality(rings) > 1 THEN
+                    twins := twins || g.id;
+                END IF;
+            END IF;
+            waiting := waiting || g;
+        END LOOP;
+    END LOOP;
+    <<rounds>> WHILE cardinality(waiting) > 0 AND cardinality(chosen) < allowed LOOP
+        level := greatest(level + 1, (SELECT min(running) FROM unnest(waiting)));
+        EXIT WHEN level >= most_of_group;
+        rest := '{}';
+        twins := '{}';
+        FOREACH g IN ARRAY waiting LOOP
+            EXIT rounds WHEN cardinality(chosen) >= allowed OR bytes <= 0 OR empty >= motet.most_sorted();
+            IF g.running <= level AND g.id <> ALL (twins) THEN
+                t := motet.next_task(g);
+                IF g.next = g.first THEN
+                    served := served || g;
+                    empty := empty + (t.place IS NULL)::int;
+                END IF;
+                CONTINUE WHEN t.place IS NULL;
+                chosen := chosen || t.place;
+                bytes := bytes - t.size;
+                g.next := t.its_turn + 1;
+                IF cardinality(rings) > 1 THEN
+                    twins := twins || g.id;
+                END IF;
+            END IF;
+            rest := rest || g;
+        END LOOP;
+        waiting := rest;
+    END LOOP;
+    is_cut_short := empty >= motet.most_sorted();
+    IF cardinality(chosen) > 0 THEN
+        served := served || fronts;
+    END IF;
+END $$;
+
+-- Moves groups to the ends of their rings, or out of them if they have no ready task. This also finds a task that was
+-- skipped because of its lock, whose cancel can still roll back.
+CREATE FUNCTION motet.move_back(INOUT q motet.task_queues, served motet.met_group[]) LANGUAGE plpgsql AS $$
+BEGIN
+    DELETE FROM motet.task_groups WHERE ctid = ANY (ARRAY(SELECT place FROM unnest(served)));
+    INSERT INTO motet.task_groups (kind, barred, turn, id, first)
+        SELECT q.kind, g.barred, q.turn + g.number, g.id, t.turn FROM (SELECT DISTINCT id, barred, first, number FROM unnest(served)) g,
+            LATERAL (SELECT turn FROM motet.tasks WHERE state = 'ready' AND (group_id, barred) = (g.id, g.barred)
+                AND turn >= g.first ORDER BY turn LIMIT 1) t;
+    q.turn := q.turn + (SELECT max(number) FROM unnest(served));
+    q.rings := ARRAY(SELECT (r.barred, g.turn)::motet.task_ring FROM unnest(q.rings) r, LATERAL (SELECT turn FROM motet.task_groups
+        WHERE (kind, barred) = (q.kind, r.barred) AND turn >= r.front ORDER BY turn LIMIT 1) g ORDER BY g.turn);
 END $$;
 
 -- Returns the leases of a kind after an exchange. An offer without a room stands for a kind that the node does not serve.
-CREATE FUNCTION motet.next_hosts(x motet.exchange, o motet.task_offer, hosts motet.task_lease[], taken int)
+-- taken: the group of each task that the node has just got.
+CREATE FUNCTION motet.next_hosts(x motet.exchange, o motet.task_offer, hosts motet.task_lease[], taken bigint[])
 RETURNS motet.task_lease[] LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
     h motet.task_lease;
@@ -171,13 +285,13 @@ DECLARE
 BEGIN
     FOREACH h IN ARRAY hosts LOOP
         IF h.node = x.node AND (x.renews OR o.room IS NOT NULL) THEN
-            expires := CASE WHEN x.renews OR taken > 0 THEN expires ELSE h.expires END;
+            expires := CASE WHEN x.renews OR cardinality(taken) > 0 THEN expires ELSE h.expires END;
         ELSIF h.node <> ALL (x.forgotten) OR h.expires > x.now + x.lead THEN
             kept := kept || h;
         END IF;
     END LOOP;
-    RETURN CASE WHEN o.room IS NULL THEN kept
-        ELSE kept || (x.node, expires, o.places + taken, o.cluster_limit, o.spacing, o.is_failing)::motet.task_lease END;
+    RETURN CASE WHEN o.room IS NULL THEN kept ELSE kept || (x.node, expires, o.places + cardinality(taken), o.cluster_limit,
+        o.spacing, o.is_failing, o.group_limit, o.groups || taken)::motet.task_lease END;
 END $$;
 
 -- The part of an exchange for one kind. Most kinds have nothing to do in most exchanges, and are then not locked.
@@ -189,7 +303,7 @@ DECLARE
     most int := motet.most_sorted() + coalesce(o.room, 0);
     seen record := motet.read_queue(o.kind, x.era);
     q motet.task_queues := seen.q;
-    hosts motet.task_lease[] := motet.next_hosts(x, o, q.hosts, 0);
+    hosts motet.task_lease[] := motet.next_hosts(x, o, q.hosts, '{}');
     paused bool;
     room bigint;
     allowed bigint;
@@ -198,14 +312,19 @@ DECLARE
     due_tasks motet.due_task[];
     late_serials bigint[];
     due_bytes bigint;
+    most_of_group int;
     chosen tid[] := '{}';
-    r record;
+    groups bigint[] := '{}';
+    served motet.met_group[];
+    is_cut_short bool;
 BEGIN
-    IF seen.notes IS NULL AND hosts @> q.hosts AND hosts <@ q.hosts AND (q.waiting = 0 OR coalesce(o.room, 0) = 0) THEN
+    has_more := cardinality(motet.rings_for(q.rings, o.release)) > 0;
+    IF seen.notes IS NULL AND (NOT has_more OR o.room = 0) AND coalesce(o.unused_starts, 0) = 0
+            AND hosts @> q.hosts AND hosts <@ q.hosts THEN
         q := motet.raise_alarm_floor(q, horizon);
         IF q.alarm > at THEN
             next_due := nullif(q.alarm, horizon);
-            has_more := q.waiting > 0 AND NOT (SELECT is_paused FROM motet.task_kinds WHERE kind = o.kind);
+            has_more := has_more AND NOT (SELECT is_paused FROM motet.task_kinds WHERE kind = o.kind);
             RETURN;
         END IF;
     END IF;
@@ -219,14 +338,14 @@ BEGIN
     q := seen.q;
     DELETE FROM motet.task_notes WHERE ctid = ANY (seen.notes);
 
-    SELECT CASE WHEN paused OR o.room IS NULL THEN 0
-                ELSE greatest(least(o.room, min(nullif(cluster_limit, 0)) - sum(places)), 0) END, coalesce(max(spacing), 0)
-        INTO room, gap FROM unnest(motet.next_hosts(x, o, q.hosts, 0));
-    q.last_start := least(q.last_start, at * 1000);  -- a clock can step back
+    hosts := motet.next_hosts(x, o, q.hosts, '{}');
+    SELECT CASE WHEN paused OR o.room IS NULL THEN 0 ELSE greatest(least(o.room, min(nullif(cluster_limit, 0)) - sum(places)), 0) END,
+        coalesce(max(spacing), 0), min(nullif(group_limit, 0)) INTO room, gap, most_of_group FROM unnest(hosts);
+    q.last_start := least(q.last_start, at * 1000) - gap * coalesce(o.unused_starts, 0);  -- a clock can step back
     first_start := greatest(q.last_start + gap, at * 1000 - motet.rate_slack());
     allowed := CASE WHEN gap = 0 THEN room ELSE least(room, (at * 1000 - first_start + gap) / gap) END;
 
-    due_tasks := ARRAY(SELECT (ctid, serial, line, turn IS NOT NULL, (deadline <= at) IS TRUE, length(data))::motet.due_task
+    due_tasks := ARRAY(SELECT (ctid, serial, barred <> '', (deadline <= at) IS TRUE, length(data))::motet.due_task
         FROM motet.tasks WHERE kind = o.kind AND (alarm, serial) >= (q.alarm, q.alarm_serial) AND alarm <= at
         ORDER BY alarm, serial LIMIT most FOR UPDATE SKIP LOCKED);
     IF cardinality(due_tasks) > 0 THEN
@@ -240,43 +359,39 @@ BEGIN
             late_serials := ARRAY(SELECT serial FROM unnest(late_tasks) WHERE on_failure IS NOT NULL);
             PERFORM motet.fail_tasks(late_serials, x.failure_type, NULL, x.now, x.nonce);
         END IF;
-        IF cardinality(due_tasks) <= allowed AND due_bytes < bytes AND NOT motet.has_ready_task(q) THEN
-            -- All can run at once, so they need no turns.
+        IF cardinality(due_tasks) <= allowed AND due_bytes < bytes AND most_of_group IS NULL
+                AND cardinality(motet.rings_for(q.rings, o.release)) = 0 AND NOT EXISTS (SELECT FROM unnest(due_tasks) WHERE is_barred) THEN
+            -- All can run at once, so their groups need no turns.
             SELECT coalesce(array_agg(place), '{}'), bytes - coalesce(sum(size), 0) INTO chosen, bytes
                 FROM unnest(due_tasks) WHERE NOT is_late;
-            has_more := false;
         ELSE
-            PERFORM motet.give_turns(due_tasks, q.turn);
+            q := motet.make_ready(q, ARRAY(SELECT place FROM unnest(due_tasks) WHERE NOT is_late));
         END IF;
     END IF;
-    IF has_more IS NULL THEN
-        FOR r IN SELECT ctid, turn, length(data) FROM motet.tasks WHERE state = 'ready' AND kind = o.kind
-                AND (turn, due, serial) >= (q.ready_turn, q.ready_due, q.ready_serial)
-                ORDER BY turn, due, serial LIMIT allowed FOR UPDATE SKIP LOCKED LOOP
-            EXIT WHEN bytes <= 0;
-            chosen := chosen || r.ctid;
-            bytes := bytes - r.length;
-            q.turn := greatest(q.turn, r.turn);
-        END LOOP;
+    IF allowed > 0 AND cardinality(motet.rings_for(q.rings, o.release)) > 0 THEN
+        SELECT * INTO bytes, chosen, served, is_cut_short
+            FROM motet.choose_tasks(o.kind, motet.rings_for(q.rings, o.release), hosts, allowed, most_of_group, bytes);
     END IF;
     IF cardinality(chosen) > 0 THEN
         WITH begun AS (UPDATE motet.tasks t SET state = 'running', turn = NULL, node = x.node, run = x.nonce, runs = runs + 1
-                WHERE ctid = ANY (chosen) RETURNING due, serial, motet.as_found(t, data, x.lead) AS task)
-            SELECT array_agg(task ORDER BY due, serial) INTO taken FROM begun;
+                WHERE ctid = ANY (chosen) RETURNING due, serial, group_id, motet.as_found(t, data, x.lead) AS task)
+            SELECT array_agg(task ORDER BY due, serial), array_agg(group_id) INTO taken, groups FROM begun;
         q.last_start := first_start + gap * (cardinality(chosen) - 1);
     END IF;
-
-    -- These reads also find the tasks that were skipped, whose cancel can still roll back.
-    IF has_more IS NULL THEN
-        q := motet.raise_ready_floor(q);
-        has_more := NOT paused AND motet.has_ready_task(q);
+    IF cardinality(served) > 0 THEN
+        q := motet.move_back(q, served);
     END IF;
+
+    has_more := NOT paused AND cardinality(motet.rings_for(q.rings, o.release)) > 0;
+
+    -- This read also finds the tasks that were skipped, whose cancel can still roll back.
     q := motet.raise_alarm_floor(q, horizon);
-    next_due := least(
+    next_due := least(CASE WHEN is_cut_short THEN x.now + x.lead END,
         CASE WHEN q.alarm > at THEN nullif(q.alarm, horizon) WHEN cardinality(due_tasks) = most THEN x.now + x.lead
             ELSE at + 20 END,
-        CASE WHEN has_more AND allowed < room THEN (first_start + gap * cardinality(chosen) + 999) / 1000 END);
-    q.hosts := motet.next_hosts(x, o, q.hosts, cardinality(chosen));
+        CASE WHEN has_more AND allowed < room AND cardinality(chosen) = allowed
+            THEN (first_start + gap * cardinality(chosen) + 999) / 1000 END);
+    q.hosts := motet.next_hosts(x, o, q.hosts, groups);
     DELETE FROM motet.task_queues WHERE (kind, version) = (q.kind, q.version);
     q.version := q.version + 1;
     INSERT INTO motet.task_queues SELECT q.*;
@@ -307,7 +422,7 @@ BEGIN
         PERFORM motet.end_tasks(x, ends);
     END IF;
     IF leaves THEN
-        UPDATE motet.tasks SET state = 'new', due = now + x.lead, turn = 0, node = NULL, run = NULL
+        UPDATE motet.tasks SET state = 'new', due = now + x.lead, node = NULL, run = NULL
             WHERE node = its_node AND state = 'running';
     END IF;
     canceled := motet.forget_canceled(ARRAY[its_node]);
@@ -320,7 +435,7 @@ BEGIN
         x.forgotten := ARRAY(SELECT unnest(lost) EXCEPT SELECT node COLLATE "default" FROM motet.tasks WHERE node = ANY (lost));
     END IF;
     IF renews OR tends OR cardinality(x.forgotten) > 0 THEN
-        offers := offers || ARRAY(SELECT (k.kind, NULL, NULL, NULL, NULL, NULL)::motet.task_offer
+        offers := offers || ARRAY(SELECT (k.kind, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL)::motet.task_offer
             FROM motet.task_kinds k LEFT JOIN motet.task_hosts() h ON h.kind = k.kind
             WHERE k.kind <> ALL (ARRAY(SELECT kind FROM unnest(offers))) GROUP BY k.kind
             HAVING bool_or(node = ANY (x.forgotten) OR (renews AND node = its_node))

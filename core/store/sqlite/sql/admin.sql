@@ -11,7 +11,11 @@ ORDER BY path, part, backlog, due, id;
 
 -- name: retry_message(id)
 UPDATE messages SET due = coalesce(resumes, iif(name IS NULL, 0, 1)), resumes = NULL, attempts = 0, error = NULL
-WHERE id = :id AND NOT is_final AND NOT is_discarded;
+WHERE id = :id AND NOT is_discarded;
+
+-- name: retry_lines(path, has_key, key)
+UPDATE backlogs SET due = 1
+WHERE id <> key_backlog AND due = 9223372036854775806 AND :path IN ('', path) AND (NOT :has_key OR key = :key);
 
 -- name: revoke_claim_of_message(id)
 -- A message that is not parked can be in the memory of its owner.
@@ -19,14 +23,21 @@ UPDATE claims SET owner = 0
 WHERE (path, part) = (SELECT path, part FROM messages WHERE id = :id AND due <> 9223372036854775807);
 
 -- name: park_discarded(id)
--- It changes no row if no sender can still be waiting.
+-- It changes no row if the message has no outcome.
 UPDATE messages SET due = 9223372036854775807, backlog = 0, starts = 0, is_discarded = 1, resumes = NULL
-WHERE id = :id AND origin IS NOT NULL AND (due <> 9223372036854775807 OR resumes IS NOT NULL OR is_discarded);
+WHERE id = :id AND origin IS NOT NULL;
 
 -- name: due_of_message(id)
 SELECT due FROM messages WHERE id = :id;
 
 -- One key
+
+-- name: lines_of_key(path, key_backlog, most)
+SELECT id FROM backlogs INDEXED BY lines WHERE path = :path AND key_backlog = :key_backlog AND id <> key_backlog
+ORDER BY id LIMIT :most;
+
+-- name: wake_lines(path, key_backlog)
+UPDATE backlogs INDEXED BY lines SET due = 1 WHERE path = :path AND key_backlog = :key_backlog AND id <> key_backlog;
 
 -- name: queue_of_posts(path, part, backlog, due)
 SELECT id, key, name IS NULL AS is_post, sender_path, sender_key FROM messages INDEXED BY due
@@ -78,6 +89,11 @@ UPDATE messages SET sender_path = :target WHERE id = :id;
 -- name: copy_receipts(source, target)
 INSERT OR IGNORE INTO receipts (path, key, once, expires, digest, client, is_awaited, type, data)
 SELECT :target, key, once, expires, digest, client, is_awaited, type, data FROM receipts WHERE path = :source;
+
+-- name: forget_moved_receipts(source)
+-- Their posts have gone, so nothing would ever give them an expiry.
+DELETE FROM receipts WHERE path = :source AND expires = 9223372036854775807
+    AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = receipts.key);
 
 -- Forks and copies
 

@@ -33,15 +33,21 @@ ORDER BY path, part, backlog, due LIMIT 1;
 -- name: has_any_backlog()
 SELECT 1 FROM backlogs LIMIT 1;
 
+-- name: has_key_backlogs(path, part)
+SELECT 1 FROM backlogs INDEXED BY key_backlogs WHERE path = :path AND part = :part AND id = key_backlog LIMIT 1;
+
+-- name: is_not_due(path, id, last_due)
+SELECT due > :last_due FROM backlogs WHERE path = :path AND id = :id;
+
 -- name: has_backlog(path, id)
 SELECT 1 FROM backlogs WHERE path = :path AND id = :id;
 
 -- name: backlogs_due(path, part, last_due)
-SELECT id, due, key, count, size FROM backlogs INDEXED BY due_backlogs
+SELECT id, key_backlog, due, key, count, size FROM backlogs INDEXED BY due_backlogs
 WHERE path = :path AND part = :part AND due <= :last_due ORDER BY due;
 
 -- name: full_backlogs(path, part, full_at)
-SELECT key FROM backlogs INDEXED BY large_backlogs WHERE path = :path AND part = :part AND size >= :full_at;
+SELECT id FROM backlogs INDEXED BY large_backlogs WHERE path = :path AND part = :part AND size >= :full_at;
 
 -- Commits
 
@@ -51,12 +57,12 @@ SELECT last_message FROM store;
 -- name: set_last_message(id)
 UPDATE store SET last_message = :id;
 
--- name: insert_message(id, path, key, count, part, due, size, nonce, now, name, is_of_task, schedule, attempts, error, type, data, trace, origin, sender_path, sender_key)
+-- name: insert_message(id, path, key, count, part, due, size, nonce, now, name, is_of_task, schedule, attempts, error, type, data, trace, origin, sender_path, sender_key, line)
 INSERT INTO messages (id, path, key, count, part, due, size, nonce, stored, name, is_of_task, schedule, attempts, error,
-    type, data, trace, origin, sender_path, sender_key)
+    type, data, trace, origin, sender_path, sender_key, line)
 VALUES (:id, :path, :key, :count, :part, :due, :size, :nonce, :now, nullif(:name, ''), :is_of_task, nullif(:schedule, ''),
     :attempts, nullif(:error, ''), :type, :data, :trace, nullif(:origin, x''), nullif(:sender_path, ''),
-    iif(:sender_path = '', NULL, :sender_key));
+    iif(:sender_path = '', NULL, :sender_key), nullif(:line, 0));
 
 -- name: delete_message(id, due)
 DELETE FROM messages WHERE id = :id AND due = :due AND backlog = 0;
@@ -67,17 +73,25 @@ UPDATE messages SET backlog = 0 WHERE id = :id AND due = :due;
 -- name: enter_backlog(id, backlog)
 UPDATE messages SET backlog = :backlog WHERE id = :id;
 
--- name: record_attempt(id, due, next, backlog, attempts, error, starts, is_alone, is_final, next_due)
+-- name: open_line(id, due, line, key_backlog, line_due)
+INSERT INTO backlogs (path, id, key_backlog, part, due, count, size, key)
+SELECT path, :line, :key_backlog, part, :line_due, 0, 0, key FROM messages WHERE id = :id AND due = :due
+ON CONFLICT DO UPDATE SET due = :line_due;
+
+-- name: record_attempt(id, due, next, backlog, line, attempts, error, starts, is_alone, now)
+-- An overdue reminder that yields gets a time, so that a survey can tell how long it has waited.
 UPDATE messages SET attempts = :attempts, error = nullif(:error, ''), starts = :starts, is_alone = :is_alone,
-    is_final = :is_final, due = CASE :next WHEN 'parks' THEN 9223372036854775807 WHEN 'yields' THEN :next_due ELSE due END,
-    backlog = CASE :next WHEN 'stays' THEN backlog WHEN 'waits' THEN :backlog ELSE 0 END
+    due = CASE WHEN :next = 'parks' THEN 9223372036854775807 WHEN :next = 'yields' AND due = 1 THEN max(:now, 1) ELSE due END,
+    backlog = CASE :next WHEN 'stays' THEN backlog WHEN 'waits' THEN iif(backlog = 0, :backlog, backlog)
+        WHEN 'yields' THEN :line ELSE 0 END,
+    line = iif(:next = 'yields', :line, line)
 WHERE id = :id AND due = :due;
 
 -- name: set_backlog_due(path, id, due)
 UPDATE backlogs SET due = :due WHERE path = :path AND id = :id;
 
 -- name: insert_backlog(path, id, part, due, key)
-INSERT INTO backlogs (path, id, part, due, count, size, key) VALUES (:path, :id, :part, :due, 0, 0, :key);
+INSERT INTO backlogs (path, id, key_backlog, part, due, count, size, key) VALUES (:path, :id, :id, :part, :due, 0, 0, :key);
 
 -- name: find_named(path, key, name, is_of_task)
 SELECT id, due, backlog FROM messages WHERE path = :path AND key = :key AND name = :name AND is_of_task = :is_of_task;
@@ -89,7 +103,8 @@ SELECT id, due FROM (SELECT id, due FROM messages INDEXED BY named
 -- name: renew_reminder(path, key, name, schedule, type, data, trace)
 UPDATE messages SET type = :type, data = :data, trace = :trace
 WHERE path = :path AND key = :key AND name = :name AND is_of_task = 0 AND schedule = :schedule
-    AND due <> 9223372036854775807 AND (due <> 9223372036854775806 OR error IS NULL);
+    AND due <> 9223372036854775807 AND NOT EXISTS
+        (SELECT 1 FROM backlogs WHERE path = :path AND id = messages.line AND due = 9223372036854775806);
 
 -- Receipts
 
@@ -111,22 +126,18 @@ ON CONFLICT DO UPDATE SET expires = :expires, digest = :digest, client = :client
 INSERT INTO receipts (path, key, once, expires, digest, client, is_awaited, type, data)
 VALUES (:path, :key, :once, :expires, :digest, :client, :is_awaited, :type, :data)
 ON CONFLICT DO UPDATE SET expires = :expires, digest = :digest, client = :client, is_awaited = :is_awaited, type = :type,
-    data = :data WHERE expires <= :expires;
+    data = :data;
 
--- name: forget_receipt(path, key, once, expires, is_awaited)
-DELETE FROM receipts WHERE path = :path AND key = :key AND once = :once AND expires = :expires AND is_awaited = :is_awaited;
+-- name: forget_receipt(path, key, once)
+DELETE FROM receipts WHERE path = :path AND key = :key AND once = :once AND is_awaited AND type IS NULL;
 
 -- name: purge_receipts(now, most)
 DELETE FROM receipts WHERE rowid IN (SELECT rowid FROM receipts WHERE expires < :now ORDER BY expires LIMIT :most);
 
 -- Counts
 
--- name: count_parked()
-SELECT count(*) FROM messages INDEXED BY parked WHERE due = 9223372036854775807;
-
--- name: count_deferred()
-SELECT path, key, error, found AS count FROM messages JOIN (SELECT min(id) AS id, count(*) AS found FROM messages INDEXED BY deferred
-    WHERE due = 9223372036854775806 AND error IS NOT NULL GROUP BY path) USING (id) ORDER BY path;
+-- name: count_parked(most)
+SELECT count(*) FROM (SELECT 1 FROM messages INDEXED BY parked WHERE due = 9223372036854775807 LIMIT :most);
 
 -- name: count_due(path, part, last_due)
 SELECT count(*) AS count, sum(size) AS size FROM messages INDEXED BY due

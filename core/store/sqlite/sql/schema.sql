@@ -43,6 +43,7 @@ CREATE TABLE messages (
     count INTEGER NOT NULL,
     part INTEGER NOT NULL,
     backlog INTEGER NOT NULL DEFAULT 0,  -- 0: it is in none
+    line INTEGER,                        -- the backlog in which it waits if it fails, or an earlier post of its sender does
     due INTEGER NOT NULL,
     resumes INTEGER,                     -- its due time before a fork has parked it
     size INTEGER NOT NULL,
@@ -52,7 +53,6 @@ CREATE TABLE messages (
     starts INTEGER NOT NULL DEFAULT 0,
     is_alone INTEGER NOT NULL DEFAULT 0,
     is_of_task INTEGER NOT NULL DEFAULT 0,
-    is_final INTEGER NOT NULL DEFAULT 0,
     is_discarded INTEGER NOT NULL DEFAULT 0,
     name TEXT,
     schedule TEXT,
@@ -64,28 +64,31 @@ CREATE TABLE messages (
     origin BLOB,
     data BLOB,
     CHECK (name IS NOT NULL OR NOT is_of_task),
-    CHECK (due = 9223372036854775807 OR NOT (is_final OR is_discarded))
+    CHECK (due = 9223372036854775807 OR NOT is_discarded)
 );
 CREATE INDEX due ON messages (path, part, backlog, due);
 CREATE INDEX parked ON messages (path, part, backlog, due) WHERE due = 9223372036854775807;
-CREATE INDEX deferred ON messages (path, id) WHERE due = 9223372036854775806 AND error IS NOT NULL;
 CREATE UNIQUE INDEX named ON messages (path, key, name, is_of_task) WHERE name IS NOT NULL;
 
--- The triggers keep the number and size of each backlog right, and end one that is empty and not held. A trigger would
--- slow each deletion, so a message is taken out of its backlog before it is deleted.
-CREATE TABLE backlogs (path TEXT, id INTEGER, part INTEGER, due INTEGER, count INTEGER, size INTEGER, key BLOB,
-    PRIMARY KEY (path, id)) WITHOUT ROWID;
+-- A row is the backlog of its key if its id is key_backlog, and otherwise a line. The triggers keep the number and size
+-- of each right, and end one that is empty and not held. A trigger would slow each deletion, so a message is taken out
+-- of its backlog before it is deleted.
+CREATE TABLE backlogs (path TEXT, id INTEGER, key_backlog INTEGER, part INTEGER, due INTEGER, count INTEGER, size INTEGER,
+    key BLOB, PRIMARY KEY (path, id)) WITHOUT ROWID;
 CREATE INDEX due_backlogs ON backlogs (path, part, due);
 CREATE INDEX large_backlogs ON backlogs (path, part, size);
-CREATE TRIGGER taken_out AFTER UPDATE OF backlog ON messages WHEN old.backlog <> 0 AND new.backlog = 0 BEGIN
+CREATE INDEX key_backlogs ON backlogs (path, part) WHERE id = key_backlog;
+CREATE INDEX lines ON backlogs (path, key_backlog) WHERE id <> key_backlog;
+CREATE TRIGGER taken_out AFTER UPDATE OF backlog ON messages WHEN old.backlog NOT IN (0, new.backlog) BEGIN
     UPDATE backlogs SET count = count - 1, size = size - old.size WHERE path = old.path AND id = old.backlog;
 END;
-CREATE TRIGGER put_in AFTER UPDATE OF backlog ON messages WHEN old.backlog = 0 AND new.backlog <> 0 BEGIN
-    INSERT INTO backlogs (path, id, part, due, count, size, key)
-        VALUES (new.path, new.backlog, new.part, 1, 1, new.size, new.key)
+CREATE TRIGGER put_in AFTER UPDATE OF backlog ON messages WHEN new.backlog NOT IN (0, old.backlog) BEGIN
+    INSERT INTO backlogs (path, id, key_backlog, part, due, count, size, key)
+        VALUES (new.path, new.backlog, new.backlog, new.part, 1, 1, new.size, new.key)
         ON CONFLICT DO UPDATE SET count = count + 1, size = size + new.size;
 END;
-CREATE TRIGGER emptied AFTER UPDATE ON backlogs WHEN new.count = 0 AND new.due <> 9223372036854775806 BEGIN
+CREATE TRIGGER emptied AFTER UPDATE ON backlogs
+WHEN new.count = 0 AND (new.due <> 9223372036854775806 OR new.id <> new.key_backlog) BEGIN
     DELETE FROM backlogs WHERE path = new.path AND id = new.id;
 END;
 
@@ -94,7 +97,7 @@ CREATE TABLE receipts (
     path TEXT,
     key BLOB,
     once BLOB,
-    expires INTEGER NOT NULL,
+    expires INTEGER NOT NULL,  -- 9223372036854775807 while its post is stored
     digest INTEGER,
     client INTEGER,
     is_awaited INTEGER NOT NULL DEFAULT 0,
@@ -115,10 +118,11 @@ CREATE TABLE tasks (
     started INTEGER NOT NULL,
     due INTEGER NOT NULL,
     deadline INTEGER,
-    alarm INTEGER AS (  -- when an exchange must give it a turn, or end it
+    alarm INTEGER AS (  -- when an exchange must make it ready, or end it
         CASE WHEN state IN ('new', 'delayed') THEN min(due, ifnull(deadline, due)) WHEN state = 'ready' THEN deadline END),
-    line INTEGER NOT NULL,  -- a hash of its kind and its group
-    turn INTEGER,           -- while it is ready. 0: it was interrupted, and gets the next one
+    group_id INTEGER NOT NULL,        -- a hash of its kind and its group
+    barred TEXT NOT NULL DEFAULT '',  -- the releases that have given it back, each followed by a space
+    turn INTEGER,                     -- its place in its group, while it is ready
     runs INTEGER NOT NULL DEFAULT 0,
     attempts INTEGER NOT NULL DEFAULT 0,
     crashes INTEGER NOT NULL DEFAULT 0,
@@ -138,21 +142,26 @@ CREATE TABLE tasks (
     CHECK (iif(node IS NULL, state IN ('new', 'delayed') OR state IN ('ready', 'parked'), state IN ('running', 'canceled')))
 );
 CREATE INDEX task_alarms ON tasks (kind, alarm) WHERE alarm IS NOT NULL;
-CREATE INDEX ready_tasks ON tasks (kind, turn, due) WHERE state = 'ready';
-CREATE INDEX task_lines ON tasks (line, turn) WHERE turn > 0;
+CREATE INDEX ready_tasks ON tasks (group_id, barred, turn) WHERE state = 'ready';
 CREATE INDEX taken_tasks ON tasks (node, state) WHERE node IS NOT NULL;
 CREATE INDEX failing_tasks ON tasks (kind, started) WHERE failures > 0 AND state <> 'parked';
 CREATE INDEX parked_tasks ON tasks (kind) WHERE state = 'parked';
 CREATE UNIQUE INDEX named_tasks ON tasks (path, key, name);
 
+-- The groups that have ready tasks. Those with the same kind and `barred` form a ring, in which they take turns. A row
+-- stays until an exchange meets it, also if the tasks of its group have been canceled.
+CREATE TABLE task_groups (kind TEXT, barred TEXT, turn INTEGER, id INTEGER, PRIMARY KEY (kind, barred, turn),
+    UNIQUE (id, barred)) WITHOUT ROWID;
+
+-- `groups` has eight bytes for the group of each running task.
 CREATE TABLE task_hosts (kind TEXT, node TEXT, expires INTEGER, places INTEGER, cluster_limit INTEGER, spacing INTEGER,
-    is_failing INTEGER, PRIMARY KEY (kind, node)) WITHOUT ROWID;
+    is_failing INTEGER, group_limit INTEGER, groups BLOB, PRIMARY KEY (kind, node));
 
 -- The triggers keep the counts right.
 CREATE TABLE task_kinds (
     kind TEXT PRIMARY KEY,
     is_paused INTEGER NOT NULL DEFAULT 0,
-    turn INTEGER NOT NULL DEFAULT 0,        -- the last one that has begun
+    turn INTEGER NOT NULL DEFAULT 0,        -- the last one that a task or a group has got
     last_start INTEGER NOT NULL DEFAULT 0,  -- in microseconds, for the rate
     waiting INTEGER NOT NULL DEFAULT 0,
     delayed INTEGER NOT NULL DEFAULT 0,

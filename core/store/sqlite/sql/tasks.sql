@@ -2,11 +2,11 @@
 
 -- Commits
 
--- name: insert_task(serial, kind, started, now, due, deadline, path, key, count, name, group_name, line, type, data, trace, terms, on_failure, late)
-INSERT INTO tasks (serial, kind, state, started, due, deadline, path, key, count, name, group_name, line, type, data, trace,
+-- name: insert_task(serial, kind, started, now, due, deadline, path, key, count, name, group_name, group_id, type, data, trace, terms, on_failure, late)
+INSERT INTO tasks (serial, kind, state, started, due, deadline, path, key, count, name, group_name, group_id, type, data, trace,
     terms, on_failure, late)
 VALUES (:serial, :kind, iif(:due > :now, 'delayed', 'new'), :started, max(:due, :now), nullif(:deadline, 0), :path, :key,
-    :count, :name, nullif(:group_name, ''), :line, :type, :data, :trace, :terms, nullif(:on_failure, x''), :late);
+    :count, :name, nullif(:group_name, ''), :group_id, :type, :data, :trace, :terms, nullif(:on_failure, x''), :late);
 
 -- name: task_named(path, key, name)
 SELECT serial FROM tasks WHERE path = :path AND key = :key AND name = :name;
@@ -27,11 +27,11 @@ UPDATE tasks SET state = 'canceled', path = NULL, key = NULL, name = NULL, data 
 -- name: find_task(serial)
 SELECT * FROM tasks WHERE serial = :serial;
 
--- name: keep_task(serial, run, parks, now, due, attempts, crashes, error)
+-- name: keep_task(serial, run, parks, now, due, attempts, crashes, error, release)
 UPDATE tasks SET state = CASE WHEN :parks THEN 'parked' WHEN :due > :now THEN 'delayed' ELSE 'new' END,
-    node = NULL, run = NULL, due = max(:due, :now), turn = iif(:due = 0 AND NOT :parks, 0, NULL),
+    node = NULL, run = NULL, due = max(:due, :now), barred = iif(:release = '', barred, barred || :release || ' '),
     deadline = iif(:parks, NULL, deadline), attempts = attempts + :attempts, crashes = crashes + :crashes,
-    failures = CASE WHEN :error <> '' THEN failures + 1 WHEN :due = 0 THEN failures ELSE 0 END,
+    failures = CASE WHEN :error <> '' THEN failures + (:release = '') WHEN :due = 0 THEN failures ELSE 0 END,
     error = CASE WHEN :error <> '' THEN :error WHEN :due = 0 THEN error END
 WHERE serial = :serial AND run = :run AND state = 'running';
 
@@ -46,7 +46,7 @@ SELECT 1 FROM tasks WHERE node = :node AND state = 'canceled' LIMIT 1;
 DELETE FROM tasks WHERE node = :node AND state = 'canceled' RETURNING serial;
 
 -- name: return_tasks(node, now)
-UPDATE tasks SET state = 'new', due = :now, turn = 0, node = NULL, run = NULL WHERE node = :node;
+UPDATE tasks SET state = 'new', due = :now, node = NULL, run = NULL WHERE node = :node;
 
 -- name: tasks_of_node(node)
 SELECT serial, run FROM tasks WHERE node = :node ORDER BY +serial;
@@ -59,15 +59,14 @@ SELECT kind FROM task_kinds k WHERE NOT EXISTS (SELECT 1 FROM task_hosts WHERE k
 
 -- name: task_queue(kind)
 SELECT is_paused, turn, last_start, min(nullif(cluster_limit, 0)) - sum(places) AS free_places, max(spacing) AS spacing,
-    (SELECT min(alarm) FROM tasks WHERE kind = :kind AND alarm IS NOT NULL) AS alarm,
-    EXISTS (SELECT 1 FROM tasks WHERE state = 'ready' AND kind = :kind) AS has_ready
+    min(nullif(group_limit, 0)) AS group_limit, (SELECT min(alarm) FROM tasks WHERE kind = :kind AND alarm IS NOT NULL) AS alarm
 FROM task_kinds LEFT JOIN task_hosts USING (kind) WHERE kind = :kind;
 
 -- name: set_task_queue(kind, turn, last_start)
 UPDATE task_kinds SET turn = :turn, last_start = :last_start WHERE kind = :kind;
 
 -- name: due_tasks(kind, now, most)
-SELECT serial, deadline <= :now AS is_late, turn IS NOT NULL AS has_had_turn FROM tasks
+SELECT serial, deadline <= :now AS is_late FROM tasks
 WHERE kind = :kind AND alarm <= :now ORDER BY alarm, serial LIMIT :most;
 
 -- name: park_late_task(serial)
@@ -75,29 +74,51 @@ WHERE kind = :kind AND alarm <= :now ORDER BY alarm, serial LIMIT :most;
 UPDATE tasks SET state = 'parked', turn = NULL, deadline = NULL, error = ifnull(error, 'it has reached its timeout')
 WHERE serial = :serial AND on_failure IS NULL;
 
--- name: give_turn(serial, begun)
-UPDATE tasks SET state = 'ready', turn = 1 + iif(turn = 0, :begun,
-    max(:begun, ifnull((SELECT max(turn) FROM tasks other WHERE line = tasks.line AND turn > 0), 0)))
-WHERE serial = :serial;
+-- name: make_ready(serial, turn)
+UPDATE tasks SET state = 'ready', turn = :turn WHERE serial = :serial;
 
--- name: ready_tasks(kind, most)
-SELECT serial, due, turn, length(data) AS size FROM tasks WHERE state = 'ready' AND kind = :kind
-ORDER BY turn, due, serial LIMIT :most;
+-- name: join_ring(serial)
+INSERT OR IGNORE INTO task_groups (kind, barred, turn, id) SELECT kind, barred, turn, group_id FROM tasks WHERE serial = :serial;
+
+-- name: next_ring(kind, first)
+SELECT barred, turn FROM task_groups WHERE kind = :kind AND barred >= :first ORDER BY barred, turn LIMIT 1;
+
+-- name: groups_of_ring(kind, barred)
+SELECT id, turn FROM task_groups WHERE kind = :kind AND barred = :barred ORDER BY turn;
+
+-- name: first_ready_task(group_id, barred)
+SELECT serial, due, length(data) AS size FROM tasks WHERE state = 'ready' AND group_id = :group_id AND barred = :barred
+ORDER BY turn LIMIT 1;
+
+-- name: move_group(id, barred, turn)
+UPDATE task_groups SET turn = :turn WHERE id = :id AND barred = :barred;
+
+-- name: leave_ring(id, barred)
+DELETE FROM task_groups WHERE id = :id AND barred = :barred;
+
+-- name: running_groups(kind)
+SELECT groups FROM task_hosts WHERE kind = :kind;
 
 -- name: take_task(serial, node, run)
 UPDATE tasks SET state = 'running', turn = NULL, node = :node, run = :run, runs = runs + 1 WHERE serial = :serial;
 
--- name: has_task_host(kind, node, places, cluster_limit, spacing, is_failing)
-SELECT (places, cluster_limit, spacing, is_failing) = (:places, :cluster_limit, :spacing, :is_failing) FROM task_hosts
+-- name: has_task_host(kind, node, places, cluster_limit, spacing, is_failing, group_limit, groups)
+SELECT (places, cluster_limit, spacing, is_failing, group_limit, groups)
+    = (:places, :cluster_limit, :spacing, :is_failing, :group_limit, :groups) FROM task_hosts
 WHERE kind = :kind AND node = :node;
 
--- name: set_task_host(kind, node, places, cluster_limit, spacing, is_failing, expires)
-INSERT INTO task_hosts (kind, node, expires, places, cluster_limit, spacing, is_failing)
-VALUES (:kind, :node, :expires, :places, :cluster_limit, :spacing, :is_failing)
-ON CONFLICT DO UPDATE SET (places, cluster_limit, spacing, is_failing) = (:places, :cluster_limit, :spacing, :is_failing);
+-- name: set_task_host(kind, node, places, cluster_limit, spacing, is_failing, group_limit, groups, expires)
+INSERT INTO task_hosts (kind, node, expires, places, cluster_limit, spacing, is_failing, group_limit, groups)
+VALUES (:kind, :node, :expires, :places, :cluster_limit, :spacing, :is_failing, :group_limit, :groups)
+ON CONFLICT DO UPDATE SET (places, cluster_limit, spacing, is_failing, group_limit, groups)
+    = (:places, :cluster_limit, :spacing, :is_failing, :group_limit, :groups);
 
--- name: fill_places(kind, node, taken, expires)
-UPDATE task_hosts SET places = places + :taken, expires = :expires WHERE kind = :kind AND node = :node;
+-- name: fill_places(kind, node, taken, groups, expires)
+UPDATE task_hosts SET places = places + :taken, groups = :groups, expires = :expires WHERE kind = :kind AND node = :node;
+
+-- name: return_starts(kind, count)
+UPDATE task_kinds SET last_start = last_start - :count * (SELECT max(spacing) FROM task_hosts WHERE kind = :kind)
+WHERE kind = :kind;
 
 -- name: has_only_expired_leases(node, now)
 SELECT max(expires) <= :now FROM task_hosts WHERE node = :node;
@@ -111,13 +132,20 @@ SELECT node, kind, expires > :now AS lasts, is_failing FROM task_hosts ORDER BY 
 -- Counts
 
 -- name: survey_tasks(now)
+WITH RECURSIVE rings(kind, barred) AS (SELECT kind, (SELECT min(barred) FROM task_groups WHERE kind = k.kind) FROM task_kinds k
+    UNION ALL SELECT kind, (SELECT min(barred) FROM task_groups WHERE kind = r.kind AND barred > r.barred) FROM rings r
+    WHERE barred IS NOT NULL)
 SELECT k.*, EXISTS (SELECT 1 FROM task_hosts WHERE kind = k.kind AND expires > :now) AS has_host,
     oldest.due AS since, oldest.path AS oldest_path, oldest.key AS oldest_key,
+    iif(oldest.barred = '', NULL, oldest.error) AS return_reason,
     (SELECT min(started) FROM tasks WHERE kind = k.kind AND failures > 0 AND state <> 'parked') AS failing_since,
-    failed.path AS failed_path, failed.key AS failed_key, failed.failures, failed.error
+    failed.path AS failed_path, failed.key AS failed_key, failed.name AS failed_name, failed.failures, failed.error
 FROM task_kinds k
 LEFT JOIN tasks oldest ON k.waiting > 0 AND oldest.serial = ifnull(
-    (SELECT serial FROM tasks WHERE state = 'ready' AND kind = k.kind ORDER BY turn, due, serial),
+    (SELECT t.serial FROM rings r CROSS JOIN tasks t ON t.serial = (SELECT serial FROM (SELECT (SELECT serial FROM tasks
+                WHERE state = 'ready' AND group_id = g.id AND barred = g.barred ORDER BY turn) AS serial
+            FROM task_groups g WHERE kind = r.kind AND barred = r.barred ORDER BY turn LIMIT 100) WHERE serial IS NOT NULL)
+        WHERE r.kind = k.kind ORDER BY t.due, t.serial),
     (SELECT serial FROM tasks WHERE kind = k.kind AND alarm IS NOT NULL ORDER BY alarm, serial))
 LEFT JOIN tasks failed ON failed.serial = (SELECT serial FROM (SELECT serial, started, failures FROM tasks
         WHERE kind = k.kind AND failures > 0 AND state <> 'parked' ORDER BY started, serial LIMIT 100)
@@ -143,7 +171,7 @@ DELETE FROM tasks WHERE state = 'canceled';
 UPDATE tasks SET state = 'parked', node = NULL, run = NULL, turn = NULL, error = :reason WHERE state <> 'parked';
 
 -- name: resume_tasks(path, has_key, key)
-UPDATE tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL
+UPDATE tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL, barred = ''
 WHERE state = 'parked' AND :path IN ('', path) AND (NOT :has_key OR key = :key);
 
 -- name: discard_tasks(path, has_key, key)
@@ -158,10 +186,11 @@ FROM tasks WHERE serial > :after AND state <> 'canceled' AND :kind IN ('', kind)
 ORDER BY serial LIMIT :most;
 
 -- name: end_pause_of_task(serial, now)
-UPDATE tasks SET state = 'new', due = :now WHERE serial = :serial AND state = 'delayed' AND failures > 0;
+UPDATE tasks SET state = 'new', due = :now, barred = ''
+WHERE serial = :serial AND (state = 'delayed' AND failures > 0 OR state IN ('new', 'ready') AND barred <> '');
 
 -- name: resume_task(serial)
-UPDATE tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL
+UPDATE tasks SET state = 'delayed', attempts = 0, crashes = 0, failures = 0, error = NULL, barred = ''
 WHERE serial = :serial AND state = 'parked';
 
 -- name: has_task(serial)

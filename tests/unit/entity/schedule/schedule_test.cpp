@@ -89,11 +89,12 @@ TEST(ScheduleTest, DayOrWeekdayMatchesIfBothAreGiven) {
     EXPECT_EQ(first_due("cron 0 0 */2 * fri UTC", utc(2026, 1, 1)), utc(2026, 1, 9));
 }
 
+TEST(ScheduleTest, TimeInThePastMeansNow) { EXPECT_EQ(first_due("after -5ms", utc(2026, 1, 1)), utc(2026, 1, 1)); }
+
 TEST(ScheduleTest, BadScheduleNamesWhatIsAccepted) {
     for (const std::string schedule : {"", "daily", "start now"}) {
         expect_bad_schedule(schedule, "every 10m");
     }
-    expect_bad_schedule("after -5ms", "0 or more");
     expect_bad_schedule("after 99999999999999999999ms", "duration");
     expect_bad_schedule("every 0ms", "1ms or more");
     expect_bad_schedule("at 9223372036854775806", "9999");

@@ -134,9 +134,9 @@ class Cell(_native.CellBase):
         self.handled_direct = False
 
     def cancel(self) -> None:
-        """Cancels the waiting handler, because another node may have taken over the work of this actor."""
+        """Cancels the waiting handler, because it has run too long or another node may have taken over its work."""
         if waiting := self.scheduler.waiting.get(self):
-            reason = "its node has lost the quorum lease, or the method has outlasted the grace period of a move"
+            reason = "its node has lost the quorum lease, or the method has outlasted its time limit or a grace period"
             if (step := waiting[2]._step) is not None:
                 step.drop(reason)
             # A task that is cancelled before it has started would never complete the actor.

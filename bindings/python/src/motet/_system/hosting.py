@@ -65,6 +65,7 @@ class Hosting:
         limit: int,
         attempt_timeout: float | timedelta | None = None,
         cluster_limit: int | None = None,
+        group_limit: int | None = None,
         rate: float | None = None,
     ) -> ActorRef:
         """Lets this node run the tasks of a class (docs/tasks.md).
@@ -76,6 +77,8 @@ class Hosting:
             hour, unless the task has a timeout. A number means seconds.
         cluster_limit: how many of these tasks run at once on all nodes together. Without it, only the limit of each
             node applies. Accepted: 1 to 1000000.
+        group_limit: how many tasks of one group run at once on all nodes together. Without it, a group can take all
+            places while no other waits. Accepted: 1 to 1000000.
         rate: how many attempts begin in a second on all nodes together, at even gaps, such as 0.5. Repetitions count
             too. Accepted: 0.00001 to 1000000.
         """
@@ -83,6 +86,7 @@ class Hosting:
             "tasks": limit,
             "tasks.attempt-timeout": _properties.duration(attempt_timeout),
             "tasks.cluster-limit": cluster_limit,
+            "tasks.group-limit": group_limit,
             "tasks.rate": rate,
         }
         return self._hosts.serve(tasks, properties)

@@ -50,15 +50,15 @@ public @interface EntityOptions {
     String[] retired() default {};
 
     /**
-     * Sets durable.attempts: how often the method of a post or reminder may fail or end its process, before that call
-     * is parked. Accepted: 1 to 1000000. Default: 20.
+     * Sets durable.attempts: how often the method of a post or reminder may fail or end its process, before Motet gives
+     * that call up. Accepted: 1 to 1000000. Default: 20.
      */
     @PropertyText.Key("durable.attempts")
     int attempts() default 20;
 
     /**
-     * Sets durable.remember-ids: the least time for which the idempotency key of a call is remembered, with its result.
-     * Default: 168h.
+     * Sets durable.remember-ids: for how long after the end of a call its idempotency key is remembered, with its
+     * result. Default: 168h.
      */
     @PropertyText.Key("durable.remember-ids")
     String rememberIds() default "168h";

@@ -40,6 +40,14 @@ public final class ServeOptions {
     }
 
     /**
+     * Sets tasks.group-limit: how many tasks of one group run at once on all nodes together. Without it, a group can
+     * take all places while no other waits. Accepted: 1 to 1000000.
+     */
+    public ServeOptions groupLimit(int groupLimit) {
+        return new ServeOptions(PropertyText.added(settings, "tasks.group-limit", groupLimit));
+    }
+
+    /**
      * Sets tasks.rate: how many attempts begin in a second on all nodes together, at even gaps, such as 0.5.
      * Repetitions count too. Accepted: 0.00001 to 1000000.
      */

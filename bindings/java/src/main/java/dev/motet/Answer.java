@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /** What an ask returns. In a test kit, waiting for it runs all other actors meanwhile. */
 final class Answer<T> extends CompletableFuture<T> {
@@ -65,7 +66,7 @@ final class Answer<T> extends CompletableFuture<T> {
     public T join() {
         Meter meter = beginWait();
         try {
-            await();
+            await(this::isDone);
             return super.join();
         } finally {
             endWait(meter);
@@ -76,7 +77,7 @@ final class Answer<T> extends CompletableFuture<T> {
     public T get() throws InterruptedException, ExecutionException {
         Meter meter = beginWait();
         try {
-            await();
+            await(this::isDoneOrInterrupted);
             return super.get();
         } finally {
             endWait(meter);
@@ -91,7 +92,7 @@ final class Answer<T> extends CompletableFuture<T> {
             if (unit.toMillis(timeout) > 1) {
                 awaitInEngine();
             }
-            boolean simulated = Simulation.runUntil(this::isDone, Duration.ofNanos(unit.toNanos(timeout)));
+            boolean simulated = Simulation.runUntil(this::isDoneOrInterrupted, Duration.ofNanos(unit.toNanos(timeout)));
             return super.get(simulated ? 0 : timeout, unit);
         } finally {
             endWait(meter);
@@ -119,10 +120,17 @@ final class Answer<T> extends CompletableFuture<T> {
         meter.endWait();
     }
 
-    private void await() {
+    /** All handlers of a test kit share one thread, so its interrupt ends only the wait of the one that is cancelled. */
+    private boolean isDoneOrInterrupted() {
+        Scope scope = Thread.currentThread().isInterrupted() ? Scope.current() : null;
+        Slice slice = scope != null && scope.context() != null ? scope.context().slice() : null;
+        return isDone() || slice != null && slice.cancelled;
+    }
+
+    private void await(BooleanSupplier ends) {
         refuseOwn();
         awaitInEngine();
-        if (Simulation.runUntil(this::isDone, Simulation.LONGEST) && !isDone()) {
+        if (Simulation.runUntil(ends, Simulation.LONGEST) && !ends.getAsBoolean()) {
             throw new IllegalStateException("the test kit has not completed a future within " + Simulation.LONGEST
                     + ", its limit for a wait without a timeout; use get(timeout, unit) or TestKit.advance");
         }

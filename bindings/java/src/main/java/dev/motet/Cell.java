@@ -167,7 +167,7 @@ final class Cell implements Runnable {
     /** Interrupts the running handler, because another node may have taken over the work of this actor. */
     synchronized void cancel() {
         Slice slice = context.slice();
-        if (slice != null && !slice.runsHook) {
+        if (slice != null && !slice.runsEndHook) {
             slice.cancelled = true;
             slice.thread.interrupt();
         }
@@ -290,11 +290,12 @@ final class Cell implements Runnable {
         }
     }
 
-    /** A lifecycle hook is never cancelled, because an actor that ends may still clean up. It is the last call of a slice. */
-    private synchronized void beginHook(Slice slice) {
-        slice.runsHook = true;
+    /** A hook is the last call of a slice. One that ends an actor is never cancelled, so that it can clean up. */
+    private synchronized void beginHook(Slice slice, int type) {
+        slice.runsEndHook = type == Motet.TYPE_PRE_RESTART || type == Motet.TYPE_POST_STOP;
         if (slice.cancelled) {
             Thread.interrupted();
+            slice.cancelled = slice.runsEndHook;
         }
     }
 
@@ -350,7 +351,7 @@ final class Cell implements Runnable {
 
     private Next handle(Slice slice, Delivery delivery, Throwable rejection) {
         if (delivery.isLifecycleSignal()) {
-            beginHook(slice);
+            beginHook(slice, delivery.type());
         }
         boolean continues = call(slice, delivery, rejection);
         if (failed == null) {
@@ -368,7 +369,7 @@ final class Cell implements Runnable {
 
     /** A handler that returns after an interrupt may have done only a part of its work. */
     private synchronized void checkStep(Slice slice, Step step) {
-        if (slice.cancelled && !slice.runsHook || step.wasInterrupted()) {
+        if (slice.cancelled && !slice.runsEndHook || step.wasInterrupted()) {
             step.abort("its method was interrupted");
         }
     }

@@ -18,7 +18,7 @@ final class Slice {
     boolean unstashed;
     boolean hadDirectMessage;
     boolean cancelled; // Under the lock of the cell, as is the next field.
-    boolean runsHook;
+    boolean runsEndHook;
 
     Slice(DirectMailbox mailbox, Meter meter) {
         this.meter = meter;

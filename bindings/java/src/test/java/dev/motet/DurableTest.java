@@ -181,7 +181,7 @@ class DurableTest {
     @Test
     void invalidArgumentsThrow() throws Exception {
         inKit(() -> {
-            for (Schedule bad : List.of(Schedule.every(Duration.ZERO), Schedule.after(Duration.ofNanos(-1)))) {
+            for (Schedule bad : List.of(Schedule.every(Duration.ZERO), Schedule.every(Duration.ofSeconds(-1)))) {
                 List<Code> codes = new ArrayList<>();
                 failureOf(begin(context -> codes.add(assertThrows(
                                 MotetException.class, () -> context.remind("a", self -> self.add(1), bad))

@@ -128,6 +128,8 @@ class MethodScenariosTest {
 
         Stream<Long> count();
 
+        void hang();
+
         void got(Long outcome);
 
         void ended(Object outcome);
@@ -229,6 +231,11 @@ class MethodScenariosTest {
 
         public long plus(long amount) {
             return total += amount;
+        }
+
+        public void hang() {
+            total++;
+            Invocation.await(system.entity("nobodies", "bob").ask(NOTE, Duration.ofHours(1)));
         }
 
         public Stream<Long> count() {
@@ -334,7 +341,10 @@ class MethodScenariosTest {
     private String padding;
 
     private static ActorSystem node() {
-        return ActorSystem.start(new Config().set("log.level", "off").set("cluster.url", "sqlite:test.db"));
+        return ActorSystem.start(new Config()
+                .set("log.level", "off")
+                .set("health.stalled-after", "2m")
+                .set("cluster.url", "sqlite:test.db"));
     }
 
     private void start(boolean isUpdated) {
@@ -381,6 +391,8 @@ class MethodScenariosTest {
             case "rows" -> system.entity(Ledger.class, "ada").run(words);
             case "ask" -> Invocation.await(ActorRef.of(ada).ask(message, MINUTE));
             case "store" -> Invocation.await(ActorRef.of(ada).ask(new Post("", message), MINUTE));
+            case "hang" ->
+                ActorRef.of(ada).as(Subject.class, Duration.ofMinutes(5)).hang();
             case "pay", "plan", "last" -> {
                 Message raw = new Message("tills." + command, words.isEmpty() ? Map.of() : Map.of("currency", words));
                 Invocation.await(system.entity("tills", "ada").ask(raw, Duration.ofSeconds(20)));
