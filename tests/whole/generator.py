@@ -84,7 +84,8 @@ class Author:
         if has("hooks"):
             options.has_hooks, options.start_takes, options.stop_takes = True, one_of(0, 0.2), one_of(0.01, 1.2, 3)
         if has("quota"):
-            options.rate, options.cluster_limit = one_of((1, 0), (0, 2), (5, 3))
+            options.rate, options.cluster_limit = one_of((1, 0), (0, 2), (5, 3), (0, 0))
+            options.group_limit = one_of(0, 1, 2)
         if has("small_options", 0.7):
             options.passivate_after = one_of(0.05, 1, 5)
         if has("small_options", 0.3):

@@ -83,6 +83,10 @@ class Item:
         """What it occupies while it runs."""
         return "workers" if self.way == "task" else self.key
 
+    @property
+    def group_of_task(self) -> str:
+        return self.group or self.key
+
     def walk(self) -> Iterator[Item]:
         yield self
         for each in self.then + self.outcomes:
@@ -121,6 +125,7 @@ class Options:
     passivate_after: float = 0
     limit: int = 8
     cluster_limit: int = 0
+    group_limit: int = 0
     rate: float = 0
 
     settings: dict[str, str] = field(default_factory=dict)

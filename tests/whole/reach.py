@@ -1,16 +1,18 @@
 """The states that must occur in some plan, because a generator can silently cease to reach something.
 
 The checks of the judge add what they meet to `Facts.seen`. Each of these occurs in about one plan of twenty, or more
-often. "work waits for an earlier post" belongs here as soon as known.py allows posts that fail.
+often.
 """
 
 EXCUSES = [
     "a fault",
     "a busy key",
+    "an earlier post",
     "a release",
     "a pause",
     "the limit of the cluster",
     "the limits of the nodes",
+    "the limit of its group",
     "the rate",
 ]
 
@@ -23,5 +25,8 @@ MUST_OCCUR = [
     *(f"a healthy {way} runs twice" for way in ("keyed call", "post", "task")),
     *(f"the console shows {kind}" for kind in "backlog claims failures parked post store unreachable waits".split()),
     "a last step is kept",
+    "a method is canceled at its limit",
+    "a group gets a place beside one that waits",
+    "work that has failed is parked",
     "a task is canceled while it runs",
 ]

@@ -11,7 +11,14 @@ from judge.progress import excuses, long_waits, waits
 from judge.promises import CONSOLE_CLEARS, CONSOLE_LOOKS_BACK, CONSOLE_NOTICES
 
 #: Work that waits for these is merely queued, which is not a problem by itself.
-ORDINARY = ("a fault", "a busy key", "the limit of the cluster", "the limits of the nodes", "the rate")
+ORDINARY = (
+    "a fault",
+    "a busy key",
+    "the limit of the cluster",
+    "the limits of the nodes",
+    "the limit of its group",
+    "the rate",
+)
 #: These tell of what is over, so they do not count as naming work that waits or fails.
 AFTERMATH = {"crashes"}
 

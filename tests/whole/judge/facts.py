@@ -106,6 +106,9 @@ class Facts:
     def _running(self, place: str, at: float) -> list[Run]:
         return [run for run in self.runs_at[place] if run.begin <= at < run.end]
 
+    def of_group(self, task: Item, runs: Iterable[Run]) -> list[Run]:
+        return [run for run in runs if self.items[run.item].group_of_task == task.group_of_task]
+
     # One item
 
     def last_end(self, item: Item) -> float | None:
@@ -141,7 +144,7 @@ class Facts:
         """Returns whose order the item has to keep."""
         if item.way == "post":
             return self.parents[item.id].key
-        return "the caller" if item.way in ("outside", "keyed") else None
+        return "the caller" if item.way == "outside" else None
 
     def _unfinished(self, key: str, at: float) -> list[Item]:
         """Returns the posts and outcomes that wait for a key or for their next attempt, the oldest first."""
@@ -150,8 +153,13 @@ class Facts:
             end = self.dropped.get(item.id, self.last_end(item) or FOREVER)
             return (issued := self.issued(item)) is not None and issued <= at <= end
 
-        stored = [each for each in self.items_at[key] if self.sender(each) or each.way in OUTCOMES]
-        return sorted(filter(is_unfinished, stored), key=self.issued)
+        def age(item: Item) -> tuple[float, int]:
+            """Steps can end at the same instant, and then the journal of the sender has their order."""
+            steps = self.entries[self.parents[item.id].id] if item.way == "post" else []
+            return self.issued(item), steps[0].number if steps else 0
+
+        stored = [each for each in self.items_at[key] if self.sender(each) or each.way in ("keyed", *OUTCOMES)]
+        return sorted(filter(is_unfinished, stored), key=age)
 
     def attempts(self, item: Item) -> int:
         if item.way in ("call", "tell"):
@@ -166,6 +174,11 @@ class Facts:
         has_bug = item.broken_until or item.hangs_until or item.put_off_until
         may_be_parked = (item.timeout and not item.failed) or self.is_unheard_of(item)
         return bool(item.refuses or has_bug or self.rivals(item) or may_be_parked)
+
+    def keeps_its_place(self, item: Item) -> bool:
+        """Returns whether the item cannot have been parked. Its failures then hold up the later posts of its sender."""
+        is_spent = self.failures(item) >= self.attempts(item)
+        return not (item.refuses or is_spent or self.rivals(item) or self.is_unheard_of(item))
 
     def is_unheard_of(self, item: Item) -> bool:
         """Returns whether no host had ever had its method. That counts as a bug of the caller, such as a typo."""

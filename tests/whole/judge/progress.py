@@ -32,6 +32,8 @@ def excuse(facts: Facts, item: Item, at: float) -> str | None:
         return "a pause"
     if len(running) >= (options.cluster_limit or FOREVER):
         return "the limit of the cluster"
+    if len(facts.of_group(item, running)) >= (options.group_limit or FOREVER):
+        return "the limit of its group"
     able = [life for life in facts.servers(at) if life.release == "new" or not item.is_new]
     if all(sum(run.node == life.node for run in running) >= options.limit for life in able):
         return "the limits of the nodes"
@@ -103,6 +105,31 @@ def work_waits_for_a_reason(facts: Facts):
             yield f"a {item.noun} waits", f"item {item.id}, for {len(late)} s from {late[0]} on"
 
 
+def methods_have_a_limit(facts: Facts):
+    for run in facts.history.runs:
+        if run.place != "workers" and run.end > run.begin + LONGEST_METHOD - 1:
+            facts.seen.add("a method is canceled at its limit")
+            if run.end > run.begin + LONGEST_METHOD + PATIENCE:
+                yield "a method outlasts its limit", run
+
+
+def places_go_to_the_fewest(facts: Facts):
+    """The store learns of starts and ends a moment late, so only what has held for some seconds counts."""
+    runs = facts.runs_at["workers"]
+    waiting = [(each, *wait) for each in facts.items_at["workers"] if not each.is_new for wait in waits(facts, each)]
+    for run in runs:
+        since, task = run.begin - 3, facts.items[run.item]
+        if facts.is_disturbed(since, run.begin):
+            continue
+        own = facts.of_group(task, (each for each in runs if each.begin < since and each.end > run.begin + 1))
+        lately = [each for each in runs if each.begin < run.begin + 1 and each.end > since]
+        for other, ready, end in waiting:
+            if ready < since and end > run.begin + 1 and other.group_of_task != task.group_of_task:
+                facts.seen.add("a group gets a place beside one that waits")
+                if len(facts.of_group(other, lately)) < len(own):
+                    yield "a place goes to a group that has more than another", (run, other.id)
+
+
 def followers_keep_up(facts: Facts):
     def is_late(entry, at):
         return sum(not facts.is_disturbed(each) for each in range(int(entry.at), int(at))) > PATIENCE
@@ -125,4 +152,10 @@ def the_store_gets_empty(facts: Facts):
         yield "work is left in the store", line
 
 
-CHECKS = [work_waits_for_a_reason, followers_keep_up, the_store_gets_empty]
+CHECKS = [
+    work_waits_for_a_reason,
+    methods_have_a_limit,
+    places_go_to_the_fewest,
+    followers_keep_up,
+    the_store_gets_empty,
+]

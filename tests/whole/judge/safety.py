@@ -5,7 +5,7 @@ A store that goes back may lose the steps since its snapshot, and all other rule
 
 import itertools
 
-from plan import ATTEMPT_TIMEOUT, FOREVER, Item
+from plan import ATTEMPT_TIMEOUT, FOREVER, OUTCOMES, Item
 
 from judge.facts import Facts, grouped
 from judge.promises import PATIENCE
@@ -75,7 +75,7 @@ def nothing_is_early(facts: Facts):
 
 
 def senders_keep_their_order(facts: Facts):
-    """Work that has been parked and retried has left its place, so only healthy work counts."""
+    """Work that has been parked and retried has left its place, so it does not count."""
     told = [each.item for each in facts.history.requests if each.item and facts.items[each.item].way == "tell"]
     told = [id for id in told if facts.is_confirmed(facts.items[id])]
     posted = [
@@ -83,7 +83,7 @@ def senders_keep_their_order(facts: Facts):
         for journal in facts.journals.values()
     ]
     for sent in told, *posted:
-        places = {id: place for place, id in enumerate(sent) if not facts.is_bad(facts.items[id])}
+        places = {id: place for place, id in enumerate(sent) if facts.keeps_its_place(facts.items[id])}
         for journal in facts.journals.values():
             for first, second in itertools.pairwise(each.item for each in journal if each.item in places):
                 if places[first] > places[second]:
@@ -91,16 +91,44 @@ def senders_keep_their_order(facts: Facts):
 
 
 def posts_from_outside_come_first(facts: Facts):
-    """Once the caller knows that its post is stored, its later posts and calls with an idempotency key follow it."""
+    """Once the caller knows that its post is stored, its later posts follow it.
+
+    So do its calls with an idempotency key, unless the post waits for a failure or a release, or behind one that does.
+    """
+
+    def is_held_up(post: Item, at: float) -> bool:
+        troubled = (each for each in facts.items_at[post.key] if facts.is_bad(each) or each.is_new)
+        return any(
+            each.way == "outside" and facts.issued(each) <= at <= (facts.last_end(each) or FOREVER) + 2
+            for each in troubled
+        )
+
     for journal in facts.journals.values():
         items = [facts.items[each.item] for each in journal]
-        items = [each for each in items if each.way in ("outside", "keyed") and not facts.is_bad(each)]
+        items = [each for each in items if each.way in ("outside", "keyed") and facts.keeps_its_place(each)]
         for ahead, behind in itertools.combinations(items, 2):
             stored = [
                 each.end for each in facts.requests[behind.id] if each.code == "OK" and not facts.may_be_lost(each)
             ]
             if behind.way == "outside" and stored and stored[0] < facts.issued(ahead):
-                yield f"a {ahead.noun} has overtaken a post from outside", (ahead.id, behind.id)
+                if ahead.way == "outside" or not is_held_up(behind, facts.issued(ahead)):
+                    yield f"a {ahead.noun} has overtaken a post from outside", (ahead.id, behind.id)
+
+
+def failures_are_told_or_parked(facts: Facts):
+    """Work that is parked runs again after each retry, until an operator discards it. The driver ends with both."""
+    for item in facts.items.values():
+        cause = facts.parents[item.id] if item.way in OUTCOMES else item
+        has_listener = item.failed or item.every or item.way in ("call", "keyed", "tell")
+        is_ended = cause.id in facts.canceled or item.id in facts.dropped or item.timeout or facts.was_restored
+        runs = facts.runs[item.id]
+        if has_listener or is_ended or not runs or runs[-1].how not in ("refused", "failed"):
+            continue
+        facts.seen.add("work that has failed is parked")
+        ends = [each.end for each in facts.commands("discard", "cancel") if each.end >= runs[-1].begin]
+        retries = [each for each in facts.commands("retry") if runs[-1].end + 2 < each.begin < min(ends, default=0)]
+        if not ends or any(not facts.is_disturbed(runs[-1].end, each.end) for each in retries):
+            yield f"a {item.noun} has failed, and is neither told nor parked", item.id
 
 
 def outcomes_are_true(facts: Facts):
@@ -225,6 +253,8 @@ def tasks_keep_their_limits(facts: Facts):
             yield "more tasks run than the limit of their node", run
         if len(beside) > (options.cluster_limit or FOREVER):
             yield "more tasks run than the limit of the cluster", run
+        if len(facts.of_group(facts.items[run.item], beside)) > (options.group_limit or FOREVER):
+            yield "more tasks run than the limit of their group", run
         if options.rate and sum(run.begin - 10 < each.begin <= run.begin for each in runs) > 10 * options.rate + 2:
             yield "more tasks begin than their rate allows", run
         if facts.is_paused(run.begin - 1) and facts.is_paused(run.begin + 1) and facts.is_paused(run.begin):
@@ -247,6 +277,7 @@ CHECKS = [
     nothing_is_early,
     senders_keep_their_order,
     posts_from_outside_come_first,
+    failures_are_told_or_parked,
     outcomes_are_true,
     answers_match_the_journal,
     answers_follow_real_time,

@@ -81,7 +81,7 @@ class Release:
         options = self.options
         for cell in self.cells.values():
             system.host(cell, **given(passivate_after=options.passivate_after))
-        quota = given(cluster_limit=options.cluster_limit, rate=options.rate)
+        quota = given(cluster_limit=options.cluster_limit, group_limit=options.group_limit, rate=options.rate)
         system.serve(self.worker, limit=options.limit, attempt_timeout=ATTEMPT_TIMEOUT, **quota)
         return system
 

@@ -93,6 +93,7 @@ func main() {
 	must(workers.Serve(system, nil, options.Limit, motet.ServeOptions{
 		AttemptTimeout: motet.Ptr(seconds(options.AttemptTimeout)),
 		ClusterLimit:   options.ClusterLimit,
+		GroupLimit:     options.GroupLimit,
 		Rate:           options.Rate,
 	}))
 	fmt.Println(system.Address())

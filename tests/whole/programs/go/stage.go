@@ -45,6 +45,7 @@ type Options struct {
 	MaxBacklog                  int     `json:"max_backlog"`
 	PassivateAfter              float64 `json:"passivate_after"`
 	ClusterLimit                int     `json:"cluster_limit"`
+	GroupLimit                  int     `json:"group_limit"`
 	AttemptTimeout              float64 `json:"attempt_timeout"`
 	Partitions, Attempts, Limit int
 	Rate                        float64

@@ -104,6 +104,7 @@ public class Program {
     private static <T> void serve(ActorSystem system, Class<T> type) {
         ServeOptions options = ServeOptions.of(Options.LIMIT).attemptTimeout(Stage.seconds(Options.ATTEMPT_TIMEOUT));
         if (Options.CLUSTER_LIMIT != 0) options = options.clusterLimit(Options.CLUSTER_LIMIT);
+        if (Options.GROUP_LIMIT != 0) options = options.groupLimit(Options.GROUP_LIMIT);
         if (Options.RATE != 0) options = options.rate(Options.RATE);
         system.serve(type, () -> type.cast(new Worker()), options);
     }
