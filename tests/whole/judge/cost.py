@@ -31,9 +31,10 @@ def attempts_are_limited(facts: Facts):
 def the_store_is_spared(facts: Facts):
     history = facts.history
     node_seconds = sum(min(life.gone, history.end) - life.begin for life in history.lives) + history.end
-    allowed = (
-        REQUESTS_PER_RUN * (len(history.runs) + len(history.requests)) + REQUESTS_PER_NODE_AND_SECOND * node_seconds
-    )
+    # A call that waits for a release is sent again about once a second.
+    repetitions = sum(each.end - each.begin for each in history.requests if each.item and facts.items[each.item].is_new)
+    runs = len(history.runs) + len(history.requests) + repetitions
+    allowed = REQUESTS_PER_RUN * runs + REQUESTS_PER_NODE_AND_SECOND * node_seconds
     if history.store_requests > allowed:
         yield "the store has had too many requests", f"{history.store_requests}, where {allowed:.0f} are allowed"
 

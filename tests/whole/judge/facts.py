@@ -153,13 +153,17 @@ class Facts:
             end = self.dropped.get(item.id, self.last_end(item) or FOREVER)
             return (issued := self.issued(item)) is not None and issued <= at <= end
 
-        def age(item: Item) -> tuple[float, int]:
-            """Steps can end at the same instant, and then the journal of the sender has their order."""
-            steps = self.entries[self.parents[item.id].id] if item.way == "post" else []
-            return self.issued(item), steps[0].number if steps else 0
-
         stored = [each for each in self.items_at[key] if self.sender(each) or each.way in ("keyed", *OUTCOMES)]
-        return sorted(filter(is_unfinished, stored), key=age)
+        return sorted(filter(is_unfinished, stored), key=self.issued)
+
+    def may_precede(self, first: Item, second: Item) -> bool:
+        """Returns whether the store can have got two posts of one sender in this order."""
+        if first.way == "outside":  # posts that are under way at once have no order
+            confirmations = (each.end for each in self.requests[second.id] if each.code == "OK")
+            return first is not second and self.issued(first) <= next(confirmations, FOREVER)
+        steps = [(self.entries[self.parents[each.id].id][0], self.parents[each.id].then) for each in (first, second)]
+        places = [(step.number, posts.index(each)) for (step, posts), each in zip(steps, (first, second))]
+        return places[0] < places[1]
 
     def attempts(self, item: Item) -> int:
         if item.way in ("call", "tell"):
@@ -186,6 +190,9 @@ class Facts:
             return False
         return all(life.release == "old" or life.begin > self.issued(item) for life in self.history.lives)
 
+    def is_discarded_typo(self, item: Item) -> bool:
+        return self.is_unheard_of(item) and any(each.end > self.issued(item) for each in self.commands("discard"))
+
     def rivals(self, item: Item) -> list[Item]:
         """Returns the other items that claim the same seat."""
         if not item.claims:
@@ -198,4 +205,6 @@ class Facts:
 
     def has_earned_failure(self, item: Item) -> bool:
         is_spent = self.failures(item) >= self.attempts(item)
-        return item.refuses or is_spent or self.is_taken(item) or item.id in self.dropped
+        return (
+            item.refuses or is_spent or self.is_taken(item) or item.id in self.dropped or self.is_discarded_typo(item)
+        )

@@ -26,8 +26,8 @@ def excuse(facts: Facts, item: Item, at: float) -> str | None:
         if any(at < run.begin + LONGEST_METHOD for run in running):
             return "a busy key"
         sender = facts.sender(item)
-        first = next((each for each in facts.unfinished(item.key, at) if facts.sender(each) == sender), item)
-        return "an earlier post" if sender and first is not item else None
+        line = (each for each in facts.unfinished(item.key, at) if sender and facts.sender(each) == sender)
+        return "an earlier post" if any(facts.may_precede(each, item) for each in line) else None
     if facts.is_paused(at):
         return "a pause"
     if len(running) >= (options.cluster_limit or FOREVER):
@@ -69,6 +69,8 @@ def waits(facts: Facts, item: Item) -> Iterator[tuple[float, float]]:
         return
     if item.way == "failed" and (facts.parents[item.id].timeout or facts.commands("cancel", "drop")):
         return  # the history does not say when its parent has failed
+    if facts.is_unheard_of(item):
+        return  # its attempts leave no runs, and it may be parked
     needless = needless_from(facts, item)
     ready, failures = issued + item.delay + item.every, 0
     for run in runs:
