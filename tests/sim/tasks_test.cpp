@@ -587,6 +587,21 @@ TEST(Tasks, LimitOfAGroupHoldsForTheClusterAndLeavesPlacesForOthers) {
     EXPECT_EQ(tasks.jobs.size(), 5u);
 }
 
+TEST(Tasks, OneThatHasCrashedTwiceIsNamedWhileNoNodeServesIt) {
+    Tasks tasks(2);
+    tasks.notes.run_for(5 * kSecond);
+    tasks.send("+x");
+    for (size_t runs = 1; runs <= 2; ++runs) {
+        tasks.serve(2);
+        tasks.notes.run_for(30 * kSecond);
+        ASSERT_EQ(tasks.jobs.size(), runs);
+        tasks.notes.restart(2);
+        tasks.notes.run_for(60 * kSecond);
+    }
+    EXPECT_NE(tasks.problems().find("no node serves it; the task \"x\" of notes/a"), std::string::npos)
+        << tasks.problems();
+}
+
 TEST(Tasks, LimitOfTheClusterGetsThePlacesOfALostNodeBack) {
     Tasks tasks(3);
     tasks.serve(3, 2, {{"tasks.cluster-limit", "3"}});

@@ -37,9 +37,10 @@ class Provider(motet.Tasks, name="providers"):
                 await asyncio.sleep(1)
                 await motet.attempt().system.entity(Order, "other").look()
         try:
-            await asyncio.sleep({"hang": 1000, "slow": 10}.get(task, 0))
+            await asyncio.sleep({"hang": 1000, "deaf": 1000, "slow": 10}.get(task, 0))
         except asyncio.CancelledError:
             self.log.append("canceled")
+            await asyncio.sleep(10 if task == "deaf" else 0)
             raise
         if task == "forget":
             motet.attempt().system.entity(Order, "first").stop("other")
@@ -231,6 +232,24 @@ def test_a_renamed_class_runs_the_tasks_of_its_former_name_within_one_limit():
             assert [(await outcome_of(name))[1] for name in "ab"] == ids
             await order.ask("word")
             assert (await outcome_of("answer"))[1] == [Word("word")]
+
+    TestKit(1).run(whole())
+
+
+@pytest.mark.parametrize("limits", [{"limit": 1}, {"limit": 3, "cluster_limit": 1}, {"limit": 3, "group_limit": 1}])
+def test_a_canceled_task_keeps_its_place_for_five_seconds(limits):
+    async def whole():
+        async with motet.System(MEMBER) as system:
+            system.host(Order)
+            system.serve(motet.Props(Provider, log := []), **limits)
+            order = system.entity(Order, "ada")
+            first, second = await order.begin("first", "deaf"), await order.begin("second", "")
+            await asyncio.sleep(3)
+            await order.stop("first")
+            await asyncio.sleep(4.5)
+            assert log == [(first, 1), "canceled"]
+            await asyncio.sleep(3)
+            assert log[2:] == [(second, 1)]
 
     TestKit(1).run(whole())
 

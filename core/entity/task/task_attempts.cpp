@@ -274,18 +274,19 @@ void TaskAttempts::end_ask(Attempt &attempt) {
         const Nanos now = system_.clock().mono();
         const bool is_silent = ask->status() == Code::TIMEOUT && now < attempt.deadline;
         const Nanos hangs_at = now + kGraceOfAttempt;
-        const auto done = [this, inbox = inbox_, server = attempt.server, child, serial = attempt.task.serial,
-                           hangs_at](Status, Envelope *envelope) {
+        const int64_t group = attempt.task.group_id;
+        const auto done = [this, inbox = inbox_, server = attempt.server, child, serial = attempt.task.serial, hangs_at,
+                           group](Status, Envelope *envelope) {
             const OwnedEnvelope own(envelope);
-            inbox->post([this, server, child, serial, hangs_at] {
+            inbox->post([this, server, child, serial, hangs_at, group] {
                 hanging_.erase(serial);
-                server->note_returned(hangs_at);
+                server->note_returned(hangs_at, group);
                 server->give_back(child);
                 on_news_();
             });
         };
         if (Ask::send(system_, *child, types::identify, {}, AskOptions(kMaxDelay).without_caller(), {}, done).ok()) {
-            attempt.server->note_canceled(hangs_at, name_of_task(attempt.task));
+            attempt.server->note_canceled(hangs_at, group, name_of_task(attempt.task));
             if (is_silent) {
                 hanging_.insert(attempt.task.serial);
             }

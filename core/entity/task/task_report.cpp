@@ -36,25 +36,30 @@ std::optional<Problem> TaskReport::judge(const Queue &queue, const store::TasksO
     if (kind.is_paused && age >= kOld) {
         return waiting(ProblemKind::backlog, "because it is paused; `motet tasks resume` ends that");
     }
-    if (!kind.has_host && age >= kOld) {
-        return waiting(ProblemKind::unhosted, "and no node serves it");
+    const store::ActorId failed{kind.failed.path, kind.failed.key};
+    const std::string worst = kind.failed.attempts > 1
+                                  ? "; the task " + excerpt(kind.failed.name) + " of " + name_in_text(failed) +
+                                        " has failed " + std::to_string(kind.failed.attempts) +
+                                        " times: " + printable(kind.error)
+                                  : "";
+    if (!kind.has_host && age >= kOld) {  // perhaps because that task keeps ending it
+        return waiting(ProblemKind::unhosted, "and no node serves it" + worst);
     }
     if (!kind.return_reason.empty() && age >= kOld) {
         return waiting(ProblemKind::post,
                        "and the oldest cannot run, because " + printable(kind.return_reason) +
                            ". Deploy such a release; to give that work up, use `motet tasks cancel`");
     }
-    if (const store::Millis failing = now - kind.failing_since; kind.failed.attempts > 1 && failing >= kOld) {
-        const store::ActorId actor{kind.failed.path, kind.failed.key};
+    if (const store::Millis failing = now - kind.failing_since; !worst.empty() && failing >= kOld) {
         return Problem{ProblemKind::post,
                        have(kind.failing) + "failed, and not ended after up to " + std::to_string(failing / 1000) +
-                           " s; the task " + excerpt(kind.failed.name) + " of " + name_in_text(actor) + " has failed " +
-                           std::to_string(kind.failed.attempts) + " times: " + printable(kind.error),
-                       id_in_console(actor), failing * kMillisecond};
+                           " s" + worst,
+                       id_in_console(failed), failing * kMillisecond};
     }
     if (age >= kVeryOld && now - queue.idle_since >= kVeryOld) {
         return waiting(ProblemKind::backlog,
-                       "and the nodes that serve it take none; see whether they are ready, and what their rate allows");
+                       "and the nodes that serve it take none; see whether they are ready, what their rate allows, and "
+                       "whether their logs name canceled attempts that keep the places");
     }
     if (age >= kVeryOld && queue.rises >= kRises) {
         return waiting(ProblemKind::backlog, "and their number keeps growing, with " + std::to_string(kind.running) +

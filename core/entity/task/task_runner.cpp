@@ -149,6 +149,7 @@ void TaskRunner::add_offers(store::TaskExchange &request, bool may_take, Nanos n
             }
             offer->room += kind == share.kind ? share.room : 0;
             offer->places += server->places(now);
+            server->add_groups_in_grace(offer->groups, now);
             offer->cluster_limit = stricter(offer->cluster_limit, settings.cluster_limit);
             offer->group_limit = stricter(offer->group_limit, settings.group_limit);
             offer->spacing =

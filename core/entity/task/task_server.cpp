@@ -92,8 +92,8 @@ void TaskServer::give_back(Ptr<Cell> child) {
 }
 
 // With twice its limit of such attempts, the server has no place left, and only a restart of its process can help.
-void TaskServer::note_canceled(Nanos hangs_at, const std::string &task) {
-    hang_times_.insert(hangs_at);
+void TaskServer::note_canceled(Nanos hangs_at, int64_t group, const std::string &task) {
+    hang_times_.emplace(hangs_at, group);
     last_canceled_ = task;
     if (std::ssize(hang_times_) == 2 * int64_t{settings.limit}) {
         actor_->system().monitor().overruns().note_blocked(
@@ -102,8 +102,8 @@ void TaskServer::note_canceled(Nanos hangs_at, const std::string &task) {
     }
 }
 
-void TaskServer::note_returned(Nanos hangs_at) {
-    hang_times_.erase(hang_times_.find(hangs_at));
+void TaskServer::note_returned(Nanos hangs_at, int64_t group) {
+    hang_times_.erase(hang_times_.find({hangs_at, group}));
     if (std::ssize(hang_times_) == 2 * int64_t{settings.limit} - 1) {
         actor_->system().monitor().overruns().note_free(this);
     }
@@ -125,7 +125,13 @@ bool TaskServer::has_stalled(Nanos now) {
 }
 
 int32_t TaskServer::hanging(Nanos now) const {
-    return static_cast<int32_t>(std::distance(hang_times_.begin(), hang_times_.upper_bound(now)));
+    return static_cast<int32_t>(std::distance(hang_times_.begin(), hang_times_.upper_bound({now, INT64_MAX})));
+}
+
+void TaskServer::add_groups_in_grace(std::vector<int64_t> &groups, Nanos now) const {
+    for (auto each = hang_times_.upper_bound({now, INT64_MAX}); each != hang_times_.end(); ++each) {
+        groups.push_back(each->second);
+    }
 }
 
 int32_t TaskServer::free_places(Nanos now) const {

@@ -40,8 +40,11 @@ class TaskServer {
     void give_back(Ptr<Cell> child);
 
     // An attempt was canceled, and its handler still runs. From that time on it counts as hanging, until it returns.
-    void note_canceled(Nanos hangs_at, const std::string &task);
-    void note_returned(Nanos hangs_at);
+    void note_canceled(Nanos hangs_at, int64_t group, const std::string &task);
+    void note_returned(Nanos hangs_at, int64_t group);
+
+    // Adds the groups of the canceled attempts that still have their places.
+    void add_groups_in_grace(std::vector<int64_t> &groups, Nanos now) const;
     const std::string &last_canceled() const { return last_canceled_; }
 
     // Returns a word that is the same for all servers that understand the same tasks.
@@ -69,7 +72,7 @@ class TaskServer {
     std::vector<Ptr<Cell>> idle_;
     uint64_t created_ = 0;
     int32_t busy_ = 0;
-    std::multiset<Nanos> hang_times_;
+    std::multiset<std::pair<Nanos, int64_t>> hang_times_;  // each with its group
     std::string last_canceled_;
     struct {
         int32_t failures = 0;  // in a row
