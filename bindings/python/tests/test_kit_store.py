@@ -29,6 +29,11 @@ class Diary(motet.Entity, name="kit-diaries", partitions=2, followed=["lines"]):
             raise RuntimeError("the diary is locked")
         self.lines.append(line)
 
+    async def peek(self) -> str:
+        if self.is_locked:
+            raise motet.Refusal("the diary is locked")
+        return "seen"
+
     async def rest(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 
@@ -83,6 +88,21 @@ def test_a_parked_post_is_a_problem_until_an_operator_retries_it(kit):
             await await_until(lambda: has_lines(bob, 1))
             await asyncio.sleep(90)
             assert problems(system) == {}
+
+    kit.run(story())
+
+
+def test_no_caller_takes_the_refusal_of_a_parked_post_for_its_end(kit):
+    async def story():
+        async with diaries() as (_, ada, _):
+            await ada.lock(True)
+            await motet.post(ada.peek(), idempotency_key="k")
+            with pytest.raises(motet.FailedError, match="is parked until .*the diary is locked"):
+                await motet.call(ada.peek(), idempotency_key="k")
+            await ada.lock(False)
+            control(kit, "state retry id=all")
+            await asyncio.sleep(5)
+            assert await motet.call(ada.peek(), idempotency_key="k") == "seen"
 
     kit.run(story())
 

@@ -194,12 +194,11 @@ void add_outcome(store::Batch &batch, const store::Message &post, const store::M
     }
 }
 
-// A refusal stays as it is, because its text begins with the name of its class.
+// A refusal would be taken for the end of the call, which a retry can still run.
 void add_parking(store::Batch &batch, const store::Message &post, const store::Message &failure) {
     if (Origin::kind_of(post) == Origin::Kind::caller) {
         const Status error = decode_failure(view_of(failure.data));
-        const char *before = error.code() == Code::REFUSAL ? "" : "the post is parked until `motet state retry`: ";
-        add_failure(batch, post, {error.code(), before + error.message()});
+        add_failure(batch, post, {Code::FAILED, "the post is parked until `motet state retry`: " + error.message()});
         batch.receipts.back().expires = store::kNever;
     }
 }
