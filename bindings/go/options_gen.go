@@ -87,8 +87,8 @@ type ClassOptions struct {
 	// parameters such as pay(note), and methods such as nudge(). Otherwise work that would lose such a value waits for
 	// another release (docs/changes.md).
 	Retired []string
-	// Attempts: how often the method of a post or reminder may fail or end its process, before Motet gives that call
-	// up. Accepted: 1 to 1000000. Default: 20.
+	// Attempts: how often the method of a post or reminder may fail, before Motet gives that call up. Accepted: 1 to
+	// 1000000. Default: 20.
 	Attempts int
 	// RememberIDs: for how long after the end of a call its idempotency key is remembered, with its result. Default:
 	// 168h.

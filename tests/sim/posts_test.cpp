@@ -246,13 +246,13 @@ TEST(Durable, MessagesAfterARestoreGetNewIds) {
 }
 
 // The handler of "fatal" ends its process. Those of the other keys are under way each time.
-TEST(Durable, PostThatEndsItsProcessIsGivenUpAlone) {
-    for (const int attempts : {3, 5}) {
+TEST(Durable, PostThatEndsItsProcessIsGivenUpAloneAtItsTwentiethCrash) {
+    for (const int attempts : {1, 50}) {
         bool is_dying = false;
         Notes notes(attempts, 1,
                     [&](Turn &turn) {
                         if (turn.text == "fatal" || turn.text == "slow") {
-                            EXPECT_TRUE(turn.text == "fatal" || turn.step().attempt() == 1);
+                            EXPECT_EQ(turn.step().attempt(), 1);
                             is_dying = is_dying || turn.text == "fatal";
                             turn.take(2 * kSecond);
                         } else if (turn.text == "+") {
@@ -268,14 +268,14 @@ TEST(Durable, PostThatEndsItsProcessIsGivenUpAlone) {
                     {{"durable.attempts", std::to_string(attempts)}});
         (void)notes.ask({"sender", "+"});
         int deaths = 0;
-        for (int i = 0; i < 6000; ++i) {
-            notes.run_for(10 * kMillisecond);
+        for (int i = 0; i < 10'000; ++i) {
+            notes.run_for(100 * kMillisecond);
             if (std::exchange(is_dying, false)) {
                 ++deaths;
                 notes.restart(1);
             }
         }
-        EXPECT_EQ(deaths, attempts);
+        EXPECT_EQ(deaths, 20);
         EXPECT_EQ(notes.get("a") + notes.get("g"), std::string(200, 'x') + "slow");
         EXPECT_EQ(notes.failures, std::vector<std::string>{"sender: notes/a fatal"});
         EXPECT_TRUE(notes.rows().empty());

@@ -187,8 +187,8 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *                                 collections of rows, parameters such as pay(note), and methods such as nudge().
  *                                 Otherwise work that would lose such a value waits for another release
  *                                 (docs/changes.md). Needs durable. Accepted: the name of a field
- *   durable.attempts (20)         how often the method of a post or reminder may fail or end its process, before Motet
- *                                 gives that call up. Needs durable. Accepted: 1 to 1000000
+ *   durable.attempts (20)         how often the method of a post or reminder may fail, before Motet gives that call up.
+ *                                 Needs durable. Accepted: 1 to 1000000
  *   durable.remember-ids (168h)   for how long after the end of a call its idempotency key is remembered, with its
  *                                 result. Needs durable. Accepted: a duration
  *   durable.max-backlog (256MiB)  posts from outside are refused when the stored calls that wait for one key have this

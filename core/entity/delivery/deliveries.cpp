@@ -378,26 +378,26 @@ void Deliveries::begin(const std::string &key, Busy &busy, const store::Threshol
     }
 }
 
-// The process has ended while this message was the only suspect that ran. All its starts now count as attempts, with
-// the first one, which was not recorded.
+// The process has ended while this message was the only suspect that ran. All its starts count as crashes, with the
+// first one, which was not recorded.
 void Deliveries::blame(const store::Message &message) {
     const std::string key = message.actor.key;
-    const int32_t attempts = std::max(message.attempts, message.starts) + 1;
+    const int32_t crashes = message.starts + 1;
     const std::string error = "its process ended while the method ran";
     // No caller can be told at once, since it has been repeating its call through the crashes.
     const Listener listener = listener_of(message) == Listener::failed ? Listener::failed : Listener::none;
-    const Fate fate = fate_of(Cause::error, listener, attempts >= partition_.layout->settings.attempts);
+    const Fate fate = fate_of(Cause::error, listener, crashes >= kMostCrashes);
     system_.log().error("the stored call " + store::public_id(message) + " (" + printable(message.type) + ") for " +
-                        name_in_text(message.actor) + " seems to end its process, and has failed " +
-                        std::to_string(attempts) + " times; " +
+                        name_in_text(message.actor) + " seems to end its process, which has ended in " +
+                        std::to_string(crashes) + " of its runs; " +
                         (fate == Fate::is_repeated ? "`motet state discard` can delete it"
                          : fate == Fate::is_parked ? "it is parked"
                                                    : "its sender is told"));
     if (fate == Fate::is_repeated) {
-        const store::Millis due = wall_time(system_) + pause_after(attempts - 1) / kMillisecond;
-        attempts_.emplace_back(store::yielding_of(message, attempts, error, due)).starts = message.starts;
+        const store::Millis due = wall_time(system_) + pause_after(crashes - 1) / kMillisecond;
+        attempts_.emplace_back(store::yielding_of(message, message.attempts, error, due)).starts = message.starts;
     } else {
-        attempts_.push_back({store::row_of(message), store::Attempt::Then::parks, attempts, error});
+        attempts_.push_back({store::row_of(message), store::Attempt::Then::parks, message.attempts, error});
         given_up_.emplace_back(message).error = error;
     }
     forget(key);

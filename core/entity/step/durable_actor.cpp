@@ -48,9 +48,8 @@ Cause cause_of_failure(const HeldStep &held, Code code, Listener listener) {
     if (held.wait == CallCheck::Wait::for_host || held.has_unfit_state || (is_brief && listener == Listener::caller)) {
         return Cause::release;
     }
-    if (held.step->is_rejection &&
-        listener == Listener::caller) {  // a table can stay unusable for longer than it waits
-        return Cause::error;
+    if (held.step->is_rejection && listener == Listener::caller) {
+        return Cause::error;  // a table can stay unusable for longer than it waits
     }
     return held.is_interrupted || (is_brief && held.step->handled->attempts == 0) ? Cause::interruption : Cause::error;
 }
@@ -400,8 +399,8 @@ void DurableActor::conclude(HeldStep &held, const Status &failure) {
             stored_.clear();  // the writer reads them again
         } else if (step.handled && step.starts_instance) {
             stored_.pop_front();
-        } else if (step.comes_again() &&
-                   step.handled->line != 0) {  // the later posts of its sender must not overtake it
+        } else if (step.comes_again() && step.handled->line != 0) {
+            // The later posts of its sender must not overtake it.
             stored_.remove_if([&](const store::Message &each) { return each.line == step.handled->line; });
         }
     }

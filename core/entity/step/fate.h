@@ -32,6 +32,9 @@ enum class Fate : uint8_t {
     is_parked,
 };
 
+// A crash costs no attempt, because killed machines are far more common than work that kills them. So many end it.
+constexpr int32_t kMostCrashes = 20;
+
 // is_last: an error would use up the attempts of the work.
 constexpr Fate fate_of(Cause cause, Listener listener, bool is_last) {
     switch (cause) {

@@ -51,10 +51,9 @@ store::TaskEnd end_after_failure(const store::Task &task, const Status &failure,
     return end;
 }
 
-// Killed nodes are far more common than tasks that kill them, so no task is blamed. But the pauses are random, and
-// spread wider each time, so that a guilty task parts from the others before they have had as many crashes.
+// No task is blamed. But the pauses are random, and spread wider each time, so that a guilty task parts from the others
+// before they have had as many crashes.
 store::TaskEnd end_after_crash(const store::Task &task, store::Millis now, Random &random) {
-    constexpr int32_t kMostCrashes = 20;
     constexpr store::Millis kSpread = 10'000;  // within which the tasks come back after their second crash
     const int32_t crashes = task.crashes + 1;
     const std::string error = "its node was lost while the method ran" +

@@ -63,8 +63,8 @@ struct ClassOptions {
     // such as pay(note), and methods such as nudge(). Otherwise work that would lose such a value waits for another
     // release (docs/changes.md).
     std::vector<std::string> retired = {};
-    // How often the method of a post or reminder may fail or end its process, before Motet gives that call up.
-    // Accepted: 1 to 1000000. Default: 20.
+    // How often the method of a post or reminder may fail, before Motet gives that call up. Accepted: 1 to 1000000.
+    // Default: 20.
     std::optional<int> attempts = {};
     // For how long after the end of a call its idempotency key is remembered, with its result. Default: 168h.
     std::optional<Duration> remember_ids = {};

@@ -56,8 +56,8 @@ class EntityOptions:
         retired: what this release has removed, and may drop: fields such as bonus or address.fax, collections of rows,
             parameters such as pay(note), and methods such as nudge(). Otherwise work that would lose such a value waits
             for another release (docs/changes.md).
-        attempts: how often the method of a post or reminder may fail or end its process, before Motet gives that call
-            up. Accepted: 1 to 1000000. Default: 20.
+        attempts: how often the method of a post or reminder may fail, before Motet gives that call up. Accepted: 1 to
+            1000000. Default: 20.
         remember_ids: for how long after the end of a call its idempotency key is remembered, with its result. Default:
             168h. A number means seconds.
         max_backlog: posts from outside are refused when the stored calls that wait for one key have this size, such as

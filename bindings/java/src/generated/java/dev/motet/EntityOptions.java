@@ -50,8 +50,8 @@ public @interface EntityOptions {
     String[] retired() default {};
 
     /**
-     * Sets durable.attempts: how often the method of a post or reminder may fail or end its process, before Motet gives
-     * that call up. Accepted: 1 to 1000000. Default: 20.
+     * Sets durable.attempts: how often the method of a post or reminder may fail, before Motet gives that call up.
+     * Accepted: 1 to 1000000. Default: 20.
      */
     @PropertyText.Key("durable.attempts")
     int attempts() default 20;
