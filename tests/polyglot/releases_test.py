@@ -148,7 +148,7 @@ async def story(cluster):
 
     async def shows_what_waits():
         problems = await cluster.command("stuck", "--socket", old.socket)
-        return all(text in problems.lower() for text in ("reminders", "pay(currency)", "motet state discard"))
+        return all(text in problems.lower() for text in ("stored calls", "pay(currency)", "motet state discard"))
 
     await cluster.until(shows_what_waits)
     assert "\trelease\t" in await cluster.command("state", "messages", "--store", cluster.url)

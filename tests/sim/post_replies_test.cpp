@@ -274,7 +274,8 @@ TEST(Refusals, ParkAPostThatNoOneWaitsForAndAnswerItsRepetitions) {
     Notes notes(1, 1, refuse_or_fail(runs));
     EXPECT_EQ(Notes::reply(notes.post({"a", "no"}, "x").value()), "Posted");
     const Status fetched = notes.begin_request({"a", "no"}, "x").value()->wait();
-    EXPECT_EQ(code_name(fetched.code()) + (" " + fetched.message()), "REFUSAL No: never");
+    EXPECT_EQ(code_name(fetched.code()) + (" " + fetched.message()),
+              "FAILED the post is parked until `motet state retry`: No: never");
     EXPECT_EQ(std::tuple(runs, notes.rows().at(0).message.due), std::tuple(1, store::kParked));
 }
 
