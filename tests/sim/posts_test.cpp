@@ -196,6 +196,23 @@ TEST(Durable, MethodThatHangsIsCanceledAndCostsAnAttempt) {
     EXPECT_NE(asked->status().message().find("within 600 s"), std::string::npos) << asked->status().message();
 }
 
+TEST(Durable, TimeOfAMethodBeginsAgainIfItsKeyWaitsForTheStore) {
+    Notes notes(1, 1, on("hang", [](Turn &turn) { turn.take(9000 * kSecond); }));
+    (void)notes.get("a");
+    const Ptr<Future> asked = Future::ask(*receiver_of(notes.system(), {"a", ""}, nullptr), note_type(),
+                                          Note{"a", "hang"}.bytes(), 9000 * kSecond, {})
+                                  .value();
+    notes.run_for(598 * kSecond);
+    notes.store().set_away(true);
+    (void)notes.post({"a", "x"}, "");
+    notes.run_for(3 * kSecond);
+    notes.store().set_away(false);
+    notes.run_for(590 * kSecond);
+    EXPECT_FALSE(asked->done());
+    notes.run_for(20 * kSecond);
+    EXPECT_NE(asked->status().message().find("within 600 s"), std::string::npos) << asked->status().message();
+}
+
 TEST(Durable, PostWakesItsNodeAtOnce) {
     Notes notes(1, 3, on("next", [](Turn &turn) {
                     const int number = std::stoi(turn.actor.id.key);

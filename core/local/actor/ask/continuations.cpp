@@ -1,6 +1,7 @@
 #include "core/local/actor/ask/continuations.h"
 
 #include <cstring>
+#include <mutex>
 #include <set>
 
 #include "core/base/assertion.h"
@@ -11,6 +12,51 @@
 #include "core/local/actor/run_span.h"
 
 namespace motet {
+
+// The timer for the time limit of a method. It has a lock, because it also sets itself again if the method is spared.
+class Continuations::Limit final : public RefCounted {
+  public:
+    explicit Limit(System &system) : system_(system) {}
+
+    // Begins the time of a method. Without an actor, it ends that.
+    void set(Cell *actor, TypeId type) {
+        Ptr<Cell> former;
+        const std::lock_guard lock(mutex_);
+        former = std::exchange(actor_, Ptr<Cell>(actor));
+        schedule(type);
+    }
+
+  private:
+    void schedule(int64_t type) MOTET_REQUIRES(mutex_) {
+        system_.timers().cancel(timer_);
+        ++round_;
+        if (actor_) {
+            system_.timers().schedule(timer_, system_.monitor().overruns().limit,
+                                      {fire, Ptr<RefCounted>(this), type, round_});
+        }
+    }
+
+    static void fire(RefCounted &object, int64_t type, uint64_t round) {
+        auto &self = static_cast<Limit &>(object);
+        Ptr<Cell> actor;
+        if (const std::lock_guard lock(self.mutex_); self.round_ == round) {
+            actor = self.actor_;
+        }
+        if (actor && !self.system_.monitor().overruns().cancel(*actor, static_cast<TypeId>(type), true)) {
+            const std::lock_guard lock(self.mutex_);
+            self.round_ == round ? self.schedule(type) : void();
+        }
+    }
+
+    System &system_;
+    std::mutex mutex_;
+    Timer timer_ MOTET_GUARDED_BY(mutex_);
+    Ptr<Cell> actor_ MOTET_GUARDED_BY(mutex_);
+    uint64_t round_ MOTET_GUARDED_BY(mutex_) = 0;
+};
+
+Continuations::Continuations(Cell &owner) : owner_(owner) {}
+Continuations::~Continuations() = default;
 
 namespace {
 
@@ -84,18 +130,14 @@ void Continuations::limit(const Envelope &handled) {
         (!owner_.output_gate() && is_task_attempt(handled))) {
         return;
     }
-    const auto cancel = [](RefCounted &object, int64_t type, uint64_t) {
-        auto &actor = static_cast<Cell &>(object);
-        actor.system().monitor().overruns().cancel(actor, static_cast<TypeId>(type), true);
-    };
     limited_at_ = system.clock().mono();
-    system.timers().cancel(limit_);
-    system.timers().schedule(limit_, most, {cancel, Ptr<RefCounted>(&owner_), handled.type()});
+    limit_ = limit_ ? limit_ : make_counted<Limit>(system);
+    limit_->set(&owner_, handled.type());
 }
 
 void Continuations::note_end() {
     if (limited_at_ >= 0 && (owner_.output_gate() ? entries_.empty() : !exclusive_)) {
-        owner_.system().timers().cancel(limit_);
+        limit_->set(nullptr, 0);
         limited_at_ = -1;
     }
 }

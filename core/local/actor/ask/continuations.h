@@ -45,7 +45,8 @@ class Continuations {
         ~Entry();
     };
 
-    explicit Continuations(Cell &owner) : owner_(owner) {}
+    explicit Continuations(Cell &owner);
+    ~Continuations();
 
     std::shared_ptr<RunSpan> span;  // of the running handler, which its continuations share; mostly nullptr
 
@@ -73,10 +74,12 @@ class Continuations {
     void cancel_all();
 
   private:
+    class Limit;
+
     void limit(const Envelope &handled);
 
     Cell &owner_;
-    Timer limit_;            // of a method that waits here, since no meter shows that
+    Ptr<Limit> limit_;       // of a method that waits here, since no meter shows that
     Nanos limited_at_ = -1;  // negative: the timer is not set
     uint64_t last_ = 0;
     Entry *exclusive_ = nullptr;

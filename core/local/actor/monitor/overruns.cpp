@@ -19,13 +19,16 @@ Overruns::Overruns(System &system)
     : limit(std::min(system.config().duration("health.stalled-after"), kMaxDelay)), system_(system) {}
 
 void Overruns::review(std::span<const Meters::Running> overdue) {
+    const Nanos now = system_.clock().mono();
     std::set<Run> seen;
     std::vector<const Meters::Running *> added;
     {
         const std::lock_guard lock(mutex_);
         for (const Meters::Running &each : overdue) {
             const Run run = *seen.emplace(each.actor.get(), each.sequence).first;
-            if (blocked_.try_emplace(run, Blocked{system_.clock().mono(), {}}).second) {
+            const auto [entry, is_new] = blocked_.try_emplace(run);
+            if (Blocked &known = entry->second; is_new || (known.what.empty() && now - known.since >= limit)) {
+                known.since = now;
                 added.push_back(&each);
             }
         }
@@ -34,19 +37,24 @@ void Overruns::review(std::span<const Meters::Running> overdue) {
     for (const Meters::Running *each : added) {
         const auto type = static_cast<TypeId>(each->sequence);
         std::string what = name_of_run(*each->actor, type) + " was canceled, but has not stopped, and blocks its key";
-        cancel(*each->actor, type, false);
-        const std::lock_guard lock(mutex_);
-        blocked_[{each->actor.get(), each->sequence}].what = std::move(what);
+        if (cancel(*each->actor, type, false)) {
+            const std::lock_guard lock(mutex_);
+            blocked_[{each->actor.get(), each->sequence}].what = std::move(what);
+        }
     }
 }
 
-void Overruns::cancel(Cell &actor, TypeId type, bool is_waiting) {
+// The calls of a method leave only when the earlier steps of its key are stored, so an outage is not its fault.
+bool Overruns::cancel(Cell &actor, TypeId type, bool is_waiting) {
+    if (const InputGate *input = actor.input_gate(); input && !input->describe_wait(false).empty()) {
+        return false;
+    }
     const std::string why = name_of_run(actor, type) + " has neither returned nor yielded within " +
                             std::to_string(limit / kSecond) + " s (health.stalled-after), and is canceled";
     const Nanos now = system_.clock().mono();
     OutputGate *gate = actor.output_gate();
     if (gate && !gate->abort_if_older(now - limit, why)) {
-        return;  // it has just ended
+        return true;  // it has just ended
     }
     if (const std::optional<std::string> more = system_.log().admit("overdue methods", now)) {
         system_.log().error(why + *more);
@@ -59,6 +67,7 @@ void Overruns::cancel(Cell &actor, TypeId type, bool is_waiting) {
         actor.deliver_system(
             new SystemMessage{.kind = SystemKind::fail, .subject = {}, .code = Code::FAILED, .text = why});
     }
+    return true;
 }
 
 void Overruns::note_blocked(const void *part, Nanos since, std::string what) {

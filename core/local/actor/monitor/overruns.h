@@ -27,7 +27,8 @@ class Overruns {
     void review(std::span<const Meters::Running> overdue);
 
     // Cancels the method of an actor. It fails, whatever it returns. is_waiting: for a future, and on no thread.
-    void cancel(Cell &actor, TypeId type, bool is_waiting) MOTET_OUTWARD;
+    // Returns false if it has spared the method, whose time then begins again.
+    bool cancel(Cell &actor, TypeId type, bool is_waiting) MOTET_OUTWARD;
 
     // Note that canceled runs block all that a part of the node can do from a time on, and that this has ended.
     void note_blocked(const void *part, Nanos since, std::string what);
@@ -39,7 +40,7 @@ class Overruns {
   private:
     struct Blocked {
         Nanos since = 0;
-        std::string what;
+        std::string what;  // empty for a method that is not canceled
     };
     using Run = std::pair<const void *, uint64_t>;  // an actor with the sequence of its handler, or a part with 0
 
