@@ -54,9 +54,8 @@ std::vector<TablePlan> private_plans() {
          postgres_sql::copy_task_kinds},
         {"tasks",
          "serial:n state:t node:- run:- kind:t started:n due:n deadline:n alarm:- group_id:n barred:- turn:- runs:n "
-         "attempts:n "
-         "crashes:n failures:n error:b path:t key:h count:n name:b group_name:b type:b trace:b terms:b on_failure:b "
-         "late:b data:b",
+         "attempts:n crashes:n failures:n error:b path:t key:h count:n name:b group_name:b type:b trace:b terms:b "
+         "on_failure:b late:b data:b",
          postgres_sql::copy_tasks, "state <> 'canceled'"},
         {"row_tables", "name:t path:t collection:t kind:t", postgres_sql::copy_row_tables},
         {"row_counters", "name:t key:t last:n trimmed:n incarnation:n saved:n", postgres_sql::copy_row_counters},

@@ -475,7 +475,7 @@ class Copy(OnPostgres):
             "SELECT table_name || '.' || column_name FROM information_schema.columns WHERE table_schema = 'motet'"
         )
         both = database.execute("SELECT t.name || '.' || c.name FROM sqlite_master t, pragma_table_xinfo(t.name) c")
-        derived = "store_formats.", "task_queues.", "task_notes."  # the copy fills these by itself
+        derived = "store_formats.", "task_queues.", "task_notes.", "task_groups."  # these fill themselves
         self.assertEqual(
             {each for each in columns.split() if not each.startswith(derived)} - {name for (name,) in both},
             {
