@@ -196,7 +196,7 @@ void add_outcome(store::Batch &batch, const store::Message &post, const store::M
 
 // A refusal would be taken for the end of the call, which a retry can still run.
 void add_parking(store::Batch &batch, const store::Message &post, const store::Message &failure) {
-    if (Origin::kind_of(post) == Origin::Kind::caller) {
+    if (Origin::of(post).kind == Origin::Kind::caller) {
         const Status error = decode_failure(view_of(failure.data));
         add_failure(batch, post, {Code::FAILED, "the post is parked until `motet state retry`: " + error.message()});
         batch.receipts.back().expires = store::kNever;
