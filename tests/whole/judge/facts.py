@@ -161,9 +161,12 @@ class Facts:
         if first.way == "outside":  # posts that are under way at once have no order
             confirmations = (each.end for each in self.requests[second.id] if each.code == "OK")
             return first is not second and self.issued(first) <= next(confirmations, FOREVER)
-        steps = [(self.entries[self.parents[each.id].id][0], self.parents[each.id].then) for each in (first, second)]
-        places = [(step.number, posts.index(each)) for (step, posts), each in zip(steps, (first, second))]
-        return places[0] < places[1]
+
+        def place(post: Item) -> tuple[int, int]:
+            parent = self.parents[post.id]
+            return self.entries[parent.id][0].number, parent.then.index(post)
+
+        return place(first) < place(second)
 
     def attempts(self, item: Item) -> int:
         if item.way in ("call", "tell"):
