@@ -100,8 +100,9 @@ def test_no_caller_takes_the_refusal_of_a_parked_post_for_its_end(kit):
             with pytest.raises(motet.FailedError, match="is parked until .*the diary is locked"):
                 await motet.call(ada.peek(), idempotency_key="k")
             await ada.lock(False)
+            assert "peek" in control(kit, "state messages")
             control(kit, "state retry id=all")
-            await asyncio.sleep(5)
+            await await_until(lambda: "peek" not in control(kit, "state messages"))
             assert await motet.call(ada.peek(), idempotency_key="k") == "seen"
 
     kit.run(story())
