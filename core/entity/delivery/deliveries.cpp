@@ -245,8 +245,8 @@ bool Deliveries::is_full(const store::Message &message) const {
     return !full_.empty() && (full_.contains(store::backlog_of(message.actor.key)) || full_.contains(message.line));
 }
 
-// Plans to move rows into the backlogs to which they belong. If a read has met many such rows, many more will follow,
-// so it moves more than it has seen.
+// Plans to move misplaced rows into their backlogs. A read that meets many of them has probably seen only the first, so
+// the plan covers more rows than that read.
 void Deliveries::plan_gathers(const store::Due &due, const PathLoad &load) {
     constexpr int64_t kMaxGathered = 16'384;  // by all partitions of a read
     const int64_t share = kMaxGathered / load.readers;
