@@ -204,7 +204,9 @@ def test_an_old_release_cannot_erase_a_newer_field_of_a_row(tmp_path):
     with pytest.raises(motet.Error, match='row "1" in the lines of chats/lobby .* would erase "lines.tag"') as failure:
         call(Older, "edit", 1, True)
     assert failure.value.code == Code.TYPE_MISMATCH
-    call(Older, "edit", 2, True)
+    with pytest.raises(motet.Error, match='would erase "lines.tag"'):  # it could be a copy of that row
+        call(Older, "edit", 2, True)
+    call(Older, "edit", 2, False)
     call(Older, "edit", 3, False)
     call(Retiring, "edit", 4, True)
     assert call(Newer, "all") == [Tagged("old", "kept"), Tagged("new"), Tagged("new"), Tagged("new")]

@@ -151,16 +151,10 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
                        ", so it cannot be replaced; append a new one");
     }
     const UnknownRowFields *unknown = open.step()->unknown_in_rows.get();
-    const bool is_replaced = rows.value()->changes.contains({index_, place.value()}) ||
-                             (!is_list() && rows.value()->cleared.contains(index_));
-    if (id && schema && unknown && !is_replaced) {
-        const std::string loss = unknown->describe_erased(table(), place.value(), *schema, row->data,
-                                                          actor_.partition->layout->settings.retired_fields);
-        if (!loss.empty()) {
-            return open.drop_if_unfit({Code::TYPE_MISMATCH, "the row " + excerpt(*id) + " in the " +
-                                                                table().collection + " of " + name_in_text(actor_.id) +
-                                                                " stays as it is: " + loss});
-        }
+    if (const std::string loss = id && unknown ? unknown->loss() : ""; !loss.empty()) {
+        return open.drop_if_unfit({Code::TYPE_MISMATCH, "the row " + excerpt(*id) + " in the " + table().collection +
+                                                            " of " + name_in_text(actor_.id) +
+                                                            " stays as it is: " + loss});
     }
     rows.value()->changes[{index_, std::move(place.value())}] = std::move(row);
     return {};

@@ -76,12 +76,26 @@ bool StepRef::must_load() const {
     return std::exchange(open.state().origin_of_fields, origin) != origin;
 }
 
-// Only a key with a state is listed, so the first row needs one even if all fields have their initial values.
+// A key can need a save although its fields are unchanged. Only a key with a state is listed, so its first row needs
+// one. And only the state has the version that keeps older code away from all that the step has stored. A key that the
+// step has deleted is not brought back for that.
 bool StepRef::must_save() const {
+    const int32_t version = actor_.partition->layout->settings.version;
     const OpenStep::Access open(actor_.open_step(), number_);
     const Step *step = open.step();
-    return step && step->rows && !step->save.value_or(open.state().value) &&
-           std::ranges::any_of(step->rows->changes, [](const auto &change) { return change.second != nullptr; });
+    if (!step) {
+        return false;
+    }
+    if (const std::shared_ptr<const store::State> state = step->save.value_or(open.state().value)) {
+        return state->version < version && (step->rows || !step->reminders.empty() || !step->posts.empty());
+    }
+    const auto is_put = [](const auto &change) { return change.second != nullptr; };
+    const auto is_set = [](const store::Reminder &each) { return each.change != store::Reminder::Change::cancel; };
+    const auto is_start = [](const auto &task) { return !task->type.empty(); };
+    return (step->rows && std::ranges::any_of(step->rows->changes, is_put)) ||
+           (version > 0 && !step->has_deleted() &&
+            (!step->posts.empty() || std::ranges::any_of(step->reminders, is_set) ||
+             std::ranges::any_of(step->tasks, is_start)));
 }
 
 // A class reads its state before each method, so the call has not run, and can wait if there is anything to wait for.

@@ -3,6 +3,7 @@
 #include <msgpack.hpp>
 
 #include <algorithm>
+#include <map>
 
 #include "core/base/text.h"
 #include "core/entity/step/stored_message.h"
@@ -11,6 +12,9 @@
 #include "core/local/message/fields.h"
 
 namespace motet::durable {
+
+// The names of unknown fields, by their folded forms.
+using SkippedFields = std::map<std::string, std::string>;
 
 // releases: unless nullptr, the fields that have their defaults are left out.
 static SkippedFields skipped_in(const contract::Schema &reader, Bytes payload, const contract::Releases *releases) {
@@ -102,32 +106,24 @@ std::string describe_erased_fields(const contract::Schema &reader, const store::
 }
 
 // The payload of a row is {"value": X}. A user knows X by the name of its collection.
-static SkippedFields skipped_in_row(const store::Table &table, const contract::Schema &reader, std::string_view row,
-                                    const contract::Releases *releases) {
+void UnknownRowFields::note(const store::Table &table, const contract::Schema &reader, std::string_view row,
+                            const std::vector<std::string> &retired, const contract::Releases &releases) {
     SkippedFields named;
-    for (const auto &[key, name] : skipped_in(reader, view_of(row), releases)) {
+    for (const auto &[key, name] : skipped_in(reader, view_of(row), &releases)) {
         if (const size_t dot = name.find('.'); dot != std::string::npos) {
             const std::string whole = table.collection + name.substr(dot);
             named.emplace(folded(whole), whole);
         }
     }
-    return named;
+    if (std::string loss = describe_loss(std::move(named), {}, retired, "put"); !loss.empty()) {
+        const std::lock_guard lock(mutex_);
+        loss_ = std::move(loss);
+    }
 }
 
-void UnknownRowFields::note(const store::Table &table, const store::RowId &id, const contract::Schema &reader,
-                            std::string_view row, const contract::Releases &releases) {
-    SkippedFields fields = skipped_in_row(table, reader, row, &releases);
-    if (fields.empty()) {
-        return;
-    }
+std::string UnknownRowFields::loss() const {
     const std::lock_guard lock(mutex_);
-    OfCollection &noted = collections_[table.collection];
-    if (noted.ids.size() < kMaxNoted) {
-        noted.ids.insert(id);
-    }
-    if (noted.fields.size() < kMaxNoted) {
-        noted.fields.merge(fields);
-    }
+    return loss_;
 }
 
 void UnknownRowFields::note_unreadable(std::string error) {
@@ -138,17 +134,6 @@ void UnknownRowFields::note_unreadable(std::string error) {
 std::string UnknownRowFields::unreadable() const {
     const std::lock_guard lock(mutex_);
     return unreadable_;
-}
-
-std::string UnknownRowFields::describe_erased(const store::Table &table, const store::RowId &id,
-                                              const contract::Schema &reader, std::string_view next,
-                                              const std::vector<std::string> &retired) const {
-    const std::lock_guard lock(mutex_);
-    const auto noted = collections_.find(table.collection);
-    if (noted == collections_.end() || (noted->second.ids.size() < kMaxNoted && !noted->second.ids.contains(id))) {
-        return {};
-    }
-    return describe_loss(noted->second.fields, skipped_in_row(table, reader, next, nullptr), retired, "put");
 }
 
 }  // namespace motet::durable

@@ -3,10 +3,8 @@
 // have their defaults. A row counts as a nested record.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -15,9 +13,6 @@
 #include "core/store/store.h"
 
 namespace motet::durable {
-
-// The names of unknown fields, by their folded forms.
-using SkippedFields = std::map<std::string, std::string>;
 
 struct KeptFields {
     std::vector<std::pair<std::string, std::string>> entries;  // a name, and that name and its value in MessagePack
@@ -36,32 +31,23 @@ Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schem
 std::string describe_erased_fields(const contract::Schema &reader, const store::State &stored, const store::State &next,
                                    const std::vector<std::string> &retired, const contract::Releases &releases);
 
-// The rows with unknown fields that one step has read. A put of such a row would erase them. A put without a read is
-// meant to replace the whole row, and so needs no check. The writer's thread adds rows, and the handler's checks them.
+// What one step has met in the rows that it has read. After a value in an unknown field, any put could be a copy of
+// that row without the value. A put without a read is meant to replace the whole row, and so needs no check. The
+// writer's thread notes rows, and the handler's checks them.
 class UnknownRowFields {
   public:
-    void note(const store::Table &table, const store::RowId &id, const contract::Schema &reader, std::string_view row,
-              const contract::Releases &releases);
+    // A field is retired under the name of its collection, as in lines.note.
+    void note(const store::Table &table, const contract::Schema &reader, std::string_view row,
+              const std::vector<std::string> &retired, const contract::Releases &releases);
+    std::string loss() const;  // a text as describe_erased_fields() returns it
 
     // A row that cannot be read at all fails the step, even if its handler catches the error.
     void note_unreadable(std::string error);
     std::string unreadable() const;  // empty: there was none
 
-    // Returns a text as describe_erased_fields() does. A field is retired under the name of its collection, as in
-    // lines.note.
-    std::string describe_erased(const store::Table &table, const store::RowId &id, const contract::Schema &reader,
-                                std::string_view next, const std::vector<std::string> &retired) const;
-
   private:
-    static constexpr size_t kMaxNoted = 10'000;  // a collection with more such rows is treated as if all were
-
-    struct OfCollection {
-        std::set<store::RowId> ids;
-        SkippedFields fields;  // of all of these rows
-    };
-
     mutable std::mutex mutex_;
-    std::map<std::string, OfCollection> collections_ MOTET_GUARDED_BY(mutex_);
+    std::string loss_ MOTET_GUARDED_BY(mutex_);
     std::string unreadable_ MOTET_GUARDED_BY(mutex_);
 };
 

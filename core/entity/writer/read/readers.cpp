@@ -27,8 +27,7 @@ bool is_lost(const Request &read) {
 }
 
 // Returns why this release would not read a row as it was written; otherwise notes what a put of it would erase.
-std::string check_row(const Question &question, const contract::Schema &schema, const store::RowId &id,
-                      std::string_view row) {
+std::string check_row(const Question &question, const contract::Schema &schema, std::string_view row) {
     const RowRead &read = *question.read;
     if (!contract::has_declared_form(schema, view_of(row))) {
         if (std::string why = contract::describe_misreading(schema, view_of(row), read.layout->settings.retired_fields);
@@ -37,7 +36,8 @@ std::string check_row(const Question &question, const contract::Schema &schema, 
         }
         if (read.unknown) {
             const Contracts &contracts = Contracts::of(question.message->sender()->system());
-            read.unknown->note(*read.range.table, id, schema, row, contracts.releases());
+            read.unknown->note(*read.range.table, schema, row, read.layout->settings.retired_fields,
+                               contracts.releases());
         }
     }
     const Status fits = contract::check_defaults_of_row(schema, view_of(row));
@@ -73,7 +73,7 @@ void answer_read(const Question &question, const store::FoundRows &found) {
         items.push_back(make_item(id, data));
         const std::string bare = stamp_of(data).empty() ? "" : without_stamp(data);  // other rows need no copy
         const std::string_view row = bare.empty() ? data : std::string_view(bare);
-        if (const std::string why = schema ? check_row(question, *schema, id, row) : ""; !why.empty()) {
+        if (const std::string why = schema ? check_row(question, *schema, row) : ""; !why.empty()) {
             const std::string error = name + " cannot be read: " + why;
             if (read.unknown) {
                 read.unknown->note_unreadable(error);
