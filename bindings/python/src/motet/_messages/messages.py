@@ -221,6 +221,8 @@ def add_class(name: str, cls: type, types: list[MessageType]) -> None:
                 if _by_name.get(each.name) is each:
                     del _by_name[each.name]
         else:
+            for each in types:  # a system that hosts only the base must not declare what a derived class adds
+                each.has_rival = any(issubclass(cls, other) for other, _ in known)
             known.append((cls, types))
         for each in types:
             add_type(each)
