@@ -101,6 +101,9 @@ motet_error_t *call_member(motet_control_t *control, const std::string &member, 
 // Returns " NAME=VALUE" in the form of motet/control.h; nothing for an empty value.
 std::string command_argument(const char *name, const std::string &value);
 
+// Prints the members, and then the releases that they run.
+ExitCode show_members(const ControlOptions &options);
+
 // Drains a node, and prints the progress until it is empty or the timeout has passed.
 ExitCode drain_node(const ControlOptions &options);
 

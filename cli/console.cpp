@@ -1,4 +1,4 @@
-// The commands that show what the console shows: `motet top`, `motet stuck` and `motet show`.
+// The commands that show what the console shows: `motet top`, `motet stuck`, `motet show` and `motet members`.
 #include <nlohmann/json.hpp>
 
 #include <iostream>
@@ -85,6 +85,21 @@ ExitCode show_key(const std::string &entity, ControlOptions options) {
         key.empty() ? path : path.substr(path.rfind('/') + 1) + "/" + key.substr(key.find('=') + 1);
     as_json ? print_json(view) : print_lines(key_lines(view, name));
     return view.contains("store_error") ? kRefused : kDone;
+}
+
+// A member knows only the classes that it uses, so the releases come from the snapshot.
+ExitCode show_members(const ControlOptions &options) {
+    const ExitCode listed = control_node("members", options);
+    if (listed != kDone || options.json) {
+        return listed;
+    }
+    Reply reply;
+    nlohmann::json snapshot;
+    if (motet_error_t *error = fetch_snapshot(options, reply, snapshot); error != nullptr || !reply.done) {
+        return print_reply(error, reply, false);
+    }
+    print_lines(release_lines(snapshot));
+    return kDone;
 }
 
 ExitCode show_console(View view, const ControlOptions &options) {

@@ -24,7 +24,9 @@ constexpr ControlCommand kControlCommands[] = {
     {"stuck", Address::none, "the problems of the whole cluster, with stacks; fails if there are any"},
     {"show", Address::none, "one key: its host, state, rows, reminders, tasks, posts and last calls"},
     {"status", Address::none, "what a node is, and knows about its cluster"},
-    {"members", Address::none, "all members: address, status, reachable or not, roles, version, age, version of Motet"},
+    {"members", Address::none,
+     "all members: address, status, reachable or not, roles, version, age, version of Motet; then the releases of "
+     "their classes"},
     {"leader", Address::none, "the leader"},
     {"unreachable", Address::none, "the members that cannot be reached"},
     {"is-singleton", Address::none, "true if the node is the only member of its cluster, else false"},
@@ -361,6 +363,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
                           : command == "drain"         ? drain_node(control)
                           : command == "top"           ? show_console(once ? View::once : View::live, control)
                           : command == "stuck"         ? show_console(View::problems, control)
+                          : command == "members"       ? show_members(control)
                           : command == "show"          ? show_key(entity, control)
                           : !generate.language.empty() ? generate_types(generate, control)
                           : !check.files.empty()       ? check_types(check, control.json)

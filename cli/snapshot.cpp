@@ -219,6 +219,25 @@ Table nodes_of(const Item &snapshot) {
     return table;
 }
 
+// only_mixed: leaves out the classes that have only one release.
+Table releases_of(const Item &snapshot, bool only_mixed) {
+    Table table({"CLASS", ">RELEASE", ">KEYS", "HOSTS"});
+    const std::vector<Item> all = snapshot.list("releases");
+    for (const Item &release : all) {
+        const std::string group = release.text("group");
+        if (only_mixed && std::ranges::count(all, group, [](const Item &each) { return each.text("group"); }) == 1) {
+            continue;
+        }
+        std::string hosts;
+        for (const Item &node : release.list("nodes")) {
+            hosts += (hosts.empty() ? "" : " ") + host(node.text());
+        }
+        table.add({}, {group.substr(group.rfind('/') + 1), whole(release.number("release")),
+                       percent(release.number("partitions") / std::max(release.number("count"), 1.0)), hosts});
+    }
+    return table;
+}
+
 Table stores_of(const std::vector<Item> &nodes) {
     Table table({"STORE", "NODE", "STATUS", ">STEPS", ">MEAN COMMIT", ">WAIT", ">LAG", ">PARKED", ">FOLLOWERS",
                  ">BACKLOG", "OLDEST"});
@@ -511,11 +530,17 @@ std::vector<Line> overview_lines(const json &value, size_t rows) {
     for (size_t i = 1; i < lines.size(); ++i) {
         lines[i].wraps = true;  // an error ends with its cause
     }
-    for (const Table &table :
-         {places_of(snapshot), nodes_of(snapshot), stores_of(answering), kinds_of(answering), groups_of(answering),
-          actors_of(answering), history_of(snapshot), lost_of(snapshot), events_of(snapshot)}) {
+    for (const Table &table : {places_of(snapshot), nodes_of(snapshot), releases_of(snapshot, true),
+                               stores_of(answering), kinds_of(answering), groups_of(answering), actors_of(answering),
+                               history_of(snapshot), lost_of(snapshot), events_of(snapshot)}) {
         table.print(lines, rows);
     }
+    return lines;
+}
+
+std::vector<Line> release_lines(const json &value) {
+    std::vector<Line> lines;
+    releases_of(Item(value), false).print(lines, SIZE_MAX);
     return lines;
 }
 

@@ -22,6 +22,9 @@ struct Line {
 // The screen of `motet top`. rows: the most of each table.
 std::vector<Line> overview_lines(const nlohmann::json &snapshot, size_t rows);
 
+// The end of the output of `motet members`; nothing if no member hosts a durable class.
+std::vector<Line> release_lines(const nlohmann::json &snapshot);
+
 // The output of `motet stuck`.
 std::vector<Line> problem_lines(const nlohmann::json &snapshot);
 

@@ -106,14 +106,13 @@ Result<Ptr<Cell>> DistributionStrategy::spawn(Cell &parent, const Props &props, 
     }
     settings.sends_only = !has_behavior(props);
     settings.can_run = !settings.sends_only && has_role(parent.system());
-    if (const durable::Durability *durability = durable::find_durability(props)) {
-        settings.version = settings.can_run ? static_cast<uint32_t>(durability->version) : 0;
+    if (durable::find_durability(props)) {
         if (Status prepared = durable::prepare_spawn(parent, props, name, settings.can_run, hosts); !prepared.ok()) {
             return prepared;
         }
     }
     if (settings.can_run) {
-        durable::declare_host(parent.system(), props, true);
+        settings.release = durable::declare_host(parent.system(), props, true, settings.open_to_clients);
     }
     return hosts ? EntityDirectory::of(parent.system()).host(settings, parent, props, name.text())
                  : host->spawn(settings, parent, props, std::move(name));

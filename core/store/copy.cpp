@@ -42,6 +42,7 @@ std::vector<TablePlan> private_plans() {
         {"claims", "path:t part:n count:n owner:- is_suspended:- cluster:- node:-", postgres_sql::copy_claims},
         {"states", "path:t key:b type:b version:n data:b saved:n", postgres_sql::copy_states},
         {"schemas", "number:- class:t fingerprint:t is_hosted:n json:b", postgres_sql::copy_schemas},
+        {"releases", "path:t names:n number:n", postgres_sql::copy_releases},
         {"messages",
          "path:t key:h count:n id:n due:n part:n backlog:n size:n nonce:n stored:n attempts:n starts:n is_alone:n "
          "is_of_task:n line:n is_discarded:n name:b schedule:b error:b type:b trace:b origin:b sender_path:t "

@@ -360,6 +360,14 @@ struct SchemaExchange {
     std::vector<std::string> classes;
 };
 
+// A release of the class at one path. The store numbers them from 1, in the order in which it first sees a host of
+// each.
+struct Release {
+    std::string path;
+    int64_t names = 0;   // see contract::hash_of_release()
+    int32_t number = 0;  // 0: the host has none yet
+};
+
 // The messages that an operator means: those that meet all conditions.
 struct Selection {
     bool only_parked = false;
@@ -536,6 +544,10 @@ class StoreQueries {
 
     // Adds the schemas that are new, and returns the latest ones of each class, in any order.
     virtual Result<std::vector<RecordedSchema>> exchange_schemas(const SchemaExchange &request) = 0;
+
+    // Returns the number of a release, which never changes. A new one gets the next, unless it brings its own, as it
+    // does when the store has been restored from a backup.
+    virtual Result<int32_t> number_release(const Release &release) = 0;
 
     // Notes that a node runs, and forgets the nodes whose heartbeats have expired. It need not be durable.
     virtual Status heartbeat(const Heartbeat &heartbeat) = 0;

@@ -33,6 +33,10 @@ NODE           LANGUAGE  MOTET    STATUS       UPTIME  ACTORS  MSG/S   CPU  MEMO
 10.0.0.1:2552  go        0.2.0    up, leader      3 d    1000    200   12%   39 MB       -           2
 10.0.0.2:2552  java      0.3.1    up             50 s    1000    200  150%  200 MB     3 s           1
 
+CLASS     RELEASE  KEYS  HOSTS
+accounts        1   75%  10.0.0.1:2552 10.0.0.2:2552
+accounts        2   25%  10.0.0.3:2552
+
 GROUP           ACTORS  MSG/S  WAITING  HANDLER P99  OLDEST  FAILURES/S
 /user/accounts    2000    400     8412        30 ms   4 min         2.0
 

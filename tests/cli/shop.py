@@ -50,6 +50,10 @@ class Invoice(motet.Entity, name="invoices"):
         raise RuntimeError(f"no tax rate for {cents} cents")
 
 
+class NextInvoice(Invoice):
+    is_paid: bool = False
+
+
 class Order(motet.Entity, name="orders", followed=["items"], open_to_clients=["add", "hang"]):
     customer: str = ""
     status: str = "new"
@@ -122,7 +126,7 @@ async def main():
         if "--cluster.client.enabled=on" not in sys.argv:
             await system.cluster.wait_up()
             system.host(Order)
-            system.host(Invoice)
+            system.host(NextInvoice if "--cluster.version=2" in sys.argv else Invoice)
             system.host(Cart)
             system.serve(Mailer, limit=1)
         print(json.dumps(str(system.address)), flush=True)

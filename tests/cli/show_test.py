@@ -174,6 +174,27 @@ class Incidents(Shops):
         node = self.wait_for("shop", lambda all: all["nodes"][0]["failed_asks"] > 5, "top")["nodes"][0]
         self.assertAlmostEqual(node["ended_asks"][0]["time"], 0.3, delta=0.2)
 
+    def test_releases_are_shown_with_their_shares_and_a_rollback_is_logged(self):
+        def shares(snapshot):
+            return [each["partitions"] for each in snapshot["releases"] if each["group"] == "/user/invoices"]
+
+        def warnings(snapshot):
+            return [each["text"] for node in snapshot["nodes"] for each in node["events"] if "back" in each["text"]]
+
+        old = self.start_shop("old", **{"log.level": "warning"})
+        self.start_node("bare", **CLUSTER)
+        self.wait_for("bare", lambda all: shares(all) == [256], "top")
+        new = self.start_shop("new", **{"cluster.version": "2"})
+        self.assertEqual(warnings(self.wait_for("bare", lambda all: shares(all) == [128, 128], "top")), [])
+        members = self.run_motet("members", "--socket", "bare").stdout
+        first, second = (each.address.partition("@")[2] for each in (old, new))
+        self.assertRegex(members, rf"\ninvoices +1 +50% +{first}\ninvoices +2 +50% +{second}\n")
+        self.assertRegex(members, r"\norders +1 +\d+% +\S+ \S+\n")
+
+        self.run_motet("drain", "--socket", "new")
+        snapshot = self.wait_for("bare", lambda all: shares(all) == [256, 0] and warnings(all), "top")
+        self.assertRegex(warnings(snapshot)[0], "/user/invoices: the keys of 128 partitions go back .* release 1")
+
     def test_a_problem_that_no_console_has_seen_is_kept(self):
         shop = self.start_shop("shop", **{"actor.slow-handler-after": "1s"})
         self.order(shop, "ask", "carts/a%20b", "think", 7)

@@ -62,6 +62,10 @@ SNAPSHOT = {
         }
     ],
     "places": [{"group": "/user/accounts", "key": "c17", "partition": 3, "node": address(1)}],
+    "releases": [
+        {"group": "/user/accounts", "release": 1, "nodes": [address(1), address(2)], "partitions": 3, "count": 4},
+        {"group": "/user/accounts", "release": 2, "nodes": [address(3)], "partitions": 1, "count": 4},
+    ],
     "nodes": [
         node(
             1,

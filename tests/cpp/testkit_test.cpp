@@ -67,7 +67,11 @@ struct RaisedTrial : NewTrial {
 TEST(CppTestKit, ACallWaitsForAHostThatCanReadTheState) {
     motet::TestKit kit;
     const motet::Config config = motet::Config().set("cluster.url", "sqlite:test.db").set("log.level", "off");
-    const motet::System first = kit.start(config, 1), caller = kit.start(config, 2);
+    const motet::System first = kit.start(config, 1), caller = kit.start(config, 2), earlier = kit.start(config, 3);
+    earlier.host<NewTrial>();  // so that it is the older release
+    motet::Probe(caller).expect_none(10s);
+    kit.crash(3);
+    motet::Probe(caller).expect_none(60s);
     first.host<RaisedTrial>();
     const auto trial = caller.entity<NewTrial>("ada");
     trial.call<&NewTrial::end>().ask().get();

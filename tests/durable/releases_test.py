@@ -533,6 +533,69 @@ class Changes(unittest.TestCase):
         self.check(EUROS, higher, rollback=["version 1"])
         self.check(higher, EUROS, fails=["version 1"])
 
+    def test_a_higher_version_protects_what_a_step_stores_beside_its_fields(self):
+        class Ledger(motet.Entity, name="ledgers"):
+            owner: str = ""
+            amounts: motet.RowMap[int]
+
+            async def open(self) -> None:
+                self.owner = "ada"
+                self.amounts.put("a", 1)
+
+            async def change(self, what: str) -> None:
+                if what == "put":
+                    self.amounts.put("a", 100)
+                elif what == "delete":
+                    self.amounts.delete("a")
+                elif what == "remind":
+                    self.context.remind("later", self.change("nothing"), after=LONG)
+                elif what == "close":
+                    self.context.delete_state()
+                    self.context.post(self.context.entity(Ledger, "other").change("nothing"))
+
+        async def story(deployment):
+            system = await deployment.start(Release(Ledger))
+            opened = ["put", "delete", "remind", "nothing", "close"]
+            for what in opened:
+                await system.entity(Ledger, what).open()
+            await deployment.replace(system, Release(Ledger, version=1))
+            for key in [*opened, "new remind", "new nothing"]:
+                await deployment.first.entity(Ledger, key).change(key.split()[-1])
+            keys = (await deployment.first.stored_keys(Ledger)).keys
+            self.assertEqual(sorted(keys), ["delete", "new remind", "nothing", "put", "remind"])
+            await deployment.replace(deployment.first, Release(Ledger))
+            for key in "put", "delete", "remind", "new remind":
+                await self.fails(deployment.first.entity(Ledger, key).change("nothing"), "version 1", timeout=5)
+            for key in "nothing", "close", "new nothing":
+                await deployment.first.entity(Ledger, key).change("nothing")
+
+        self.simulate(story)
+
+    def test_old_code_cannot_copy_a_row_without_its_new_field(self):
+        def release(Line):
+            class Basket(motet.Entity, name="copies"):
+                lines: motet.RowMap[Line]
+                saved: motet.RowMap[Line]
+
+                async def add(self, line: Line) -> None:
+                    self.lines.put("a", line)
+
+                async def save_for_later(self) -> None:
+                    self.saved.put("b", await self.lines.get("a"))
+                    self.lines.clear()
+
+            return Release(Basket)
+
+        Long = dataclasses.make_dataclass("Line", [("count", int), ("gift", bool, False)])
+
+        async def story(deployment):
+            system = await deployment.start(after := release(Long))
+            await system.entity(after.cls, "ada").add(Long(1, gift=True))
+            old = await deployment.replace(system, release(dataclasses.make_dataclass("Line", [("count", int)])))
+            await self.fails(old.save_for_later(), "lines.gift")
+
+        self.simulate(story)
+
     def test_tasks_and_their_outcomes_wait_too(self):
         class OldMailer(motet.Tasks, name="mailers"):
             async def send(self, text: str) -> str:
@@ -714,6 +777,147 @@ class Changes(unittest.TestCase):
             self.assertEqual(sorted(await job.get()), ["noted", "plain"])
 
         self.simulate(story)
+
+
+class Open(motet.Entity, name="accounts", open_to_clients=["withdraw"]):
+    async def withdraw(self) -> bool:
+        return True
+
+    async def audit(self) -> None: ...
+
+
+class Freezable(Open, open_to_clients=["withdraw", "freeze", "follow.events"], followed=["events"]):
+    frozen: bool = False
+    events: motet.RowList[str]
+    secrets: motet.RowList[str]
+
+    async def withdraw(self) -> bool:
+        return not self.frozen
+
+    async def freeze(self) -> None:
+        self.frozen = True
+        self.events.append("frozen")
+
+
+class Updates(unittest.TestCase):
+    """Several hosts of two releases share the keys."""
+
+    KEYS = range(60)
+
+    def simulate(self, story, seed=1):
+        async def run():
+            async with contextlib.AsyncExitStack() as self.systems:
+                await story()
+
+        TestKit(seed).run(run())
+
+    async def start(self, cls=None, **settings):
+        system = await self.systems.enter_async_context(motet.System(SETTINGS | settings))
+        if cls:
+            system.host(cls)
+        await asyncio.sleep(5)
+        return system
+
+    async def stop(self, system):
+        await system.close()
+        await asyncio.sleep(5)
+
+    async def freeze(self, system) -> set[int]:
+        """Returns the keys that are on a new host."""
+
+        async def has_run(key):
+            try:
+                await motet.call(system.entity(Freezable, key).freeze(), timeout=1)
+            except motet.Error as error:
+                self.assertEqual(error.code, Code.UNHANDLED, error)
+                self.assertIn("has not run", str(error))
+                return False
+            return True
+
+        results = await asyncio.gather(*map(has_run, self.KEYS))
+        return {key for key in self.KEYS if results[key]}
+
+    def test_no_key_goes_back_in_an_update_with_restarts(self):
+        async def story():
+            old, caller, frozen = [await self.start(Open) for _ in range(3)], await self.start(), set()
+
+            async def check():
+                nonlocal frozen
+                self.assertEqual([key for key in frozen if await caller.entity(Open, key).withdraw()], [])
+                frozen |= await self.freeze(caller)
+
+            while old:
+                await self.start(Freezable)
+                await check()
+                await self.stop(old.pop())
+                await check()
+                if old:
+                    await self.stop(old.pop())
+                    await check()
+                    old.append(await self.start(Open))
+                    await check()
+            self.assertEqual(frozen, set(self.KEYS))
+
+        for seed in range(1, 4):
+            self.simulate(story, seed)
+
+    def test_a_canary_gets_its_share_at_each_start(self):
+        async def story():
+            *_, caller = [await self.start(each) for each in (Open, Open, Open, Open, None)]
+            for _ in range(2):
+                canary = await self.start(Freezable)
+                self.assertIn(len(await self.freeze(caller)), range(5, 20))
+                await self.stop(canary)
+                self.assertEqual(await self.freeze(caller), set())
+
+        self.simulate(story)
+
+    def test_a_client_reaches_the_new_hosts_through_an_old_one(self):
+        async def story():
+            old, client = await self.start(Open), await self.start(**{"cluster.client.enabled": True})
+            await client.entity(Open, 0).withdraw()
+            new = await self.start(Freezable)
+            self.assertEqual(await self.freeze(client), await self.freeze(new))
+            with self.assertRaisesRegex(motet.Error, "open_to_clients") as caught:
+                await client.entity(Open, 0).audit()
+            self.assertEqual(caught.exception.code, Code.UNTRUSTED)
+
+            await self.stop(new)
+            self.assertEqual(await self.freeze(client), set())
+            calls = [
+                asyncio.ensure_future(motet.call(client.entity(Freezable, key).freeze(), timeout=60, **options))
+                for key in self.KEYS
+                for options in ({}, {"idempotency_key": "once"})
+            ]
+            await asyncio.sleep(20)
+            await self.start(Freezable)
+            await self.stop(old)
+            await asyncio.gather(*calls)
+
+        self.simulate(story)
+
+    def test_a_follower_waits_for_a_new_host(self):
+        async def first_row(rows):
+            async for row in motet.follow(rows, after=0):
+                return row.value
+
+        async def story(is_client):
+            old, caller = await self.start(Open), await self.start(**{"cluster.client.enabled": is_client})
+            await caller.entity(Open, 0).withdraw()
+            await self.stop(await self.start(Freezable))
+            accounts = [caller.entity(Freezable, key) for key in self.KEYS]
+            followers = asyncio.gather(*(first_row(each.events) for each in accounts))
+            with self.assertRaises(motet.Error) as caught:
+                await first_row(accounts[0].secrets)
+            self.assertEqual(caught.exception.code, Code.UNTRUSTED)
+            await asyncio.sleep(100)
+            new = await self.start(Freezable)
+            await self.stop(old)
+            await self.freeze(new)
+            self.assertEqual(set(await followers), {"frozen"})
+
+        for is_client in False, True:
+            self.simulate(lambda is_client=is_client: story(is_client))
 
 
 class Euros(motet.Entity, name="payments", open_to_clients=["pay"]):

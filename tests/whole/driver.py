@@ -35,6 +35,8 @@ class Driver:
             watchers = [self.supervise(), self.watch_console()]
             for key in self.plan.options.keys if self.plan.options.follows else ():
                 watchers += self.follow_journal(key), self.follow_state(key)
+                if any(life.release == "new" for life in self.history.lives):
+                    watchers.append(self.follow_seats(key))
             watchers = [group.create_task(each) for each in watchers]
             under_way = []
             for event in self.plan.events:
@@ -69,8 +71,18 @@ class Driver:
         else:
             self.caller = motet.System(settings | {"cluster.client.enabled": options.caller == "client"})
         for host, release in enumerate(options.hosts):
+            if {life.release for life in self.history.lives} - {release}:
+                await self.await_first_host()
             await self.start(host, release)
         await asyncio.sleep(-self.now())
+
+    async def await_first_host(self):
+        """Motet takes the release that it sees first for the older one, and the judge must know which that is."""
+        while True:
+            with contextlib.suppress(Exception):  # the tables do not exist yet
+                if len(await self.world.query("SELECT DISTINCT path FROM claims")) == 2:
+                    return
+            await asyncio.sleep(0.1)
 
     async def start(self, host: int, release: str):
         begin = self.now()
@@ -242,6 +254,12 @@ class Driver:
         with self.recorded_end(key, "state"):
             async for state in motet.follow_state(self.entity(key)):
                 self.history.news.append(News(key, "state", self.now(), state.count))
+
+    async def follow_seats(self, key: str):
+        """Only the new release allows this, so it must wait while the key is on an old host."""
+        with self.recorded_end(key, "seats"):
+            async for _ in motet.follow(self.entity(key).seats, after=0):
+                pass
 
     @contextlib.contextmanager
     def recorded_end(self, key: str, follows: str):

@@ -24,7 +24,7 @@ FEATURES = [
     *"refusals failing_calls failing_posts failing_reminders failing_tasks".split(),
     *"failing_outcomes_of_tasks hanging_methods hanging_tasks put_offs timeouts".split(),
     # Old and new hosts run side by side, and some work needs a new one.
-    *"releases new_calls new_calls_of_clients new_posts new_reminders new_tasks".split(),
+    *"releases new_calls new_posts new_reminders new_tasks".split(),
     # The faults. With "lasting", that of one host can stay through the calm.
     *HOST_FAULTS,
     *STORE_FAULTS,
@@ -162,8 +162,6 @@ class Author:
 
     def draws_new_method(self, way: str, cause: Item | None) -> bool:
         if way in OUTCOMES or not self.has("releases") or (cause and not cause.is_new):  # an old host may run that
-            return False
-        if not cause and self.options.caller == "client" and not self.has("new_calls_of_clients"):
             return False
         return self.has(f"new_{PLURALS[way]}", 0.5 if cause else 0.25)
 

@@ -92,7 +92,7 @@ class News:
     """What a follower has received: the item of a row, the count of a state, or an error that ends it."""
 
     key: str
-    follows: str  # "journal" or "state"
+    follows: str  # "journal", "state" or "seats"
     at: float
     value: int = 0
     error: str = ""

@@ -18,8 +18,6 @@ class Fault(NamedTuple):
 
 
 KNOWN = {
-    # Releases
-    "new_calls_of_clients": Fault("an old host refuses a client's new method", "errors: a call ends with UNTRUSTED"),
     # The store
     "duplicates": Fault("a step that a unique index refuses fails others", "errors: a call ends with NOT_STORED"),
     "large_refills": Fault("refilling a list violates its unique index", "safety: a post from outside is lost"),

@@ -24,6 +24,7 @@ MUST_OCCUR = [
     *(f"a task fails with {code}" for code in "FAILED REFUSAL TIMEOUT CANCELED".split()),
     *(f"a healthy {way} runs twice" for way in ("keyed call", "post", "task")),
     *(f"the console shows {kind}" for kind in "backlog claims failures parked post store unreachable waits".split()),
+    "a key goes back",
     "a last step is kept",
     "a method is canceled at its limit",
     "a group gets a place beside one that waits",

@@ -179,10 +179,9 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   durable (off)                 on: the fields, rows, posts and reminders of its class are in the store, and outlive
  *                                 the process. Each language sets it for its classes (docs/methods.md). Accepted: on or
  *                                 off
- *   durable.version (0)           the version of its state. It refuses a state that was saved with a higher one, and
- *                                 keys do not move back to a lower one. Raise it when stored values change their
- *                                 meaning, which their names and types do not show (docs/changes.md). Needs durable.
- *                                 Accepted: 0 to 1000000
+ *   durable.version (0)           the version of its data. A key that a higher version has changed never runs on a
+ *                                 lower one, not even after a rollback. Raise it for a change that old code must not
+ *                                 ignore (docs/changes.md). Needs durable. Accepted: 0 to 1000000
  *   durable.retired               what this release has removed, and may drop: fields such as bonus or address.fax,
  *                                 collections of rows, parameters such as pay(note), and methods such as nudge().
  *                                 Otherwise work that would lose such a value waits for another release

@@ -113,14 +113,31 @@ Result<Ptr<Cell>> EntityDirectory::host(const PartitionSettings &settings, Cell 
 }
 
 // A name stays open after its host has stopped here. The clients that use this node then reach the other hosts.
-bool EntityDirectory::is_open_to_clients(std::string_view name, std::string_view type) const {
-    const auto is_open = [&](const auto &each) {
-        const std::vector<std::string> &open = each.second.settings.open_to_clients;
-        return type.empty() ? !open.empty() : opens_type(open, name, type);
-    };
+bool EntityDirectory::is_open_to_clients(std::string_view name) const {
+    const auto is_open = [](const auto &each) { return !each.second.settings.open_to_clients.empty(); };
     const std::lock_guard lock(mutex_);
     const auto found = entries_.find(name);
     return name.empty() ? std::ranges::any_of(entries_, is_open) : found != entries_.end() && is_open(*found);
+}
+
+// A client sends all its messages through one host, whichever release has their keys. So that host also admits what
+// another member opens. This gives no client a new right, because it could have chosen that member.
+Opening EntityDirectory::opening_of(std::string_view name, std::string_view type) const {
+    const bool is_call = type.size() > name.size() && type.starts_with(name) && type[name.size()] == '.';
+    const std::string_view method = is_call ? type.substr(name.size() + 1) : "";
+    const auto is_meant = [&](const std::string &each) { return each == type || (is_call && folded(each) == method); };
+    {
+        const std::lock_guard lock(mutex_);
+        const auto found = entries_.find(name);
+        if (found != entries_.end() && std::ranges::any_of(found->second.settings.open_to_clients, is_meant)) {
+            return Opening::open;
+        }
+    }
+    const Contracts &contracts = Contracts::of(*shared_.system);
+    return !is_call || folded(method) != method                                     ? Opening::closed
+           : contracts.is_opened_by_member(name, method)                            ? Opening::open
+           : contracts.is_allowed_elsewhere(name, &contract::Hosting::open, method) ? Opening::in_other_release
+                                                                                    : Opening::closed;
 }
 
 // A member publishes that it takes part together with the record of its store. One that only sends publishes neither.

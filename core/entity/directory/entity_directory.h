@@ -40,7 +40,8 @@ class EntityDirectory final : public EntityProvider {
 
     // EntityProvider
     Ptr<EntityGroup> group(std::string_view name) override;
-    bool is_open_to_clients(std::string_view name, std::string_view type) const override;
+    bool is_open_to_clients(std::string_view name) const override;
+    Opening opening_of(std::string_view name, std::string_view type) const override;
     bool lacks_store(const std::string &name) const override;
     bool shares_entities(const Address &node) const override { return nodes_->has_peer(node); }
     void join_by_store() override;

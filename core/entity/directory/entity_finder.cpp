@@ -23,11 +23,9 @@ struct HostedName {
     std::string role;
     std::string strategy;
     std::vector<std::string> family;
-    std::vector<std::string> open;  // to clients
 
-    static constexpr std::string_view names[] = {"name", "partitions", "role", "strategy", "family", "open"};
-    static constexpr size_t kRequired = 5;
-    auto fields(auto use) { return use(name, partitions, role, strategy, family, open); }
+    static constexpr std::string_view names[] = {"name", "partitions", "role", "strategy", "family"};
+    auto fields(auto use) { return use(name, partitions, role, strategy, family); }
 };
 
 struct HostedNames {
@@ -46,9 +44,9 @@ ByteVector encode_hosted(const std::vector<EntityDirectory::Entry> &entries) {
         packer.pack_map(1).pack("hosted").pack_array(static_cast<uint32_t>(entries.size()));
         for (const EntityDirectory::Entry &entry : entries) {
             const PartitionSettings &settings = entry.settings;
-            packer.pack_map(6).pack("name").pack(entry.route->name()).pack("partitions").pack(settings.count);
+            packer.pack_map(5).pack("name").pack(entry.route->name()).pack("partitions").pack(settings.count);
             packer.pack("role").pack(settings.role).pack("strategy").pack(std::string(settings.strategy->name));
-            packer.pack("family").pack(settings.family).pack("open").pack(settings.open_to_clients);
+            packer.pack("family").pack(settings.family);
         }
     });
 }
@@ -367,7 +365,7 @@ void EntityFinder::on_answer(Context &context, const Envelope &answer) {
 // If this fails, the next answer tries again.
 void EntityFinder::take_way(EntityRoute &route, const HostedName &hosted, const RemoteRef &host) {
     if (!partitions_) {
-        return route.set_way({.gateway = PeerSession(host), .open = hosted.open});
+        return route.set_way({.gateway = PeerSession(host)});
     }
     const std::optional<PartitionSettings> settings = settings_for_sender(hosted);
     const Ptr<Cell> user = system_.user_guardian();

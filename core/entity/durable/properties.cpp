@@ -62,9 +62,15 @@ std::string find_fault_of_tasks(System &system, const Props &props, const ActorN
 }
 
 // An error leaves the options of an earlier spawn in force, or means that the class could not be declared either.
-void declare_options(System &system, const std::string &of_class, const Durability &settings, bool replaces) {
-    const contract::Hosting options{settings.is_on || settings.tasks.limit > 0, settings.version,
-                                    settings.retired_fields, settings.row_lists, settings.row_maps};
+void declare_options(System &system, const std::string &of_class, const Durability &settings, bool replaces,
+                     const std::vector<std::string> &open = {}) {
+    const contract::Hosting options{settings.is_on || settings.tasks.limit > 0,
+                                    settings.version,
+                                    settings.retired_fields,
+                                    settings.row_lists,
+                                    settings.row_maps,
+                                    settings.followed,
+                                    open};
     (void)Contracts::of(system).declare(options.schema(of_class, replaces));
     Contracts::of(system).set_tasks(of_class, settings.tasks.limit > 0);
 }
@@ -81,7 +87,7 @@ class DurableStrategy final : public SpawnStrategy {
             return prepared;
         }
         System &system = parent.system();
-        declare_host(system, props, false);
+        (void)declare_host(system, props, false);
         const auto layout = std::make_shared<Layout>(Layout{parent.tree().local_path() + "/" + name.text(), settings});
         layout->tables = tables_of(layout->path, settings).value();
         Result<Ptr<Cell>> made = system.spawner().create(
@@ -174,11 +180,13 @@ bool serves_tasks(const Props &props) {
     return strategy && strategy->settings.tasks.limit > 0;
 }
 
-void declare_host(System &system, const Props &props, bool replaces) {
-    if (props.class_type != 0) {
-        const Durability *settings = find_durability(props);
-        declare_options(system, class_of(system, props), settings ? *settings : Durability(), replaces);
+int64_t declare_host(System &system, const Props &props, bool replaces, const std::vector<std::string> &open) {
+    const Durability *settings = find_durability(props);
+    const std::string name = class_of(system, props);
+    if (!name.empty()) {
+        declare_options(system, name, settings ? *settings : Durability(), replaces, open);
     }
+    return settings ? contract::hash_of_release(Contracts::of(system).catalog(), name, settings->version) : 0;
 }
 
 Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run, bool has_entities) {

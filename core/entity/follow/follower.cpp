@@ -8,6 +8,7 @@
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
@@ -142,15 +143,22 @@ class Follower final : public RefCounted {
         }
     }
 
-    // Until the first page, a timeout can mean that the name is wrong, and its text says so.
+    // Until the first page, a timeout can mean that the name is wrong, and its text says so. A follower has no timeout
+    // of its own, so only the log can tell that it waits for another release.
     void recover(const Status &error) {
+        constexpr int kFailuresBeforeWarning = 10;  // about five seconds
         const bool can_pass = PostRepeater::can_pass(error.code(), !cursor.continues) ||
-                              (error.code() == Code::TIMEOUT && cursor.continues);
+                              (error.code() == Code::TIMEOUT && cursor.continues) || is_deferral(error);
         if (!can_pass || system().guardians().closing()) {
             return fail(can_pass ? Status(Code::CLOSED, "the system was closed")
                                  : Status(error.code(), error.message()));
         }
         const auto due = [](RefCounted &object, int64_t, uint64_t) { static_cast<Follower &>(object).ask(); };
+        if (is_deferral(error) && failures_ == kFailuresBeforeWarning) {
+            if (const std::optional<std::string> more = system().log().admit("followers", system().clock().mono())) {
+                system().log().warning("a follower waits: " + error.message() + *more);
+            }
+        }
         const Nanos pause = std::min(20 * kMillisecond << std::min(failures_++, 6), kSecond);
         system().timers().schedule(timer_, pause, {due, Ptr<RefCounted>(this)});
     }

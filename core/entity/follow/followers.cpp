@@ -7,6 +7,7 @@
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
@@ -32,7 +33,8 @@ ByteVector encode_page(const News &news, const Contracts &contracts) {
     if (const contract::Schema *schema =
             news.items.empty() ? nullptr : contracts.reader_of(schema_name_of(news.type))) {
         retired = contracts.retired_in(schema->class_name());
-        std::ranges::move(contracts.releases().retired_in(schema->class_name()), std::back_inserter(retired));
+        std::ranges::move(contracts.releases().listed_in(schema->class_name(), &contract::Hosting::retired),
+                          std::back_inserter(retired));
         std::ranges::sort(retired);
         retired.erase(std::unique(retired.begin(), retired.end()), retired.end());
         for (const contract::Field &field : schema->fields_of_state()) {
@@ -138,6 +140,12 @@ Status Followers::add_follower(const std::shared_ptr<Question> &question, Nanos 
         return {Code::INVALID, "a follower names a list, the state, or the progress with the name of a task"};
     }
     if (!layout_.can_be_followed(what)) {
+        const std::string_view of_class = std::string_view(layout_.path).substr(layout_.path.rfind('/') + 1);
+        if (Contracts::of(question->message->sender()->system())
+                .is_allowed_elsewhere(of_class, &contract::Hosting::followed, what)) {
+            return {Code::UNHANDLED,
+                    std::string(kNeedsRelease) + "this one does not let callers follow " + excerpt(cursor->what)};
+        }
         const std::vector<std::string> &open = layout_.settings.followed;
         return {Code::UNTRUSTED, excerpt(cursor->what) +
                                      " cannot be followed; its class must list it in the option followed, which has " +

@@ -9,8 +9,6 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
-#include "core/local/message/follow.h"
-#include "core/local/message/wrapper.h"
 
 namespace motet {
 
@@ -87,25 +85,9 @@ void EntityRoute::count(int64_t bytes) {
     shared_.waiting += bytes;
 }
 
-// A host without keys cannot tell a client from a member. The client then finds its own mistake, as it will in
-// production.
-static bool is_closed_to_clients(const EntityRoute::Way &way, const std::string &name, const Envelope &message) {
-    if (const auto follow = message.type() == types::follow ? decode<FollowFields>(message.payload()) : std::nullopt) {
-        return !way.open.empty() && !opens_type(way.open, name, follow->as_call_of(name));
-    }
-    const std::optional<WrappedMessage> content =
-        message.type() == types::post ? content_of_wrapper(message.payload()) : std::nullopt;
-    const char *type = message.type() >= types::first_user ? TypeTable::of_process().name(message.type()) : nullptr;
-    return !way.open.empty() && (content || type) && !opens_type(way.open, name, content ? content->type : type);
-}
-
 Code EntityRoute::send(const Way &way, Envelope *envelope, uint64_t hash) {
     if (way.router) [[likely]] {
         return way.proxies[hash % way.proxies.size()]->deliver(envelope);
-    }
-    if (is_closed_to_clients(way, name(), *envelope)) {
-        return refuse(envelope, Code::UNTRUSTED,
-                      "its method or type is not open to clients; list it in the option open_to_clients");
     }
     return through_gateway(*way.gateway.peer(), name(), addressed_key(*envelope, name()))->deliver(envelope);
 }

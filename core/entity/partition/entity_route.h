@@ -27,7 +27,6 @@ class EntityRoute final : public EntityGroup {
         Ptr<Cell> router = {};  // the parent of the proxies
         std::vector<Ptr<Cell>> proxies = {};
         PeerSession gateway = {};
-        std::vector<std::string> open = {};  // what the gateway has opened to clients; empty: it has not said
 
         bool is_empty() const { return !router && !gateway.peer(); }
         bool is_usable(uint64_t hash) const {

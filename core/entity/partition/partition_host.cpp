@@ -351,7 +351,8 @@ std::vector<PartitionsReport> PartitionHost::reports(Nanos now) {
         const std::lock_guard lock(mutex_);
         for (const Spawned &each : spawned_) {
             if (!each.actor->stopped()) {
-                reports[each.allocator->path()] = {each.allocator->path(), each.count, {}, each.allocator->starts};
+                reports[each.allocator->path()] = {
+                    each.allocator->path(), each.count, {}, each.allocator->starts, each.allocator->release()};
             }
         }
         for (const Hold *held : running_) {

@@ -44,6 +44,7 @@ std::shared_ptr<const Starter> make_starter(System &system, const PartitionSetti
         layout = std::make_shared<durable::Layout>(durable::Layout{allocator->path(), *durability,
                                                                    std::max(settings.count, 1), settings.entities,
                                                                    settings.can_run, settings.passivate_after > 0});
+        layout->release = settings.release;
         // prepare_spawn() has checked them.
         layout->tables = durable::indexed_tables_of(system, layout->path, *durability).value();
         layout->settings.publishes_state =

@@ -24,8 +24,12 @@ void Allocation::follow(const State &state, bool postpones) {
         return;
     }
     const Owners before = owners();
-    candidates_ = *std::exchange(next_candidates_, std::nullopt);
+    const std::vector<Candidate> earlier = std::exchange(candidates_, *std::exchange(next_candidates_, std::nullopt));
     distribute(state.self());
+    for (size_t partition = 0; partition < std::min(owners_.size(), before.of_partitions.size()); ++partition) {
+        const Candidate &from = earlier[before.of_partitions[partition]], &to = candidates_[owners_[partition]];
+        returned_ += to.node.uid == state.self() && to.release.number < from.release.number ? 1 : 0;
+    }
     std::string moves = of_singleton_ ? "" : describe_moves(before, owners(), state.self());
     if (!moves.empty() && moves_.size() < kMaxMoves) {
         moves_.push_back(std::move(moves));
@@ -73,7 +77,7 @@ void Allocation::read(const State &state) {
         }
     }
     if (const Member *one = of_singleton_ && fits ? choose_for_singleton(state) : nullptr) {
-        candidates.push_back({one->node, Share(), VersionRecord()});
+        candidates.push_back({one->node, Share(), release_of(*one)});
     }
     next_candidates_ = candidates != candidates_ ? std::optional(std::move(candidates)) : std::nullopt;
     drains_ = state.own() && is_drained(*state.own());
@@ -82,14 +86,12 @@ void Allocation::read(const State &state) {
 
 // The answer must not depend on whether this node takes part at present, or it would withdraw and return forever.
 bool Allocation::has_other_host(const State &state) const {
-    const VersionRecord own = release_of(*state.own());
     const auto has_other_layout = [this](const MemberRef &member) {
         const uint32_t layout = participation_.layout_at(*member).value_or(Participation::kEnded);
         return layout != Participation::kEnded && layout != participation_.layout;
     };
     const Member *next = oldest_host(state, [](const Member &member) { return !is_drained(member); });
     return next && participation_.layout_at(*next) != Participation::kEnded &&
-           (own.reach == 0 || release_of(*next).version >= own.version) &&
            std::none_of(state.members().begin(), state.members().end(), has_other_layout);
 }
 
@@ -113,52 +115,53 @@ bool Allocation::is_candidate(const Member &member) const {
     return meets(own_) && std::all_of(family_layouts_.begin(), family_layouts_.end(), meets);
 }
 
-// The paths of a family must keep the same owners, so a higher version of any of them counts for all.
-VersionRecord Allocation::release_of(const Member &member) const {
-    VersionRecord all = family_.empty() ? VersionRecord::of(member, participation_.path) : VersionRecord();
+// The paths of a family must keep the same owners, so a newer release of any of them counts for all.
+ReleaseRecord Allocation::release_of(const Member &member) const {
+    ReleaseRecord all = family_.empty() ? ReleaseRecord::of(member, participation_.path) : ReleaseRecord();
     for (const uint32_t path : family_) {
-        const VersionRecord one = VersionRecord::of(member, path);
-        all = {all.version + one.version, std::max(all.reach, one.reach)};
+        const ReleaseRecord one = ReleaseRecord::of(member, path);
+        all = {all.number + one.number, std::max(all.reach, one.reach)};
     }
     return all;
 }
 
-// Returns the oldest candidate, but none with a lower version than the singleton has already had.
+// Returns the oldest candidate, but none with an older release than the singleton has already had.
 const Member *Allocation::oldest_host(const State &state, bool (*counts)(const Member &)) const {
     uint32_t least = 0;
     for (const MemberRef &member : state.members()) {
-        if (const VersionRecord release = release_of(*member);
+        if (const ReleaseRecord release = release_of(*member);
             release.reach > 0 && is_candidate(*member) && counts(*member)) {
-            least = std::max(least, release.version);
+            least = std::max(least, release.number);
         }
     }
     return participation_.oldest_candidate(state, role_, [&](const Member &member) {
-        return is_candidate(member) && counts(member) && release_of(member).version >= least;
+        return is_candidate(member) && counts(member) && release_of(member).number >= least;
     });
 }
 
 const Member *Allocation::choose_for_singleton(const State &state) {
     const Member *one = oldest_host(state, [](const Member &) { return true; });
     const Member *own = state.own();
-    const bool is_reached = one && own && is_candidate(*own) && release_of(*one).version >= release_of(*own).version;
-    reach_ = is_reached ? VersionRecord::kAll : 0;
+    const bool is_reached = one && own && is_candidate(*own) && release_of(*one).number >= release_of(*own).number;
+    reach_ = is_reached ? ReleaseRecord::kAll : 0;
     return one;
 }
 
-// The highest version has the partitions with the lowest numbers, in proportion to the weight of its members, and so
-// on downward. In a rolling update that range only grows, so no partition returns to an older program, and no member
-// has more than its part. The range would shrink if a new member crashed or an old one joined. So it is at least as
-// large as any member with that version has seen it.
+// The newest release has the partitions with the lowest numbers, in proportion to the weight of its members, and so on
+// downward. In a rolling update that range only grows, so no partition returns to an older release, and no member has
+// more than its part. The range would shrink if a new member crashed or an old one joined. So it stays as large as any
+// member of that release has seen it, but only up to twice their part. Otherwise the last member of a release that is
+// being rolled back would have all partitions.
 void Allocation::distribute(uint64_t self) {
     const bool has_weights =
         std::any_of(candidates_.begin(), candidates_.end(), [](const Candidate &one) { return one.share.weight > 0; });
     const auto weight_of = [&](size_t node) {
         return has_weights ? static_cast<uint64_t>(candidates_[node].share.weight) : 1;
     };
-    std::map<uint32_t, std::vector<size_t>, std::greater<>> groups;  // of candidates, by their version
+    std::map<uint32_t, std::vector<size_t>, std::greater<>> groups;  // of candidates, by their release
     uint64_t total = 0;
     for (size_t node = 0; node < candidates_.size(); ++node) {
-        groups[candidates_[node].release.version].push_back(node);
+        groups[candidates_[node].release.number].push_back(node);
         total += weight_of(node);
     }
     owners_.assign(candidates_.empty() ? 0 : partitions_, 0);
@@ -166,16 +169,17 @@ void Allocation::distribute(uint64_t self) {
     uint64_t weight = 0;
     uint32_t reach = 0;
     size_t begin = 0;
-    for (const auto &[version, group] : groups) {
+    for (const auto &[number, group] : groups) {
         bool is_own = false;
         for (const size_t node : group) {
             weight += weight_of(node);
             reach = std::max(reach, candidates_[node].release.reach);
             is_own = is_own || candidates_[node].node.uid == self;
         }
-        reach = std::max(reach, static_cast<uint32_t>(VersionRecord::kAll * weight / total));
+        reach = std::max(reach, static_cast<uint32_t>(ReleaseRecord::kAll * weight / total));
         reach_ = is_own ? reach : reach_;
-        const size_t end = (partitions_ * reach + VersionRecord::kAll - 1) / VersionRecord::kAll;
+        const size_t end = std::min((partitions_ * reach + ReleaseRecord::kAll - 1) / ReleaseRecord::kAll,
+                                    (partitions_ * 2 * weight + total - 1) / total);
         distribute_range(group, std::exchange(begin, end), end);
     }
 }

@@ -5,7 +5,7 @@
 //
 // A member gets the partitions that it prefers. A strategy distributes the others by the weights. A singleton is one
 // partition, which the oldest member has. The paths of a family have the same candidates and shares, and so the same
-// owners. While the members differ in durable.version, each version has its own range of the partitions.
+// owners. While the members run different releases, each release has its own range of the partitions.
 //
 // After a crash, no partition can start until the quorum lease of the lost member has ended. The earlier owners stay
 // in force for that time, so that no healthy member stops a partition which its next owner cannot start yet.
@@ -21,9 +21,9 @@
 #include "core/entity/placement/allocation_strategy.h"
 #include "core/entity/placement/moves.h"
 #include "core/entity/placement/participation.h"
+#include "core/entity/placement/release_record.h"
 #include "core/entity/placement/share.h"
 #include "core/entity/placement/store_agreement.h"
-#include "core/entity/placement/version_record.h"
 
 namespace motet {
 
@@ -69,6 +69,9 @@ class Allocation {
     // Returns a text for each change of the partitions of this node since the last call.
     std::vector<std::string> take_moves() { return std::exchange(moves_, {}); }
 
+    // Returns how many partitions this node has got from a newer release since the last call.
+    size_t take_count_of_returned() { return std::exchange(returned_, 0); }
+
     // Returns the state that it has followed last.
     const StateVersion &version() const { return version_; }
 
@@ -84,7 +87,7 @@ class Allocation {
 
     const std::optional<ChosenStore> &chosen_store() const { return own_.store; }
 
-    // Returns VersionRecord::reach for the version of this node, as the state has it; 0 unless it is a candidate.
+    // Returns ReleaseRecord::reach for the release of this node, as the state has it; 0 unless it is a candidate.
     uint32_t reach() const { return reach_; }
 
     // Returns whether this node is drained; and whether it can then leave the singleton to a member that is not.
@@ -98,7 +101,7 @@ class Allocation {
     struct Candidate {
         UniqueAddress node;
         Share share;
-        VersionRecord release;
+        ReleaseRecord release;
 
         bool operator==(const Candidate &) const = default;
     };
@@ -112,7 +115,7 @@ class Allocation {
     bool is_candidate(const Member &member) const;
     void read(const State &state);
     bool may_postpone(const State &state) const;
-    VersionRecord release_of(const Member &member) const;
+    ReleaseRecord release_of(const Member &member) const;
     const Member *oldest_host(const State &state, bool (*counts)(const Member &)) const;
     const Member *choose_for_singleton(const State &state);
     bool has_other_host(const State &state) const;
@@ -139,6 +142,7 @@ class Allocation {
     std::vector<UniqueAddress> others_;
     std::optional<Member> overruled_by_;
     std::vector<std::string> moves_;
+    size_t returned_ = 0;
 };
 
 }  // namespace motet

@@ -36,10 +36,10 @@ Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> hando
                      Ptr<durable::Durables> durables)
     : path_(std::move(path)), cluster_(std::move(cluster)), handover_(std::move(handover)),
       of_singleton_(of.count == 0), sends_only_(of.sends_only), is_automatic_(of.is_automatic), can_run_(of.can_run),
-      durables_(std::move(durables)), role_(of.role), family_(of.family), text_(describe_layout(of)),
-      participation_(Participation::in(path_, layout_for(of.count, text_))),
+      durables_(std::move(durables)), release_names_(of.release), role_(of.role), family_(of.family),
+      text_(describe_layout(of)), participation_(Participation::in(path_, layout_for(of.count, text_))),
       allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)),
-      agreement_(static_cast<bool>(durables_)), release_{of.version} {}
+      agreement_(static_cast<bool>(durables_)) {}
 
 // Returns whether they have changed. A node that only sends, is refused or recovers has no layout, so it is never a
 // candidate.
@@ -82,11 +82,11 @@ Status Allocator::publish() {
 
 void Allocator::begin(Logger &log) {
     const std::string store = durables_ && durables_->awaited_tables(path_).empty() ? durables_->report().id : "";
+    if (!store.empty()) {
+        take_store(store);
+    }
     {
         const std::lock_guard lock(mutex_);
-        if (!store.empty()) {
-            agreement_.on_store(store);
-        }
         (void)assignment(0);  // an earlier spawn on this node can have left the record of its refusal
         layout_ = participation_.layout;
         update_records();
@@ -95,16 +95,20 @@ void Allocator::begin(Logger &log) {
         log.error("this node takes no part in " + path_ + ": " + status.message());
     }
     if (durables_ && store.empty()) {
-        durables_->on_open(path_, [self = Ptr<Allocator>(this)](const std::string &id) { self->on_store(id); });
+        durables_->on_open(path_, [self = Ptr<Allocator>(this)](const std::string &id) {
+            self->take_store(id);
+            (void)self->assignment_of(0);
+        });
     }
 }
 
-void Allocator::on_store(const std::string &id) {
-    {
-        const std::lock_guard lock(mutex_);
-        agreement_.on_store(id);
-    }
-    (void)assignment_of(0);
+// The store counts as open for a path only when its release has a number. So no candidate lacks one, with which it
+// would count as the oldest release.
+void Allocator::take_store(const std::string &id) {
+    const int32_t number = release();
+    const std::lock_guard lock(mutex_);
+    release_.number = static_cast<uint32_t>(number);
+    agreement_.on_store(id);
 }
 
 void Allocator::end() {
@@ -207,7 +211,7 @@ Assignment Allocator::assignment_of(size_t number) {
         mismatch_ = std::move(mismatch);
         handover_->set_mismatch(path_, mismatch_);
     }
-    if (layout_ && release_.version > 0) {
+    if (layout_ && release_.number > 0) {
         release_.reach = std::max(release_.reach, allocation_.reach());
     }
     const bool has_changed = update_records();
@@ -235,12 +239,23 @@ std::vector<uint64_t> Allocator::digests() {
 
 void Allocator::log_moves(Logger &log) {
     std::vector<std::string> moves;
+    size_t returned = 0;
     {
         const std::lock_guard lock(mutex_);
         moves = allocation_.take_moves();
+        returned = allocation_.take_count_of_returned();
     }
     for (const std::string &text : moves) {
         log.write(LogLevel::info, [&] { return path_ + ": " + text; });
+    }
+    if (returned > 0) {
+        log.warning(path_ + ": " +
+                    (of_singleton_ ? "the singleton goes"
+                                   : "the keys of " + std::to_string(returned) +
+                                         (returned == 1 ? " partition go" : " partitions go")) +
+                    " back from a newer release to this node, which has release " + std::to_string(release()) +
+                    " and ignores newer fields. The newer one has lost more than half of its share of the hosts, as "
+                    "in a rollback (docs/changes.md)");
     }
 }
 

@@ -65,6 +65,9 @@ class Allocator final : public RefCounted {
     // Returns why the last assignment_of() has found that this node does not fit.
     std::string mismatch();
 
+    // Returns the number of this node's release; 0 if it has none. It takes no lock of its own.
+    int32_t release() const { return durables_ ? durables_->queue().number_of_release(path_, release_names_) : 0; }
+
     std::string hindrance() const { return cluster_->hindrance(); }
 
     // Returns why no member can run them.
@@ -80,7 +83,7 @@ class Allocator final : public RefCounted {
     struct Records {
         std::optional<uint32_t> layout;
         StoreRecord store;
-        VersionRecord release;
+        ReleaseRecord release;
 
         bool operator==(const Records &) const = default;
     };
@@ -101,7 +104,7 @@ class Allocator final : public RefCounted {
     Status publish();
     bool is_offer_drained();
     Status publish_share(const Share *changed);
-    void on_store(const std::string &id);
+    void take_store(const std::string &id);
     std::string describe_refusal(const ChosenStore &chosen) const;
     Assignment assignment(size_t number) MOTET_REQUIRES(mutex_);
     std::optional<durable::StoreMatch> compare_store(durable::Durables &own) MOTET_REQUIRES(mutex_);
@@ -115,6 +118,7 @@ class Allocator final : public RefCounted {
     const bool is_automatic_;
     const bool can_run_;
     const Ptr<durable::Durables> durables_;
+    const int64_t release_names_;
     const std::string role_;
     const std::vector<std::string> family_;
     const std::string text_;  // the properties that must be equal on all nodes
@@ -125,7 +129,7 @@ class Allocator final : public RefCounted {
     Unowned unowned_ MOTET_GUARDED_BY(mutex_);
     std::optional<uint32_t> layout_ MOTET_GUARDED_BY(mutex_);  // from begin() on
     StoreAgreement agreement_ MOTET_GUARDED_BY(mutex_);
-    VersionRecord release_ MOTET_GUARDED_BY(mutex_);
+    ReleaseRecord release_ MOTET_GUARDED_BY(mutex_);
     std::optional<ChosenStore> last_store_ MOTET_GUARDED_BY(mutex_);  // that was not pending
     std::atomic<bool> takes_posts_{false};
 

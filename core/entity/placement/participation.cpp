@@ -51,9 +51,8 @@ Participation Participation::in(std::string_view path, uint32_t layout) {
 Status Participation::write_to(std::string &value) const {
     const size_t offset = find_record(value, path).value_or(value.size());
     if (offset >= kMaxPaths * kSize) {
-        return Status(Code::TOO_LARGE,
-                      "it has spawned singletons and partitions under " + std::to_string(kMaxPaths) +
-                          " other paths, the limit; a durable one counts twice, and three times with a version");
+        return Status(Code::TOO_LARGE, "it has spawned singletons and partitions under " + std::to_string(kMaxPaths) +
+                                           " other paths, the limit; a durable one counts three times");
     }
     std::string record;
     for (int shift = 56; shift >= 0; shift -= 8) {

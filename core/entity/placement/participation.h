@@ -13,7 +13,7 @@
 namespace motet {
 
 constexpr const char *kPathsKey = "motet.paths";
-constexpr size_t kMaxPaths = 120;  // of one member, so that the value fits into the reserved member data
+constexpr size_t kMaxPaths = 180;  // of one member, so that the value fits into the reserved member data
 
 struct Participation {
     static constexpr size_t kSize = 8;     // in the member data

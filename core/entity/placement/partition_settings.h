@@ -10,9 +10,6 @@
 
 namespace motet {
 
-// Returns whether the list of entities.open-to-clients of a name has a message type, or the method that it calls.
-bool opens_type(const std::vector<std::string> &open, std::string_view name, std::string_view type);
-
 struct PartitionSettings {
     int count = 0;          // 0: the actor has no partitions
     std::string key = {};   // the field of a message that selects the partition
@@ -26,7 +23,7 @@ struct PartitionSettings {
     bool sends_only = false;               // this node has no behavior for the actors
     bool can_run = true;                   // it has one, and the role
     bool is_automatic = false;             // it only sends, and the engine has spawned it with the settings of a host
-    uint32_t version = 0;                  // durable.version, if it can run them
+    int64_t release = 0;                   // store::Release::names, if it can run them and they are durable
 
     // Returns what decides where partitions run, as the end of a sentence. It is empty for the defaults.
     std::string describe_placement() const;

@@ -14,7 +14,7 @@
 namespace motet {
 
 constexpr const char *kSharesKey = "motet.shares";
-constexpr size_t kMaxSharesSize = 1008;  // of the value: enough for a weight for each path
+constexpr size_t kMaxSharesSize = 1488;  // of the value: enough for a weight for each path
 
 struct Share {
     static constexpr int kMaxWeight = 10'000;

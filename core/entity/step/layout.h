@@ -63,12 +63,13 @@ struct Layout {
     // Returns INCOMPATIBLE if the members that run the actors do not read the store of this node.
     std::function<Status()> check_post = {};
     std::vector<store::TableRef> tables = {};  // see tables_of()
+    int64_t release = 0;                       // store::Release::names; 0 unless this node runs it in a cluster
 
     bool has_entities() const { return is_keyed; }
     bool is_plain() const { return !may_claim; }
     bool has_collections() const { return !settings.row_lists.empty() || !settings.row_maps.empty(); }
-    // Entities without tables need it too, because another release can have given them some.
-    bool needs_check_of_tables() const { return is_keyed || !tables.empty(); }
+    // Whether the store must check its tables, or number its release, before it runs.
+    bool needs_preparation() const { return release != 0 || !tables.empty(); }
     bool can_be_followed(std::string_view what) const;
 };
 

@@ -52,15 +52,15 @@ void WriterQueue::close() {
 }
 
 void WriterQueue::add_layout(std::shared_ptr<const Layout> layout) {
-    const bool needs_tables = layout->can_run && layout->needs_check_of_tables();
+    const bool is_unprepared = layout->can_run && layout->needs_preparation();
     if (const std::lock_guard lock(mutex_); !is_closed_) {
-        if (needs_tables) {
+        if (is_unprepared) {
             unprepared_.push_back(layout);
         }
         refusals_.erase(layout->path);
         layouts_[layout->path].swap(layout);
     }
-    if (needs_tables) {
+    if (is_unprepared) {
         notify_();
     }
 }
@@ -78,6 +78,18 @@ bool WriterQueue::is_unprepared(std::string_view path) const {
 void WriterQueue::note_prepared(const std::shared_ptr<const Layout> &layout) {
     const std::lock_guard lock(mutex_);
     std::erase(unprepared_, layout);
+}
+
+// The first number stays, because the other members know it.
+void WriterQueue::note_release(const store::Release &release) {
+    const std::lock_guard lock(mutex_);
+    releases_.try_emplace({release.path, release.names}, release.number);
+}
+
+int32_t WriterQueue::number_of_release(const std::string &path, int64_t names) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = releases_.find({path, names});
+    return found == releases_.end() ? 0 : found->second;
 }
 
 bool WriterQueue::set_refusal(const std::string &path, const std::string &text) {

@@ -93,6 +93,10 @@ class WriterQueue {
     bool is_unprepared(std::string_view path) const;
     void note_prepared(const std::shared_ptr<const Layout> &layout);
 
+    // See store::Release. The number is known once the layout is prepared, and is 0 before.
+    void note_release(const store::Release &release);
+    int32_t number_of_release(const std::string &path, int64_t names) const;
+
     // By path: a sentence that says why the last check has refused one of its tables. An empty text removes it.
     // set_refusal() returns whether that is news.
     bool set_refusal(const std::string &path, const std::string &text);
@@ -148,6 +152,7 @@ class WriterQueue {
     std::vector<std::shared_ptr<const Layout>> unprepared_ MOTET_GUARDED_BY(mutex_);
     std::map<std::string, int64_t> set_aside_ MOTET_GUARDED_BY(mutex_);
     std::map<std::string, std::string> refusals_ MOTET_GUARDED_BY(mutex_);
+    std::map<std::pair<std::string, int64_t>, int32_t> releases_ MOTET_GUARDED_BY(mutex_);  // by path and names
     StoreReport report_ MOTET_GUARDED_BY(mutex_);
 };
 

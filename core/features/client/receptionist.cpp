@@ -67,7 +67,7 @@ class Receptionist final : public Behavior {
     bool may_list_members(const ActorRef &sender) const {
         System &system = self_.system();
         const auto *asker = dynamic_cast<const RemoteRef *>(&sender);
-        return (asker && asker->peer().is_member) || system.extensions().entities()->is_open_to_clients({}, {}) ||
+        return (asker && asker->peer().is_member) || system.extensions().entities()->is_open_to_clients({}) ||
                std::ranges::count(system.config().list("remote.trusted-selection-paths"), "/system/receptionist") > 0;
     }
 

@@ -174,12 +174,28 @@ std::vector<std::string> Contracts::retired_in(std::string_view of_class) const 
     std::unique_lock lock(mutex_);
     const contract::Hosting *own = contract::hosting_in(exchange_.own(), of_class);
     lock.unlock();
-    return own ? own->retired : releases_.retired_in(of_class);
+    return own ? own->retired : releases_.listed_in(of_class, &contract::Hosting::retired);
 }
 
 bool Contracts::has_other_host(std::string_view of_class) const {
     const std::lock_guard lock(mutex_);
     return releases_.has_other_host(of_class, exchange_.own());
+}
+
+bool Contracts::is_opened_by_member(std::string_view of_class, std::string_view method) const {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::any_of(exchange_.catalogs_of_members(), [&](const contract::Catalog *catalog) {
+        const contract::Hosting *host = contract::hosting_in(*catalog, of_class);
+        return host && contract::has_name(host->open, method);
+    });
+}
+
+bool Contracts::is_allowed_elsewhere(std::string_view of_class, std::vector<std::string> contract::Hosting::*option,
+                                     std::string_view name) const {
+    const std::string whole = std::string(of_class) + '.' + folded(name);
+    return contract::has_name(releases_.listed_in(of_class, option), name) ||
+           (reader_of(std::string(of_class).append(contract::Hosting::kSuffix)) && !reader_of(whole) &&
+            !reader_of(whole + ".row") && releases_.may_yet_learn(whole, system_.clock().mono()));
 }
 
 void Contracts::set_tasks(const std::string &of_class, bool is_of_tasks) {

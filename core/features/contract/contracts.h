@@ -60,6 +60,14 @@ class Contracts final : public Extension {
     // Returns whether a class has had a host of another release than this node's.
     bool has_other_host(std::string_view of_class) const;
 
+    // Returns whether a present member hosts a class, and opens a method to clients.
+    bool is_opened_by_member(std::string_view of_class, std::string_view method) const;
+
+    // Returns whether a request that this host does not allow should wait, because another release lists its name in
+    // that option, or may turn out to. Like a call, it waits for a moment if this node has never heard of the name.
+    bool is_allowed_elsewhere(std::string_view of_class, std::vector<std::string> contract::Hosting::*option,
+                              std::string_view name) const;
+
     // Notes whether a class is one of tasks, and returns UNTRUSTED for one that is. Its calls would otherwise wait for
     // a host of entities that never comes.
     void set_tasks(const std::string &of_class, bool is_of_tasks);

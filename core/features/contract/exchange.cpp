@@ -192,6 +192,15 @@ const Catalog *Exchange::catalog_of(const Peer &peer) const {
     return found != releases_.end() && found->second.download.complete() ? &found->second.download.catalog() : nullptr;
 }
 
+std::set<const Catalog *> Exchange::catalogs_of_members() const {
+    std::set<const Catalog *> found;
+    for (const auto &[node, peer] : peers_) {
+        found.insert(peer.member ? catalog_of(peer) : nullptr);
+    }
+    found.erase(nullptr);
+    return found;
+}
+
 // A node without types needs those of others only to refuse: a node that joins, or a later type of its own.
 void Exchange::fetch(Nanos now) {
     const bool is_needed = !own_.schemas().empty() || std::any_of(peers_.begin(), peers_.end(), [&](const auto &entry) {

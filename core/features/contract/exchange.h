@@ -64,6 +64,9 @@ class Exchange {
     Result<bool> declare(Schema schema);
     const Catalog &own() const { return own_; }
 
+    // Returns those that have arrived. They stay valid until the next input.
+    std::set<const Catalog *> catalogs_of_members() const;
+
     // Returns nothing if this node shares no types.
     std::optional<Summary> summary();
 

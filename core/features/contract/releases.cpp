@@ -10,10 +10,6 @@ namespace motet::contract {
 
 namespace {
 
-bool has_name(const std::vector<std::string> &names, const std::string &name) {
-    return std::ranges::any_of(names, [&name](const std::string &each) { return equal_folded(each, name); });
-}
-
 void add_records_in(const Type &type, std::set<size_t> &records) {
     if (type.kind == Kind::record) {
         records.insert(type.record);
@@ -83,6 +79,14 @@ std::string fingerprint_of_class(const Catalog &catalog, std::string_view of_cla
         sum += schema->class_name() == of_class && !catalog.is_replaced(*schema) ? stable_hash(schema->canonical) : 0;
     }
     return '#' + std::to_string(sum);
+}
+
+int64_t hash_of_release(const Catalog &catalog, std::string_view of_class, int32_t version) {
+    uint64_t sum = stable_hash(std::to_string(version));
+    for (const std::shared_ptr<const Schema> &schema : catalog.schemas()) {
+        sum += schema->class_name() == of_class && !catalog.is_replaced(*schema) ? stable_hash(names_in(*schema)) : 0;
+    }
+    return static_cast<int64_t>(sum >> 1 | 1);
 }
 
 std::string describe_renaming(const Schema &reader, Bytes payload, const std::vector<std::string> &retired,
@@ -197,11 +201,12 @@ bool Releases::has_other_host(std::string_view of_class, const Catalog &own) con
     return false;
 }
 
-std::vector<std::string> Releases::retired_in(std::string_view of_class) const {
+std::vector<std::string> Releases::listed_in(std::string_view of_class,
+                                             std::vector<std::string> Hosting::*option) const {
     std::vector<std::string> all;
     for (const auto &[schema, is_hosted] : named(std::string(of_class).append(Hosting::kSuffix))) {
         if (schema->hosting) {
-            all.insert(all.end(), schema->hosting->retired.begin(), schema->hosting->retired.end());
+            std::ranges::copy(*schema->hosting.*option, std::back_inserter(all));
         }
     }
     return all;

@@ -25,6 +25,10 @@ std::vector<ClassSchema> class_schemas_of(const Catalog &catalog);
 // Returns a word that is the same for all programs that have the same schemas and options for a class.
 std::string fingerprint_of_class(const Catalog &catalog, std::string_view of_class);
 
+// Returns what tells the releases of a class apart: a hash of its names and its version, which is above 0. Hosts in two
+// languages have the same one, although their types can differ.
+int64_t hash_of_release(const Catalog &catalog, std::string_view of_class, int32_t version);
+
 // Returns the options with which a program hosts a class; nullptr if it does not.
 const Hosting *hosting_in(const Catalog &catalog, std::string_view of_class);
 
@@ -55,8 +59,8 @@ class Releases {
     // Returns whether a host of a class has had other schemas or options than these.
     bool has_other_host(std::string_view of_class, const Catalog &own) const;
 
-    // Returns all that the known hosts of a class have retired.
-    std::vector<std::string> retired_in(std::string_view of_class) const;
+    // Returns all that the known hosts of a class have had in one of their options.
+    std::vector<std::string> listed_in(std::string_view of_class, std::vector<std::string> Hosting::*option) const;
 
     // The first work of a new release can arrive before its schemas. So this returns true for a moment after the node
     // has first met a name that no release has, and has the store read meanwhile.

@@ -28,11 +28,13 @@ std::string json_texts(std::vector<std::string> texts) {
 std::string json_of(const Hosting &hosting) {
     return std::string(hosting.is_stored ? "{\"stored\":true," : "{") +
            "\"version\":" + std::to_string(hosting.version) + ",\"retired\":" + json_texts(hosting.retired) +
-           ",\"lists\":" + json_texts(hosting.lists) + ",\"maps\":" + json_texts(hosting.maps) + '}';
+           ",\"lists\":" + json_texts(hosting.lists) + ",\"maps\":" + json_texts(hosting.maps) +
+           ",\"followed\":" + json_texts(hosting.followed) + ",\"open\":" + json_texts(hosting.open) + '}';
 }
 
 Hosting with_folded_names(Hosting hosting) {
-    for (std::vector<std::string> *names : {&hosting.retired, &hosting.lists, &hosting.maps}) {
+    for (std::vector<std::string> *names :
+         {&hosting.retired, &hosting.lists, &hosting.maps, &hosting.followed, &hosting.open}) {
         std::ranges::transform(*names, names->begin(), folded);
     }
     return hosting;
@@ -110,9 +112,42 @@ class CanonicalWriter {
     std::map<size_t, size_t> numbers_;
 };
 
+// Writes the names in a type, and adds its records to those that are used, unless it has been met before.
+void put_names(std::string &out, const Type &type, std::vector<size_t> &used) {
+    if (type.kind == Kind::record) {
+        const auto place = std::ranges::find(used, type.record);
+        out += std::to_string(place - used.begin()) + ' ';
+        used.insert(used.end(), place == used.end() ? 1 : 0, type.record);
+    }
+    std::vector<std::string> members;
+    std::ranges::transform(type.names, std::back_inserter(members), folded);
+    out += members.empty() ? "" : json_texts(members);
+    for (const Type &part : type.parts) {
+        put_names(out, part, used);
+    }
+}
+
 }  // namespace
 
 std::string canonical_form(const Schema &schema) { return CanonicalWriter(schema).write(); }
+
+std::string names_in(const Schema &schema) {
+    std::string out = schema.name + (schema.hosting ? json_of(with_folded_names(*schema.hosting)) : "") + ' ';
+    std::vector<size_t> used;
+    put_names(out, schema.type, used);
+    for (size_t next = 0; next < used.size(); ++next) {
+        std::map<std::string_view, const Field *> sorted;
+        for (const Field &field : schema.records[used[next]].fields) {
+            sorted[field.key] = &field;
+        }
+        out += '\n';
+        for (const auto &[key, field] : sorted) {
+            out.append(key).append(":");
+            put_names(out, field->is_outcome ? Type() : field->type, used);
+        }
+    }
+    return out;
+}
 
 const Field *Schema::outcome() const {
     if (!is_method || type.kind != Kind::record) {
@@ -123,8 +158,8 @@ const Field *Schema::outcome() const {
     return found == parameters.end() ? nullptr : &*found;
 }
 
-bool Hosting::retires(std::string_view name) const {
-    return std::ranges::any_of(retired, [name](const std::string &each) { return equal_folded(each, name); });
+bool has_name(const std::vector<std::string> &names, std::string_view name) {
+    return std::ranges::any_of(names, [name](const std::string &each) { return equal_folded(each, name); });
 }
 
 std::string Hosting::schema(std::string_view of_class, bool replaces) const {

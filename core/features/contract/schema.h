@@ -56,6 +56,9 @@ struct Record {
     std::vector<Field> fields;
 };
 
+// Returns whether a list has a name, in any spelling.
+bool has_name(const std::vector<std::string> &names, std::string_view name);
+
 // The options with which a program hosts or serves a class. The engine declares them as a schema without a payload, so
 // that they reach other nodes, the store and the check in CI on the same way as the fields do.
 struct Hosting {
@@ -66,8 +69,10 @@ struct Hosting {
     std::vector<std::string> retired = {};
     std::vector<std::string> lists = {};  // this and the next: the names of its collections
     std::vector<std::string> maps = {};
+    std::vector<std::string> followed = {};
+    std::vector<std::string> open = {};  // to clients
 
-    bool retires(std::string_view name) const;
+    bool retires(std::string_view name) const { return has_name(retired, name); }
 
     // Returns the text of that schema. replaces: as in Schema.
     std::string schema(std::string_view of_class, bool replaces) const;
@@ -154,5 +159,8 @@ bool is_default_of(const Schema &schema, const Field &field, std::string_view va
 
 // Returns the canonical form of a schema whose other fields are set.
 std::string canonical_form(const Schema &schema);
+
+// Returns the part of that form which is the same in all languages: the names, without types, defaults or former names.
+std::string names_in(const Schema &schema);
 
 }  // namespace motet::contract

@@ -237,7 +237,7 @@ class SchemaParser {
     }
 
     static Hosting hosting(const Json &described) {
-        check_keys(described, {"stored", "version", "retired", "lists", "maps"});
+        check_keys(described, {"stored", "version", "retired", "lists", "maps", "followed", "open"});
         const Json &version = required(described, "version");
         expect(version.is_number_unsigned() && version.get<uint64_t>() <= INT32_MAX, "a version", version);
         const auto names = [&described](std::string_view key) {
@@ -245,7 +245,8 @@ class SchemaParser {
             std::ranges::transform(list(described, key), std::back_inserter(all), name);
             return all;
         };
-        return {flag(described, "stored"), version.get<int32_t>(), names("retired"), names("lists"), names("maps")};
+        return {flag(described, "stored"), version.get<int32_t>(), names("retired"), names("lists"), names("maps"),
+                names("followed"),         names("open")};
     }
 
     void read_records(const Json &records) {

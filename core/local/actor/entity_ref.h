@@ -45,6 +45,13 @@ class EntityGroup : public RefCounted {
     const std::string name_;
 };
 
+// What becomes of a client's message for an entity.
+enum class Opening : uint8_t {
+    closed,
+    in_other_release,  // which no member runs at present, so the message can wait for one
+    open,
+};
+
 // Any thread can call all methods.
 class EntityProvider : public Extension {
   public:
@@ -52,8 +59,10 @@ class EntityProvider : public Extension {
     virtual Ptr<EntityGroup> group(std::string_view name) = 0;
 
     // Returns whether this node has opened a name to clients. Empty: any name.
-    // type: of a message of the program, which must be open too. Empty: any type.
-    virtual bool is_open_to_clients(std::string_view name, std::string_view type) const = 0;
+    virtual bool is_open_to_clients(std::string_view name) const = 0;
+
+    // Returns whether clients may send a type of the program, or FollowFields::as_call_of(), to such entities.
+    virtual Opening opening_of(std::string_view name, std::string_view type) const = 0;
 
     // Returns whether members host a name, and none of them with a store.
     virtual bool lacks_store(const std::string &name) const = 0;

@@ -33,7 +33,7 @@ const Json &part_shape() {
         "actors": [{"actor": "", "group": "", "key": "", "entity": "", "waiting": 0, "rate": 0, "busy": 0}],
         "handlers": [{"actor": "", "group": "", "key": "", "entity": "", "type": "", "trace": "", "age": 0,
                       "waiting": 0, "waits": false}],
-        "partitions": [{"group": "", "count": 0, "here": [0], "durable": false}],
+        "partitions": [{"group": "", "count": 0, "here": [0], "durable": false, "release": 0}],
         "stores": [{"name": "", "status": "", "steps": 0, "commit_time": 0, "wait": 0, "lag": 0, "parked": 0,
                     "waiting": 0, "oldest_age": 0, "oldest": "", "followers": 0}],
         "tasks_ms": 0,
@@ -295,6 +295,22 @@ void add_places(const Json &part, const MemberPart &member, std::string_view key
     }
 }
 
+// A member that does not answer still counts, because it keeps its partitions until it is removed.
+void add_releases(const Json &part, const MemberPart &member, std::map<std::pair<Json, Json>, Json> &releases) {
+    for (const Json &each : part.value("partitions", Json::array())) {
+        if (each["release"] > 0 && member.status != "exiting" && member.status != "down") {
+            const Json first = {{"group", each["group"]},
+                                {"release", each["release"]},
+                                {"nodes", Json::array()},
+                                {"partitions", 0},
+                                {"count", each["count"]}};
+            Json &release = releases.try_emplace({each["group"], each["release"]}, first).first->second;
+            release["nodes"].push_back(member.address);
+            release["partitions"] = release["partitions"].get<size_t>() + each["here"].size();
+        }
+    }
+}
+
 }  // namespace
 
 std::string encode_part(const NodeReport &report, size_t largest) {
@@ -320,6 +336,7 @@ std::string encode_part(const NodeReport &report, size_t largest) {
         part["partitions"].push_back({{"group", each.group},
                                       {"count", each.count},
                                       {"here", each.here},
+                                      {"release", each.release},
                                       {"durable", report.durable_paths.contains(each.group)}});
     }
     if (const durable::StoreReport &store = report.store; !store.name.empty()) {
@@ -359,6 +376,7 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
     std::string nodes;                                       // as text, which takes far less memory
     std::vector<Json> problems, history;
     std::map<std::string, Json> places;
+    std::map<std::pair<Json, Json>, Json> releases;  // by group and number
     std::map<std::string, bool> hosted;
     for (const MemberPart &member : members) {
         Json node = member.part.empty() ? Json::object() : Json::parse(member.part);
@@ -373,6 +391,7 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
         for (const Json &each : node.value("partitions", Json::array())) {
             hosted[each["group"]] |= each["durable"] == true;
         }
+        add_releases(node, member, releases);
         if (!key.empty()) {
             add_places(node, member, key, places);
         }
@@ -399,10 +418,13 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
     fold_effects(problems, hosted);
     std::stable_sort(history.begin(), history.end(),
                      [](const Json &a, const Json &b) { return a["first_ms"] > b["first_ms"]; });
-    Json head = {{"system", system},     {"node", own_address}, {"time_ms", time_ms},
-                 {"problems", problems}, {"history", history},  {"places", Json::array()}};
+    Json head = {{"system", system},   {"node", own_address},     {"time_ms", time_ms},       {"problems", problems},
+                 {"history", history}, {"places", Json::array()}, {"releases", Json::array()}};
     for (auto &[group, place] : places) {
         head["places"].push_back(std::move(place));
+    }
+    for (auto &[name, release] : releases) {
+        head["releases"].push_back(std::move(release));
     }
     std::string text = text_of(head);
     text.pop_back();

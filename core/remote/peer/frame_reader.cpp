@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
@@ -35,6 +36,7 @@ InboundLane::Arrival FrameReader::arrive(const wire::FrameHeader &header) {
 }
 
 void FrameReader::restart() {
+    calls_itself_client_ = false;
     drop_incomplete();
     for (InboundLane &lane : lanes_) {
         lane.restart();
@@ -291,12 +293,7 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
     if (!target || !is_sendable(envelope->type())) {
         node_.system.dead_letters().take(envelope, Code::MALFORMED, node_.text + path);
     } else if (const std::string_view why = why_untrusted(*envelope, target, path); !why.empty()) {
-        const bool for_members = is_protocol(envelope->type()) && rights_needed(envelope->type()) > rights_;
-        node_.counters.untrusted.fetch_add(1, std::memory_order_relaxed);
-        node_.system.dead_letters().take(envelope, Code::UNTRUSTED, node_.text + path, 0, why);
-        if (for_members) {
-            sink_.refuse_client();
-        }
+        refuse_untrusted(envelope, *target, path, why);
     } else if (const Status charged = is_limited(*envelope) ? charge_client(*envelope) : Status(); !charged.ok()) {
         node_.system.dead_letters().take(envelope, charged.code(), node_.text + path, 0, charged.message());
     } else if (const Status marked = rights_ == Rights::client ? sign_post(envelope) : Status(); !marked.ok()) {
@@ -304,6 +301,9 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
     } else {
         if (lane != nullptr && lane->has_waiting_baggage() && !envelope->trace().none()) [[unlikely]] {
             envelope->set_trace(lane->store_baggage(node_.system.recorder().baggage()));
+        }
+        if (envelope->type() == types::entities_question) [[unlikely]] {
+            calls_itself_client_ = decode_field<bool>(envelope->payload(), "client").value_or(false);
         }
         if (path.starts_with(kAskPrefix) && deliver_to_stream(envelope, *target)) {
             return;
@@ -316,6 +316,19 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
                 sink_.hold_back(*actor, path);
             }
         }
+    }
+}
+
+void FrameReader::refuse_untrusted(Envelope *envelope, const ActorRef &target, const std::string &path,
+                                   std::string_view why) {
+    if (why == Trust::kOpenInOtherRelease && defer_call(*envelope, {Code::UNHANDLED, std::string(why)}, target)) {
+        return envelope->destroy();
+    }
+    const bool for_members = is_protocol(envelope->type()) && rights_needed(envelope->type()) > rights_;
+    node_.counters.untrusted.fetch_add(1, std::memory_order_relaxed);
+    node_.system.dead_letters().take(envelope, Code::UNTRUSTED, node_.text + path, 0, why);
+    if (for_members) {
+        sink_.refuse_client();
     }
 }
 
@@ -342,8 +355,10 @@ std::string_view FrameReader::why_untrusted(const Envelope &envelope, const Ref 
     if (type < types::first_user && is_protocol(type) && sender && !sender->path().starts_with(text_ + "/")) {
         return "its sender is an actor of another node than the one that sent it";
     }
+    // Without keys, a client has the rights of a member. But it says what it is, so that a method that was not opened
+    // fails in a first test, and not only in production.
     if (rights_ != Rights::client) {
-        return {};
+        return calls_itself_client_ ? node_.trust.why_closed(type, envelope.payload(), path) : "";
     }
     // find_sender() has replaced a sender that the client may not name by the root of the client.
     const bool has_open_sender = !sender || (sender != target.get() && sender->path() != text_ + "/");

@@ -164,6 +164,7 @@ class FrameReader {
     void deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane);
     bool deliver_to_stream(Envelope *envelope, const ActorRef &target);
     std::string_view why_untrusted(const Envelope &envelope, const Ref &target, const std::string &path) const;
+    void refuse_untrusted(Envelope *envelope, const ActorRef &target, const std::string &path, std::string_view why);
     Status charge_client(const Envelope &envelope);
     Status sign_post(Envelope *&post) const;
     void drop_unknown(wire::Lane lane, const wire::Envelope &envelope);
@@ -180,6 +181,7 @@ class FrameReader {
     Rights rights_ = Rights::client;
     ClientId client_ = client_with_key({});  // used only with the rights of a client
     bool has_login_ = false;
+    bool calls_itself_client_ = false;
 };
 
 }  // namespace motet

@@ -58,10 +58,7 @@ RemotingNode::RemotingNode(System &its_system, std::unique_ptr<Transport> its_tr
       trust(
           system.config(), system.types(),
           [this](const Address &node) { return system.is_own(node) || watcher.is_member(node) || peers.find(node); },
-          [this](std::string_view name, std::string_view type) {
-              const EntityProvider *entities = system.extensions().entities();
-              return entities && entities->is_open_to_clients(name, type);
-          }),
+          [this] { return system.extensions().entities(); }),
       log(system, text), calls(static_cast<size_t>(system.config().integer("remote.clients.max-streams"))),
       post_quota(static_cast<uint64_t>(system.config().size("remote.clients.post-bytes-per-hour"))),
       io_tasks(system, *transport), peers(*this), watcher(watcher_settings(system.config())), deployment(*this),

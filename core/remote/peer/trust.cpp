@@ -10,9 +10,9 @@
 
 namespace motet {
 
-Trust::Trust(const Config &config, TypeTable &types, IsKnown is_known, OpensEntities opens_entities)
+Trust::Trust(const Config &config, TypeTable &types, IsKnown is_known, FindEntities find_entities)
     : types_(types), untrusted_(config.boolean("remote.untrusted-mode")), is_known_(std::move(is_known)),
-      opens_entities_(std::move(opens_entities)) {
+      find_entities_(std::move(find_entities)) {
     for (const std::string &name : config.list("remote.possibly-harmful-types")) {
         if (const Result<TypeId> type = types.intern_any(name); type.ok()) {
             harmful_.insert(type.value());
@@ -27,43 +27,51 @@ Trust::Trust(const Config &config, TypeTable &types, IsKnown is_known, OpensEnti
 bool Trust::is_open(std::string_view path) const {
     const Result<ActorPath> parsed = ActorPath::parse(path);
     if (parsed.ok() && parsed.value().is_entity()) {
-        return opens_entities_ && opens_entities_(parsed.value().elements[1], {});
+        return entities() && entities()->is_open_to_clients(parsed.value().elements[1]);
     }
     return trusted_paths_.contains(std::string(path)) ||
            (parsed.ok() && parsed.value().exact() && parsed.value().incarnation != 0);
 }
 
-constexpr std::string_view kClosedMethod = "a client sent it, and its method or type is not open to clients; the host "
-                                           "must list it in the option open_to_clients";
-
 // A method takes the id of its task as the idempotency key for a provider, so a client must not choose it.
 constexpr std::string_view kPosesAsTask = "a client sent it with the field $task, which only the attempt of a task has";
 static bool has_task_id(Bytes payload) { return !find_folded_field(payload, "$task").is(Field::Kind::absent); }
 
-// REQUIRES: is_open(path).
-bool Trust::is_closed_method(std::string_view type, std::string_view path) const {
+// A message that cannot be read has no name, and so is closed.
+std::string_view Trust::why_closed(TypeId type, Bytes payload, std::string_view path) const {
+    constexpr std::string_view kClosedMethod = "a client sent it, and its method or type is not open to clients; the "
+                                               "host must list it in the option open_to_clients";
+    constexpr std::string_view kClosedFollow =
+        "a client may follow only what its class lists in the option open_to_clients, such as follow.lines";
+    const bool is_follow = type == types::follow;
     const Result<ActorPath> parsed = ActorPath::parse(path);
-    return parsed.ok() && parsed.value().is_entity() &&
-           (type.empty() || !opens_entities_(parsed.value().elements[1], type));
-}
-
-bool Trust::may_follow(Bytes request, std::string_view path) const {
-    const Result<ActorPath> parsed = ActorPath::parse(path);
-    const std::optional<FollowFields> follow = decode<FollowFields>(request);
-    return follow && parsed.ok() && parsed.value().is_entity() &&
-           !is_closed_method(follow->as_call_of(parsed.value().elements[1]), path);
+    if (!parsed.ok() || !parsed.value().is_entity()) {
+        return is_follow ? kClosedFollow : "";
+    }
+    const std::string &name = parsed.value().elements[1];
+    std::string called;
+    if (is_follow) {
+        const std::optional<FollowFields> follow = decode<FollowFields>(payload);
+        called = follow ? follow->as_call_of(name) : "";
+    } else if (contains_message(type)) {
+        const std::optional<WrappedMessage> content = content_of_wrapper(payload);
+        called = content ? content->type : "";
+    } else if (type >= types::first_user) {
+        called = types_.name(type);
+    } else {
+        return {};
+    }
+    const Opening opening = entities() && !called.empty() ? entities()->opening_of(name, called) : Opening::closed;
+    return opening == Opening::open               ? ""
+           : opening == Opening::in_other_release ? kOpenInOtherRelease
+           : is_follow                            ? kClosedFollow
+                                                  : kClosedMethod;
 }
 
 std::string_view Trust::why_refused(const Address &client, TypeId type, Bytes payload, std::string_view path,
                                     bool has_open_sender) const {
     if (!admits(type, path)) {
         return "a client sent it, and its type or its target is not open to clients";
-    }
-    if (type >= types::first_user && is_closed_method(types_.name(type), path)) {
-        return kClosedMethod;
-    }
-    if (type == types::follow && !may_follow(payload, path)) {
-        return "a client may follow only what its class lists in the option open_to_clients, such as follow.lines";
     }
     if (has_task_id(payload)) {
         return kPosesAsTask;
@@ -74,12 +82,13 @@ std::string_view Trust::why_refused(const Address &client, TypeId type, Bytes pa
     if (!may_name_all(client, types_.name(type), payload)) {
         return "a client sent it with a reference to an actor that is not open to clients";
     }
-    return contains_message(type) ? why_content_refused(client, payload, path) : std::string_view();
+    const std::string_view why = contains_message(type) ? why_content_refused(client, payload) : "";
+    return why.empty() ? why_closed(type, payload, path) : why;
 }
 
 // The content has the target and the sender of its wrapper, so only its type and its references remain to be checked.
 // It must be a message of the program. That excludes further wrappers, and so no nesting can hide anything.
-std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper, std::string_view path) const {
+std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper) const {
     const std::optional<WrappedMessage> content = content_of_wrapper(wrapper);
     if (!content) {
         return "a client sent it, and the message inside cannot be read";
@@ -87,9 +96,6 @@ std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper
     const std::optional<TypeId> type = types_.find(content->type);
     if (is_engines(content->type) || (type && harmful_.contains(*type))) {
         return "a client sent it, and the type of the message inside is not open to clients";
-    }
-    if (is_closed_method(content->type, path)) {
-        return kClosedMethod;
     }
     if (!may_name_all(client, content->type, content->payload)) {
         return "a client sent it, and the message inside has a reference to an actor that is not open to clients";

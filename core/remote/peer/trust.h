@@ -14,6 +14,7 @@
 
 #include "core/base/config/config.h"
 #include "core/base/hash.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/message/address.h"
 #include "core/local/message/type_table.h"
 
@@ -34,10 +35,14 @@ class Trust {
     // Returns whether an address is that of this node, or of one that it knows.
     using IsKnown = std::function<bool(const Address &)>;
 
-    // Returns whether this node has opened the entities with a name to clients, for messages of a type. Empty: any.
-    using OpensEntities = std::function<bool(std::string_view name, std::string_view type)>;
+    // Returns nullptr if the node has no entities.
+    using FindEntities = std::function<const EntityProvider *()>;
 
-    Trust(const Config &config, TypeTable &types, IsKnown is_known, OpensEntities opens_entities = nullptr);
+    // The reason for a message that need not fail, since it can wait for that release; see defer_call().
+    static constexpr std::string_view kOpenInOtherRelease =
+        "a client sent it, and no host that is up lists it in the option open_to_clients";
+
+    Trust(const Config &config, TypeTable &types, IsKnown is_known, FindEntities find_entities = nullptr);
 
     // Returns the rights of peers that have proved no identity.
     Rights of_unauthenticated() const { return untrusted_ ? Rights::client : Rights::member; }
@@ -50,6 +55,9 @@ class Trust {
     // may_name().
     std::string_view why_refused(const Address &client, TypeId type, Bytes payload, std::string_view path,
                                  bool has_open_sender) const;
+
+    // The part of these rules that the option open_to_clients sets. Other targets than entities pass it.
+    std::string_view why_closed(TypeId type, Bytes payload, std::string_view path) const;
 
     // The part of these rules that needs no payload, so that a large message can be refused before it takes memory.
     // path: of the target, "/user/a#17". Without the incarnation, or with a pattern, it is only a name.
@@ -64,14 +72,13 @@ class Trust {
     bool may_name_all(const Address &client, std::string_view type_name, Bytes payload) const;
 
   private:
-    std::string_view why_content_refused(const Address &client, Bytes wrapper, std::string_view path) const;
-    bool is_closed_method(std::string_view type, std::string_view path) const;
-    bool may_follow(Bytes request, std::string_view path) const;
+    std::string_view why_content_refused(const Address &client, Bytes wrapper) const;
+    const EntityProvider *entities() const { return find_entities_ ? find_entities_() : nullptr; }
 
     const TypeTable &types_;
     const bool untrusted_;
     const IsKnown is_known_;
-    const OpensEntities opens_entities_;
+    const FindEntities find_entities_;
     std::unordered_set<TypeId> harmful_;
     std::unordered_set<std::string> trusted_paths_;
 };

@@ -456,6 +456,10 @@ class MemoryQueries final : public StoreQueries {
         return link_.request([&](Store &sql) { return sql.queries().heartbeat(heartbeat); });
     }
 
+    Result<int32_t> number_release(const Release &release) override {
+        return link_.request([&](Store &sql) { return sql.queries().number_release(release); });
+    }
+
     Result<bool> has_node(const std::string &node, Millis now) override {
         return link_.request([&](Store &sql) { return sql.queries().has_node(node, now); });
     }

@@ -235,6 +235,11 @@ class PostgresQueries final : public StoreQueries {
         return result_of(std::move(status), found);
     }
 
+    Result<int32_t> number_release(const Release &release) override {
+        return connection_.one(postgres_sql::number_release, {release.path, release.names, release.number},
+                               [](const PgRow &row) { return row.small("its_number"); });
+    }
+
     Status heartbeat(const Heartbeat &heartbeat) override {
         return connection_.run(postgres_sql::heartbeat, {heartbeat.node, heartbeat.lasts});
     }

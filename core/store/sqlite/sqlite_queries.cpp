@@ -84,6 +84,17 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
         return file_.finish(std::move(found));
     }
 
+    Result<int32_t> number_release(const Release &release) override {
+        const auto &[path, names, known] = release;
+        int64_t number = file_.number(sqlite_sql::number_of_release, path, names);
+        if (number == 0) {
+            file_.begin_write();
+            file_.run(sqlite_sql::record_release, path, names, known);
+            number = file_.number(sqlite_sql::number_of_release, path, names);
+        }
+        return file_.finish(static_cast<int32_t>(number));
+    }
+
     Status heartbeat(const Heartbeat &heartbeat) override {
         file_.begin_write();
         file_.run(sqlite_sql::forget_nodes, heartbeat.now);

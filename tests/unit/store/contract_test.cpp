@@ -68,6 +68,19 @@ TEST_P(StoreContract, EmptyRequestsSucceed) {
     EXPECT_TRUE(must(store->commits().read({})).empty());
 }
 
+TEST_P(StoreContract, NumbersTheReleasesOfEachPathOnce) {
+    start(0);
+    const auto number = [this](const Release &release) { return must(store->queries().number_release(release)); };
+    EXPECT_EQ(number({"/user/a", INT64_MAX}), 1);
+    EXPECT_EQ(number({"/user/a", 5}), 2);
+    EXPECT_EQ(number({"/user/b", 5}), 1);
+    reopen();
+    EXPECT_EQ(number({"/user/a", INT64_MAX}), 1);
+    EXPECT_EQ(number({"/user/a", 6, 7}), 7) << "a host brings the number that a restore has lost";
+    EXPECT_EQ(number({"/user/a", 6}), 7);
+    EXPECT_EQ(number({"/user/a", 3}), 8);
+}
+
 TEST_P(StoreContract, StatesOutliveTheConnection) {
     start();
     commit({.saves = {save("a", "1"), save("b", "2"), save("", "")}});

@@ -10,10 +10,10 @@ from dataclasses import dataclass
 from history import History
 from plan import Plan
 
-from judge import console, cost, errors, progress, safety
+from judge import console, cost, errors, progress, releases, safety
 from judge.facts import Facts
 
-CHECKS = [*safety.CHECKS, *errors.CHECKS, *progress.CHECKS, *cost.CHECKS, *console.CHECKS]
+CHECKS = [*safety.CHECKS, *releases.CHECKS, *errors.CHECKS, *progress.CHECKS, *cost.CHECKS, *console.CHECKS]
 
 
 @dataclass

@@ -70,7 +70,7 @@ def given(**options):
 
 
 class Release:
-    """The classes of one release. Only the new one has the methods `novel`."""
+    """The classes of one release. Only the new one has the methods `novel`, and lets callers follow `seats`."""
 
     def __init__(self, stage: Stage, is_new: bool):
         self.stage, self.items, self.options = stage, stage.plan.items, stage.plan.options
@@ -96,8 +96,9 @@ class Release:
             motet.Entity,
             name=name,
             indexes=["seats: unique name", "prices: unique name"],
-            followed=["journal", "state"],
-            open_to_clients=["step", "stream", "read", "follow.journal", "follow.state"] + ["novel"] * is_new,
+            followed=["journal", "state"] + ["seats"] * is_new,
+            open_to_clients=["step", "stream", "read", "follow.journal", "follow.state"]
+            + ["novel", "follow.seats"] * is_new,
             partitions=options.partitions,
             attempts=options.attempts,
             publish_state=options.publish_state,

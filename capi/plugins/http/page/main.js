@@ -5,7 +5,7 @@ import { clock, host } from "./format.js";
 import { Key, readView } from "./key.js";
 import { extended, summarize } from "./model.js";
 import { html } from "./parts.js";
-import { Busiest, Charts, Events, Groups, History, Keys, Lost, Nodes, Problems, Stores, Tasks } from "./views.js";
+import { Busiest, Charts, Events, Groups, History, Keys, Lost, Nodes, Problems, Releases, Stores, Tasks } from "./views.js";
 
 const INTERVAL_MS = 1000;
 const TIMEOUT_MS = 5000;
@@ -95,6 +95,7 @@ const Cluster = ({ cluster, history }) => html`
     <${Charts} history=${history} />
     <${History} cluster=${cluster} />
     <${Nodes} cluster=${cluster} />
+    <${Releases} cluster=${cluster} />
     <${Stores} cluster=${cluster} />
     <${Tasks} cluster=${cluster} />
     <${Groups} cluster=${cluster} history=${history} />

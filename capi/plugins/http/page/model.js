@@ -13,6 +13,7 @@ const SNAPSHOT = {
   problems: [{ ...PROBLEM, effects: [PROBLEM] }],
   history: [{ nodes: [""], kind: "", severity: "", text: "", ...KEY, first_ms: 0, last_ms: 0, lasts: false }],
   places: [{ group: "", key: "", partition: 0, node: "" }],
+  releases: [{ group: "", release: 0, nodes: [""], partitions: 0, count: 0 }],
   nodes: [{
     address: "", status: "", reachable: false, leader: false, silent: false, roles: [""],
     language: "", version: "", motet_version: "", uptime: 0, cpu: 0, memory: 0, paused: 0, lost_rate: 0,
@@ -105,7 +106,7 @@ function asksOf(nodes) {
 
 // Returns what the page shows of a snapshot. earlier: the result for the snapshot before it, if any.
 export function summarize(json, earlier) {
-  const { system, node: self, time_ms, problems, history, places, nodes } = checked(json, SNAPSHOT);
+  const { system, node: self, time_ms, problems, history, places, releases, nodes } = checked(json, SNAPSHOT);
   paint(nodes, earlier?.byAddress);
   for (const node of nodes) {
     for (const field of ["actors", "rate", "waiting", "failure_rate"]) node[`total_${field}`] = sum(node.groups, field);
@@ -115,7 +116,7 @@ export function summarize(json, earlier) {
   // A class that no node hosts is known only from its problems.
   const classes = [...gathered(nodes, "partitions").filter(({ count }) => count > 0), ...[...problems, ...history].filter(({ key }) => key)];
   return {
-    system, self, time_ms, problems, places, nodes, answering,
+    system, self, time_ms, problems, places, releases, nodes, answering,
     episodes: history,
     latency: asksOf(answering),
     names: new Set(classes.map(({ group }) => group.split("/").pop())),

@@ -112,6 +112,21 @@ export function Nodes({ cluster }) {
     <//>`;
 }
 
+export function Releases({ cluster }) {
+  const share = ({ partitions, count }) => partitions / Math.max(count, 1);
+  const columns = [
+    { title: "Class", cell: ({ group }) => html`<code>${group.split("/").pop()}</code>` },
+    { title: "Release", field: "release" },
+    { title: "Hosts", cell: ({ nodes }) => html`<${Where} nodes=${nodes} cluster=${cluster} />` },
+    { title: "Keys", field: "partitions", cell: (each) => html`${percent(share(each))}<${Bar} share=${share(each)} />` },
+  ];
+  const isMixed = (each) => cluster.releases.some((other) => other !== each && other.group === each.group);
+  return cluster.releases.length > 0 && html`
+    <${Section} id="releases" title="Releases" note="of durable classes; a higher number is newer">
+      <${Table} label="Releases of each class" columns=${columns} rows=${[...cluster.releases].sort((a, b) => isMixed(b) - isMixed(a))} limit=${6} />
+    <//>`;
+}
+
 export function Stores({ cluster }) {
   const tone = ({ status }) => (status === "open" ? "good" : status === "failing" ? "danger" : "warning");
   const columns = [

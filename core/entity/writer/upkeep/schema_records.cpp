@@ -20,9 +20,6 @@ void SchemaRecords::exchange(Jobs &jobs, Nanos now) {
         }
         if (schema->hosting) {
             request.classes.push_back(of_class);
-            if (const contract::Schema *state = contracts_.reader_of(of_class)) {
-                request.classes.insert(request.classes.end(), state->was.begin(), state->was.end());
-            }
         }
     }
     if (request.added.empty() && (!is_wished || request.classes.empty())) {
@@ -42,17 +39,12 @@ void SchemaRecords::exchange(Jobs &jobs, Nanos now) {
              });
 }
 
-// A later release of Motet may write a schema that this one cannot read. The work of a renamed class may have been
-// moved here, so the releases with its former name count as its own.
+// A later release of Motet may write a schema that this one cannot read.
 void SchemaRecords::take(const store::RecordedSchema &recorded) {
     if (!stored_.emplace(recorded.fingerprint, recorded.is_hosted).second) {
         return;
     }
     if (Result<contract::Schema> parsed = contract::Schema::parse(recorded.json); parsed.ok()) {
-        if (const contract::Schema *state = contracts_.reader_of(recorded.of_class)) {
-            std::string &name = parsed.value().name;
-            name.replace(0, parsed.value().class_name().size(), state->name);
-        }
         contracts_.releases().add(
             {std::make_shared<const contract::Schema>(std::move(parsed.value())), recorded.is_hosted});
     }

@@ -186,6 +186,16 @@ void TableUpkeep::add_creation(Jobs &jobs, const Layout &layout, std::function<S
         std::ranges::copy_if(state->was, std::back_inserter(wanted.former_names),
                              [&](const std::string &former) { return contracts.reader_of(former) == state; });
     }
+    if (layout.release != 0) {
+        const store::Release own{layout.path, layout.release, queue_.number_of_release(layout.path, layout.release)};
+        jobs.add(Lane::in_turn, own, &store::StoreQueries::number_release,
+                 [this](const store::Release &asked, Result<int32_t> number) {
+                     if (number.ok()) {
+                         queue_.note_release({asked.path, asked.names, number.value()});
+                     }
+                     return std::move(number.status());
+                 });
+    }
     jobs.add(
         Lane::in_turn, std::move(wanted), prepare_path,
         [this, then = std::move(then)](const WantedTables &asked, auto dropped) {
@@ -221,7 +231,7 @@ void TableUpkeep::prepare_tables(Jobs &jobs, WriterQueue &queue) {
 }
 
 Status TableUpkeep::create_tables(Jobs &jobs, const Layout &layout, const std::function<Status(bool)> &then) {
-    if (!layout.needs_check_of_tables()) {
+    if (!layout.needs_preparation()) {
         return then(true);
     }
     add_creation(jobs, layout, [then](Status created) { return then(created.ok()); });

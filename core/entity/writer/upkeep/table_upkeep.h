@@ -26,11 +26,12 @@ class TableUpkeep {
   public:
     TableUpkeep(System &system, WriterQueue &queue) : system_(system), queue_(queue) {}
 
-    // Creates the tables of the paths that this node has just begun to host, even if it never gets a partition. For the
-    // same reason it checks refused tables again each second.
+    // Numbers the release and creates the tables of each path that this node has just begun to host, even if it never
+    // gets a partition. For the same reason it checks refused tables again each second.
     void prepare_tables(Jobs &jobs, WriterQueue &queue);
 
-    // Precedes each claim, so that a restored or dropped table comes back. `then` gets false if the path must not be
+    // Precedes each claim, so that a dropped table comes back, and a restored store has the release again.
+    // `then` gets false if the path must not be
     // claimed. It is called at once if the path has no tables, and not at all after an error of the store.
     Status create_tables(Jobs &jobs, const Layout &layout, const std::function<Status(bool exist)> &then);
     void claimed(const Layout &layout);

@@ -70,6 +70,9 @@ CALL motet.record_schemas(:added);
 SELECT found.* FROM unnest(:classes::text[]) wanted(name), LATERAL (SELECT class, fingerprint, is_hosted, json
     FROM motet.schemas WHERE class = wanted.name ORDER BY recorded DESC LIMIT :most) found;
 
+-- name: number_release(path, names, known)
+CALL motet.number_release(:path, :names, :known, NULL);
+
 -- name: heartbeat(node, lasts)
 CALL motet.heartbeat(:node, :lasts);
 

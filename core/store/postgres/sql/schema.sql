@@ -76,6 +76,14 @@ CREATE TABLE motet.schemas (
     PRIMARY KEY (class, fingerprint, is_hosted)
 );
 
+-- The releases of each class, in the order of their first hosts. `names` is a hash.
+CREATE TABLE motet.releases (
+    path text COLLATE "C",
+    names bigint,
+    number int NOT NULL,
+    PRIMARY KEY (path, names)
+);
+
 -- Posts, reminders, and the outcomes of tasks. A read finds them in the order of the primary key.
 CREATE TABLE motet.messages (
     path text COLLATE "C",

@@ -72,3 +72,17 @@ BEGIN
     INSERT INTO motet.schemas (class, fingerprint, is_hosted, json) SELECT * FROM unnest(added) ON CONFLICT DO NOTHING;
     COMMIT;
 END $$;
+
+-- The lock keeps two new releases from getting the same number, and holds up no commit.
+CREATE PROCEDURE motet.number_release(its_path text, its_names bigint, known bigint, OUT its_number int) LANGUAGE plpgsql AS $$
+BEGIN
+    CALL motet.enter();
+    IF NOT EXISTS (SELECT FROM motet.releases WHERE path = its_path AND names = its_names) THEN
+        LOCK motet_private.write_lock IN SHARE UPDATE EXCLUSIVE MODE;
+        INSERT INTO motet.releases (path, names, number)
+        SELECT its_path, its_names, coalesce(nullif(known, 0), max(number) + 1, 1) FROM motet.releases WHERE path = its_path
+        ON CONFLICT DO NOTHING;
+    END IF;
+    SELECT number INTO its_number FROM motet.releases WHERE path = its_path AND names = its_names;
+    COMMIT;
+END $$;

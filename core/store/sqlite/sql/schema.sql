@@ -35,6 +35,9 @@ CREATE TABLE states (path TEXT, key BLOB, type TEXT, version INTEGER, saved INTE
 CREATE TABLE schemas (number INTEGER PRIMARY KEY, class TEXT NOT NULL, fingerprint TEXT NOT NULL, is_hosted INTEGER NOT NULL,
     json TEXT NOT NULL, UNIQUE (class, fingerprint, is_hosted));
 
+-- The releases of each class, in the order of their first hosts. `names` is a hash.
+CREATE TABLE releases (path TEXT, names INTEGER, number INTEGER NOT NULL, PRIMARY KEY (path, names)) WITHOUT ROWID;
+
 -- Posts, reminders, and the outcomes of tasks. The large columns come last, so that a search skips them.
 CREATE TABLE messages (
     id INTEGER PRIMARY KEY,

@@ -28,3 +28,10 @@ INSERT OR IGNORE INTO schemas (class, fingerprint, is_hosted, json) VALUES (:cla
 
 -- name: schemas_of_class(class, most)
 SELECT class, fingerprint, is_hosted, json FROM schemas WHERE class = :class ORDER BY number DESC LIMIT :most;
+
+-- name: number_of_release(path, names)
+SELECT coalesce(max(number), 0) FROM releases WHERE path = :path AND names = :names;
+
+-- name: record_release(path, names, known)
+INSERT OR IGNORE INTO releases (path, names, number)
+SELECT :path, :names, coalesce(nullif(:known, 0), max(number) + 1, 1) FROM releases WHERE path = :path;

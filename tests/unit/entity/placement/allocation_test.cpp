@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <cmath>
+#include <map>
 #include <numeric>
 
 #include "core/base/random.h"
@@ -97,22 +99,22 @@ size_t count_of(const std::vector<Address> &owners, const Member &member) {
     return static_cast<size_t>(std::count(owners.begin(), owners.end(), member.node.address));
 }
 
-// Members with versions, each of which publishes its reach after a change.
-class VersionedMembers {
+// Each of them publishes its reach after a change.
+class MembersWithReleases {
   public:
-    VersionedMembers(size_t partitions, const AllocationStrategy &strategy)
+    MembersWithReleases(size_t partitions, const AllocationStrategy &strategy)
         : partitions_(partitions), strategy_(strategy) {}
 
-    void add(uint32_t version) {
+    void add(uint32_t release) {
         all.push_back(participating(make_member(++last_uid_), kLedger));
-        publish(all.back(), {version});
+        publish(all.back(), {release});
     }
 
     // Returns the owner of each partition.
     std::vector<Member> settle() {
         for (Member &member : all) {
-            const VersionRecord own = VersionRecord::of(member, kLedger.path);
-            publish(member, {own.version, std::max(own.reach, seen_by(member).reach())});
+            const ReleaseRecord own = ReleaseRecord::of(member, kLedger.path);
+            publish(member, {own.number, std::max(own.reach, seen_by(member).reach())});
         }
         const Allocation allocation = seen_by(all[0]);
         std::vector<Member> result;
@@ -122,12 +124,18 @@ class VersionedMembers {
         return result;
     }
 
-    static uint32_t version_of(const Member &member) { return VersionRecord::of(member, kLedger.path).version; }
+    static uint32_t release_of(const Member &member) { return ReleaseRecord::of(member, kLedger.path).number; }
+
+    // Returns the part of the members that have this release or a newer one.
+    double share_from(uint32_t release) const {
+        const auto count = std::ranges::count_if(all, [&](const Member &each) { return release_of(each) >= release; });
+        return static_cast<double>(count) / static_cast<double>(all.size());
+    }
 
     std::vector<Member> all;
 
   private:
-    static void publish(Member &member, VersionRecord record) {
+    static void publish(Member &member, ReleaseRecord record) {
         ASSERT_TRUE(record.write_to(member.data[kPathsKey], kLedger.path).ok());
     }
 
@@ -146,32 +154,66 @@ class VersionedMembers {
     uint64_t last_uid_ = 0;
 };
 
-TEST(Allocation, MovesNothingToALowerVersionWhileAMemberWithItsVersionRemains) {
+TEST(Allocation, MovesNothingToAnOlderReleaseWhileTheNewerKeepsHalfOfItsShare) {
     Random random(1);
-    for (size_t round = 0; round < 60; ++round) {
-        VersionedMembers cluster(round % 3 == 0 ? 0 : 1 + random.below(40), AllocationStrategy::all()[round % 2]);
-        cluster.add(0);
+    for (size_t round = 0; round < 150; ++round) {
+        const size_t partitions = round % 3 == 0 ? 0 : 1 + random.below(40);
+        MembersWithReleases cluster(partitions, AllocationStrategy::all()[round % 2]);
+        cluster.add(1);
         std::vector<Member> before = cluster.settle();
+        std::map<uint32_t, double> greatest;  // the share of each release and the newer ones, since it has had members
         for (int change = 0; change < 20; ++change) {
             if (cluster.all.size() > 1 && random.below(2) == 0) {
                 cluster.all.erase(cluster.all.begin() + static_cast<ptrdiff_t>(random.below(cluster.all.size())));
             } else {
-                cluster.add(static_cast<uint32_t>(random.below(3)));
+                cluster.add(1 + static_cast<uint32_t>(random.below(3)));
             }
             const std::vector<Member> after = cluster.settle();
+            const auto members_of = [](const std::vector<Member> &members, uint32_t release) {
+                return static_cast<double>(std::ranges::count(members, release, MembersWithReleases::release_of));
+            };
             for (size_t partition = 0; partition < after.size(); ++partition) {
-                const uint32_t had = VersionedMembers::version_of(before[partition]);
-                ASSERT_TRUE(VersionedMembers::version_of(after[partition]) >= had ||
-                            std::ranges::count(cluster.all, had, VersionedMembers::version_of) == 0)
+                const uint32_t had = MembersWithReleases::release_of(before[partition]);
+                ASSERT_TRUE(MembersWithReleases::release_of(after[partition]) >= had ||
+                            members_of(cluster.all, had) == 0 || 2 * cluster.share_from(had) < greatest[had])
                     << "round " << round << ", change " << change;
             }
+            for (uint32_t release = 1; release <= 3; ++release) {
+                const double share = cluster.share_from(release);
+                greatest[release] = share == 0 ? 0 : std::max(greatest[release], share);
+            }
+            EXPECT_LE(members_of(after, 3),
+                      std::ceil(2 * cluster.share_from(3) * static_cast<double>(after.size()) + 1e-9));
             before = after;
         }
     }
 }
 
-TEST(Allocation, StaysBalancedInARollingUpdateThatRaisesTheVersion) {
-    VersionedMembers cluster(kPartitions, AllocationStrategy::all()[0]);
+TEST(Allocation, GivesACanaryItsShareAndNoMemberMoreThanTwiceItsOwnInARollback) {
+    MembersWithReleases cluster(kPartitions, AllocationStrategy::all()[0]);
+    const auto most_of_one = [&cluster] {
+        const std::vector<Member> result = cluster.settle();
+        size_t most = 0;
+        for (const Member &member : cluster.all) {
+            most = std::max(most, static_cast<size_t>(std::ranges::count(result, member.node, &Member::node)));
+        }
+        return most;
+    };
+    for (int count = 0; count < 10; ++count) {
+        cluster.add(1);
+    }
+    for (const uint32_t release : {2, 1}) {
+        for (int count = 0; count < 10; ++count) {
+            cluster.all.erase(cluster.all.begin());
+            EXPECT_LE(most_of_one(), (release == 2 ? 1 : 2) * kPartitions / 9 + 1);
+            cluster.add(release);
+            EXPECT_LE(most_of_one(), (release == 2 ? 1 : 2) * kPartitions / 9 + 1);
+        }
+    }
+}
+
+TEST(Allocation, StaysBalancedInARollingUpdate) {
+    MembersWithReleases cluster(kPartitions, AllocationStrategy::all()[0]);
     for (int count = 0; count < 4; ++count) {
         cluster.add(1);
     }
@@ -185,8 +227,8 @@ TEST(Allocation, StaysBalancedInARollingUpdateThatRaisesTheVersion) {
     }
 }
 
-TEST(Allocation, LeavesASingletonOnTheOldestMemberWhenAHigherVersionJoins) {
-    VersionedMembers cluster(0, AllocationStrategy::all()[0]);
+TEST(Allocation, LeavesASingletonOnTheOldestMemberWhenANewerReleaseJoins) {
+    MembersWithReleases cluster(0, AllocationStrategy::all()[0]);
     cluster.add(1);
     cluster.add(2);
     EXPECT_EQ(cluster.settle()[0].uid(), 1u);

@@ -22,6 +22,23 @@ bool may_skip(const Releases &releases, const std::string &json) {
     return releases.is_default("accounts.pay", {"Currency", json_to_msgpack(json).value()});
 }
 
+TEST(Releases, OnlyNamesAndTheVersionMakeANewRelease) {
+    const auto release = [](const std::string &more, int32_t version = 0) {
+        Catalog catalog;
+        EXPECT_TRUE(catalog.add(*pay_with(more).schema).ok());
+        return hash_of_release(catalog, "accounts", version);
+    };
+    const int64_t first = release(",{'name':'unit_name','type':{'enum':['Kilo','Gram']}}");
+    EXPECT_EQ(
+        release(",{'name':'UnitName','was':['unit'],'type':{'optional':{'enum':['GRAM','KILO']}},'default':null}"),
+        first);
+    EXPECT_NE(release(",{'name':'unit_name','type':{'enum':['Kilo','Gram']}}", 1), first);
+    EXPECT_NE(release(",{'name':'unit_name','type':{'enum':['Kilo','Gram','Ton']}}"), first);
+    EXPECT_NE(release(",{'name':'unit','type':{'enum':['Kilo','Gram']}}"), first);
+    EXPECT_NE(release(",{'name':'next','type':{'optional':{'record':'Pay'}}}"),
+              release(",{'name':'next','type':'any'}"));
+}
+
 TEST(Releases, NilIsADefaultOnlyWhileNoOtherIsKnown) {
     Releases releases;
     EXPECT_TRUE(may_skip(releases, "null"));

@@ -119,6 +119,17 @@ TEST(ConsoleSnapshot, AKeyIsWhereItsPartitionRuns) {
     EXPECT_EQ(places[1]["node"], "");
 }
 
+TEST(ConsoleSnapshot, EachReleaseHasItsHostsAndItsPartitions) {
+    const nlohmann::json releases = snapshot_of(
+        {{.address = "a", .part = part_with({}, {{"/user/accounts", 4, {1}, 0, 1}, {"/user/plain", 4, {0}}})},
+         {.address = "b", .part = part_with({}, {{"/user/accounts", 4, {0}, 0, 2}})},
+         {.address = "c", .part = part_with({}, {{"/user/accounts", 4, {2, 3}, 0, 1}})}},
+        "")["releases"];
+    EXPECT_EQ(releases, nlohmann::json::parse(R"([
+        {"group": "/user/accounts", "release": 1, "nodes": ["a", "c"], "partitions": 3, "count": 4},
+        {"group": "/user/accounts", "release": 2, "nodes": ["b"], "partitions": 1, "count": 4}])"));
+}
+
 TEST(ConsoleSnapshot, ALargeClusterHasAllMembersButFewDetails) {
     const std::string part = encode_part({.events = std::vector<LogLine>(100, {.text = std::string(600, 'x')})});
     const std::string text =

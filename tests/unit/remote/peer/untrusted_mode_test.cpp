@@ -42,12 +42,25 @@ TEST(Trust, AdmitsOpenTypesToOpenActors) {
     }
 }
 
+class OpenRooms final : public EntityProvider {
+  public:
+    bool is_open_to_clients(std::string_view name) const override { return name == "rooms"; }
+    Opening opening_of(std::string_view, std::string_view type) const override {
+        return type == "test.Word" ? Opening::open : type == "test.New" ? Opening::in_other_release : Opening::closed;
+    }
+
+    Ptr<EntityGroup> group(std::string_view) override { return nullptr; }
+    bool lacks_store(const std::string &) const override { return false; }
+    bool shares_entities(const Address &) const override { return true; }
+    void join_by_store() override {}
+};
+
 TEST(Trust, AdmitsClientsOnlyToTheEntitiesThatTheHostHasOpened) {
     TypeTable types;
     const TypeId word = types.intern("test.Word").value();
+    const auto rooms = make_counted<OpenRooms>();
     const Trust host(
-        Config(), types, [](const Address &) { return true; },
-        [](std::string_view name, std::string_view type) { return name == "rooms" && type != "test.Closed"; });
+        Config(), types, [](const Address &) { return true; }, [&rooms] { return rooms.get(); });
     const Address client = Address::tcp("S", "client", 1);
     EXPECT_TRUE(host.admits(word, "/entities/rooms/a") && host.may_name(client, "rooms/a"));
     EXPECT_TRUE(host.admits(types::client_question, "/system/receptionist"));
@@ -65,6 +78,9 @@ TEST(Trust, AdmitsClientsOnlyToTheEntitiesThatTheHostHasOpened) {
         EXPECT_EQ(host.why_refused(client, word, {}, path, true), "");
         EXPECT_NE(host.why_refused(client, closed, {}, path, true).find("open_to_clients"), std::string::npos);
     }
+    const TypeId of_update = types.intern("test.New").value();
+    EXPECT_EQ(host.why_refused(client, of_update, {}, "/entities/rooms/a", true), Trust::kOpenInOtherRelease);
+    EXPECT_NE(host.why_refused(client, of_update, {}, "/entities/rooms/a", false), Trust::kOpenInOtherRelease);
 }
 
 TEST(Trust, LetsClientsNameOnlyTheirOwnActorsAndOpenOnes) {

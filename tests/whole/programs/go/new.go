@@ -11,5 +11,6 @@ func (w *Worker) Novel(attempt *motet.Attempt, work Work) (int64, error) {
 }
 
 func init() {
-	novel, novelTask, openToClients = (*Cell).Novel, (*Worker).Novel, append(openToClients, "novel")
+	novel, novelTask = (*Cell).Novel, (*Worker).Novel
+	followed, openToClients = append(followed, "seats"), append(openToClients, "novel", "follow.seats")
 }

@@ -20,6 +20,7 @@ var (
 	errNo   = motet.NewRefusal("No")
 
 	// The new release changes these three.
+	followed      = []string{"journal", "state"}
 	openToClients = []string{"step", "stream", "read", "follow.journal", "follow.state"}
 	novel         func(*Cell, *motet.EntityContext, Work) (int64, error)
 	novelTask     func(*Worker, *motet.Attempt, Work) (int64, error)
@@ -64,7 +65,7 @@ type (
 func main() {
 	class := motet.ClassOptions{
 		Indexes:       []string{"seats: unique name", "prices: unique name"},
-		Followed:      []string{"journal", "state"},
+		Followed:      followed,
 		OpenToClients: openToClients,
 		Partitions:    options.Partitions,
 		Attempts:      options.Attempts,

@@ -120,7 +120,9 @@ public class Program {
         }
     }
 
-    @EntityOptions(openToClients = {"step", "novel", "stream", "read", "follow.journal", "follow.state"})
+    @EntityOptions(
+            followed = {"journal", "state", "seats"},
+            openToClients = {"step", "novel", "stream", "read", "follow.journal", "follow.state", "follow.seats"})
     abstract static class NewCellEntity<T extends Cell> extends CellEntity<T> {}
 
     @EntityOptions(

@@ -50,9 +50,9 @@ class EntityOptions:
             device"]` (docs/rows.md). A derived class adds to those of its bases.
         durable: whether its fields are stored. Otherwise they are only in memory, and it has no rows, posts, reminders,
             tasks or idempotency keys. Default: on.
-        version: the version of its state. It refuses a state that was saved with a higher one, and keys do not move
-            back to a lower one. Raise it when stored values change their meaning, which their names and types do not
-            show (docs/changes.md). Accepted: 0 to 1000000. Default: 0.
+        version: the version of its data. A key that a higher version has changed never runs on a lower one, not even
+            after a rollback. Raise it for a change that old code must not ignore (docs/changes.md). Accepted: 0 to
+            1000000. Default: 0.
         retired: what this release has removed, and may drop: fields such as bonus or address.fax, collections of rows,
             parameters such as pay(note), and methods such as nudge(). Otherwise work that would lose such a value waits
             for another release (docs/changes.md).

@@ -34,9 +34,9 @@ public @interface EntityOptions {
     boolean durable() default true;
 
     /**
-     * Sets durable.version: the version of its state. It refuses a state that was saved with a higher one, and keys do
-     * not move back to a lower one. Raise it when stored values change their meaning, which their names and types do
-     * not show (docs/changes.md). Accepted: 0 to 1000000. Default: 0.
+     * Sets durable.version: the version of its data. A key that a higher version has changed never runs on a lower one,
+     * not even after a rollback. Raise it for a change that old code must not ignore (docs/changes.md). Accepted: 0 to
+     * 1000000. Default: 0.
      */
     @PropertyText.Key("durable.version")
     int version() default 0;
