@@ -109,15 +109,13 @@ ExitCode drain_node(const ControlOptions &options);
 
 struct StateOptions {
     std::string path;
-    std::string target;  // the path to which it moves
-    std::string url;     // to which it is copied
+    std::string url;  // to which it is copied
     std::string key;
     std::string id;
     std::string file;
     std::string system;
-    bool hex = false;     // the key is in hexadecimal digits
-    bool values = false;  // of stored messages
-    bool skips_existing = false;
+    bool hex = false;                // the key is in hexadecimal digits
+    bool values = false;             // of stored messages
     std::vector<std::string> lists;  // this and the next two: what has a table
     std::vector<std::string> maps;
     bool publishes_state = false;

@@ -181,14 +181,11 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
     }
     with_path(add("purge", "delete all posts and reminders of a path"), true);
     add("paths", "the paths with states or stored calls, and a node that hosts each");
-    CLI::App *move = with_path(add("move", "move the states and stored calls of a path that no node hosts"), true);
-    add_option(move, "TARGET", "", state.target, "the new path, or one below /archive")->required();
-    move->add_flag("--skip-existing", state.skips_existing, "leave the keys that have a state under both paths");
     CLI::App *backup = add("backup", "copy a store of SQLite");
     CLI::App *fork = add("fork", "make a copy a store of its own, and pause its posts and reminders");
     CLI::App *copy = add("copy", "copy a whole store of SQLite, which no node uses, to PostgreSQL");
     add_option(copy, "TARGET", "", state.url, "the URL of a database without a store")->required();
-    for (CLI::App *command : {move, backup, fork, copy}) {
+    for (CLI::App *command : {backup, fork, copy}) {
         command->preparse_callback([&options](size_t) { options.timeout = 3600; });
         command->get_option("--timeout")->description("how long to wait for the answer; default: 3600");
     }

@@ -141,23 +141,23 @@ ExitCode change_tasks(const std::string &verb, const std::string &listing, const
 ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options) {
     // The node can have another working directory.
     const std::string file = state.file.empty() ? "" : std::filesystem::absolute(state.file).string();
-    const Target target = parse_target(state.path), to = parse_target(state.target);
+    const Target target = parse_target(state.path);
     if (target.key && !state.key.empty()) {
         throw UsageError(quote_argument(state.path) + " has a key already, so leave out " + quote_argument(state.key));
     }
-    if ((verb == "move" || verb == "tables") && (to.key || target.key)) {
-        throw UsageError("state " + verb + " is for all keys of a name, such as orders; leave out the key");
+    if (target.key && verb == "tables") {
+        throw UsageError("state tables is for all keys of a name, such as orders; leave out the key");
     }
     if (target.key && verb == "purge") {
         throw UsageError("state purge is for all keys of a name; `motet erase` removes all data of one key");
     }
     const std::string key = target.key.value_or(state.hex ? key_of_digits(state.key) : state.key);
-    const std::string command =
-        "state " + verb + command_argument("path", target.path) + command_argument("key", key) +
-        command_argument("id", state.id) + command_argument("file", file) + command_argument("system", state.system) +
-        (state.values ? " values=on" : "") + command_argument("to", to.path + state.url) +
-        (state.skips_existing ? " skip-existing=on" : "") + (verb == "tables" ? arguments_of_tables(state) : "");
-    if (verb == "move" || verb == "fork" || verb == "copy") {
+    const std::string command = "state " + verb + command_argument("path", target.path) + command_argument("key", key) +
+                                command_argument("id", state.id) + command_argument("file", file) +
+                                command_argument("system", state.system) + (state.values ? " values=on" : "") +
+                                command_argument("to", state.url) +
+                                (verb == "tables" ? arguments_of_tables(state) : "");
+    if (verb == "fork" || verb == "copy") {
         return run_when_unused(command, options);
     }
     if (verb == "parked") {

@@ -435,22 +435,6 @@ struct Rival {
     Millis left = 0;  // until its heartbeat expires
 };
 
-struct Move {
-    Millis now = 0;
-    std::string from;
-    std::string to;               // another path
-    bool skips_existing = false;  // a key with a state under both paths stays, with its messages
-};
-
-// Nothing has changed if there is a host, or if keys exist that the move may not skip.
-struct Moved {
-    std::string host;      // of Move::from
-    int64_t existing = 0;  // keys with a state under both paths
-    std::string example;   // one of them
-    int64_t states = 0;
-    int64_t messages = 0;
-};
-
 // Nothing has changed if there is a host.
 struct Fork {
     std::string host;    // a node that still uses the store
@@ -656,12 +640,6 @@ class StoreAdmin {
 
     // Returns the paths that have states or messages, in their order. The number of these does not add to its cost.
     virtual Result<std::vector<StoredPath>> list_paths(const PathQuery &query) = 0;
-
-    // Moves the states, messages, tasks and receipts of a path that is not hosted, and revokes the claims of both
-    // paths in the same transaction. A table is renamed, and so keeps its indexes, unless Move::to has one or a key
-    // stays. It never replaces a state. Of two reminders with one name, that of Move::to remains. The posts that the
-    // moved actors have sent get the new path as their sender, which revokes the claims of their receivers.
-    virtual Result<Moved> move_path(const Move &move) = 0;
 
     // Gives a copy of a store another id, unless a node uses it. It forgets the claims and members of the original, and
     // parks all messages and tasks, which retry() makes due at their former times.

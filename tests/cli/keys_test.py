@@ -68,55 +68,11 @@ class Order(motet.Entity, name="orders", publish_state=True, followed=["state"],
         self.context.post(self.context.system.entity(Order, other).note("greeting"), done=self.note(self.mail))
 
 
-FORMER_RELEASE = """
-from __future__ import annotations
-import asyncio, motet, sys
-
-class Order(motet.Entity, name="orders"):
-    async def add(self, amount: int) -> int: ...
-
-class Till(motet.Entity, name="tills", publish_state=True):
-    notes: list[str] = []
-    itself: Till | None = None
-
-    async def note(self, text: str, is_loud: bool = True) -> None: ...  # only its schema shows that this is a default
-    async def added(self, outcome: int) -> None: ...
-
-    async def plan(self) -> str:
-        self.notes.append("state")
-        self.itself = self.context.entity(Till, self.context.key)
-        self.context.remind("next", self.note("reminder"), on_start=True)
-        self.context.post(self.context.entity(Order, "ada").add(7), done=self.added(motet.OUTCOME))
-        return "planned"
-
-
-async def main():
-    async with motet.System({"system.name": "shop", "store.url": sys.argv[1]}) as system:
-        system.host(Till)
-        await motet.call(system.entity(Till, "first").plan(), idempotency_key="plan")
-
-asyncio.run(main())
-"""
-
-
-class Register(motet.Entity, name="registers", was="tills", publish_state=True):
+class Register(motet.Entity, name="registers", publish_state=True):
     notes: list[str] = []  # noqa: RUF012
-    itself: "Register | None" = None
-
-    async def note(self, text: str) -> None:
-        self.notes.append(text)
-
-    async def note_itself(self) -> None:
-        self.context.post(self.itself.note("through an old reference"))
-
-    async def added(self, outcome: int) -> None:
-        self.notes.append(f"outcome {outcome}")
-
-    async def plan(self) -> str:
-        return "planned again"
 
     async def read(self) -> list[str]:
-        return sorted(self.notes)
+        return self.notes
 
 
 class Plan(motet.Entity, name="plans", attempts=2):
@@ -275,36 +231,6 @@ class OfEachStore:
         self.assertEqual(await self.order("ada").add(0), 0)
         await self.system.close()
         self.assertIn("--unchecked", await self.direct("put", "orders/ada", "{}", code=3))
-
-    async def test_renamed_entities_keep_their_reminders_outcomes_results_and_indexes(self):
-        await asyncio.to_thread(
-            subprocess.check_call, [sys.executable, "-c", FORMER_RELEASE, self.url], cwd=self.folder
-        )
-        self.sql("CREATE UNIQUE INDEX own_notes ON rows_tills ((value->>'notes'))")
-        await self.direct("state", "move", "tills", "registers")
-        await self.host()
-        self.system.host(Register)
-        first, second, third = (self.system.entity(Register, key) for key in ("first", "second", "third"))
-        await self.expect("['outcome 7', 'reminder', 'state']", first.read)
-        self.assertEqual(await motet.call(first.plan(), idempotency_key="plan"), "planned")
-        await second.note("same")
-        with self.assertRaisesRegex(motet.ConstraintViolation, "own_notes"):
-            await third.note("same")
-
-    async def test_renamed_entities_wait_for_their_move_and_old_references_reach_them(self):
-        await asyncio.to_thread(
-            subprocess.check_call, [sys.executable, "-c", FORMER_RELEASE, self.url], cwd=self.folder
-        )
-        await self.host()
-        self.system.host(Register)
-        first = self.system.entity(Register, "first")
-        with self.assertRaisesRegex(motet.Error, "run `motet state move tills registers`"):
-            await self.system.cluster.wait_up(PATIENCE)
-        await self.expect("motet state move", lambda: motet.call(first.note("early"), timeout=0.5))
-        await self.direct("state", "move", "tills", "registers")
-        await self.expect("['outcome 7', 'reminder', 'state']", first.read)
-        await motet.call(first.note_itself(), timeout=PATIENCE)
-        await self.expect("'through an old reference'", first.read)
 
     async def test_the_failed_time_of_a_repeating_reminder_can_be_retried(self):
         for is_first in True, False:

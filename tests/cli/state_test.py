@@ -240,30 +240,14 @@ class OfEachStore:
         await self.expect("None", lambda: post(counters("a"), 5))
         await self.expect("amount=5", lambda: add(counters("a"), 0))
 
-    async def test_states_move_to_the_path_of_the_next_release(self):
+    async def test_the_path_of_a_class_that_has_lost_its_name_is_unhosted_until_its_keys_are_erased(self):
         system = await self.start()
-        counters = counters_of(system)
-        for key in "a", "b":
-            await add(counters(key), 5)
-        move = ("state", "move", "/user/counters", "/user/totals")
-        self.assertIn(f"hosted by {system.address}", await self.output(*move, "--timeout", "2", code=1))
+        await add(counters_of(system)("a"))
         await system.close()
-        system = await self.start()
-        totals = counters_of(system, "totals")
-        await add(totals("b"))
-        self.assertIn('1 of the keys, such as "b"', await self.output(*move, code=1))
-        self.assertRegex(await self.output("state", "paths"), "^/user/counters\tunhosted\n/user/totals\tmotet.tcp:")
-        self.assertEqual(
-            await self.rows(*move[1:], "--skip-existing", "--json"), [{"states": 1, "messages": 0, "skipped": 1}]
-        )
-        await self.expect('give the class was="counters"', lambda: add(totals("a"), 0))
-        for target in "/totals", "/user/totals/", "/user/counters":
-            self.assertIn("another path below", await self.output(*move[:3], target, code=1))
-        self.assertEqual(await self.output(*move[:3], "/archive/counters"), "1\t0\t0\n")
-        self.assertIn("has nothing under", await self.output(*move, code=1))
-        await system.close()
-        totals = counters_of(await self.start(), "totals", was="counters")
-        self.assertEqual([await add(totals(key), 0) for key in "ab"], [Total(5), Total(1)])
+        await add(counters_of(await self.start(), "totals")("a"))
+        await self.expect("/user/counters\tunhosted\n/user/totals\tmotet.tcp:", lambda: self.output("state", "paths"))
+        await self.output("erase", "counters/a")
+        self.assertNotIn("counters", await self.output("state", "paths"))
 
     async def test_only_create_makes_a_schema(self):
         at = ("--store", self.url)
@@ -360,7 +344,6 @@ class Sqlite(OfEachStore, WithNodes):
             "parked --values",
             "discard all",
             "purge /user/counter",
-            "move /user/counter /user/other --timeout 10",
             "backup copy.db",
         ):
             self.assertIn("use --socket or --store", await self.output("state", *command.split(), at=admin, code=1))

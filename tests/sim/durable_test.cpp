@@ -493,12 +493,13 @@ TEST(Durable, RollingUpdateThatRaisesTheVersionFailsNoAsk) {
     }
 }
 
-TEST(Durable, PathThatNoNodeHostsIsReportedUntilItMoves) {
+TEST(Durable, PathThatNoNodeHostsIsReportedUntilItHasAHostAgain) {
     Notes notes(1, 2);
     const auto problem = [&notes] { return joined(notes.report().findings, "; ", std::mem_fn(&Problem::text)); };
-    notes.more_actors = [&notes](uint8_t number, System &system) {
+    std::string name = "old";
+    notes.more_actors = [&](uint8_t number, System &system) {
         if (number == 2) {
-            spawn(system, "old", {{"durable", "on"}}, std::bind_front(&Notes::receive, &notes));
+            spawn(system, name.c_str(), {{"durable", "on"}}, std::bind_front(&Notes::receive, &notes));
         }
     };
     notes.restart(2);
@@ -510,21 +511,15 @@ TEST(Durable, PathThatNoNodeHostsIsReportedUntilItMoves) {
     for (int second = 0; second < 100; ++second, notes.run_for(kSecond)) {
         ASSERT_EQ(problem(), "") << second;
     }
-    notes.more_actors = [&notes](uint8_t number, System &system) {
-        if (number == 2) {
-            spawn(system, "new", {{"durable", "on"}}, std::bind_front(&Notes::receive, &notes));
-        }
-    };
+    name = "new";
     notes.restart_all();
     notes.run_for(100 * kSecond);
     EXPECT_NE(problem().find("under /user/old, which no node hosts"), std::string::npos) << problem();
-    const auto store = store::connect(notes.simulation.database);
-    ASSERT_TRUE(store->open("").ok());
-    EXPECT_EQ(store->admin().move_path({durable::wall_time(notes.system()), "/user/old", "/user/new"}).value().states,
-              1);
+    name = "old";
+    notes.restart(2);
     notes.run_for(15 * kSecond);
     EXPECT_EQ(problem(), "");
-    EXPECT_EQ(Notes::reply(notes.ask({"", "2"}, "/user/new", 2)), "12");
+    EXPECT_EQ(Notes::reply(notes.ask({"", "2"}, "/user/old", 2)), "12");
 }
 
 }  // namespace motet::durable_test

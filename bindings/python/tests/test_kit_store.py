@@ -2,7 +2,6 @@
 
 import asyncio
 import contextlib
-import json
 import re
 import sqlite3
 from datetime import UTC, datetime
@@ -133,9 +132,8 @@ def test_state_commands_use_the_clock_of_the_kit_and_meet_no_fault(kit):
             assert "/user/kit-diaries" in control(kit, "state paths")
             assert int(control(kit, "requests")) == before > 0
             kit.store_away(False)
-        move = "json state move path=/user/kit-diaries to=/archive/diaries"
         await asyncio.sleep(20)  # the heartbeat of the host has ended, but only by the clock of the kit
-        assert json.loads(control(kit, move))
+        assert "unhosted" in control(kit, "state paths")
 
     kit.run(story())
 

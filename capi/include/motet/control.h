@@ -137,7 +137,6 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  *   state retry-tasks|cancel-tasks serials=NUMBER,...
  *   state pause|resume kind=KIND
  *   state paths
- *   state move path=PATH to=PATH [skip-existing=on]
  *   state backup file=FILE
  *   state fork
  *   state copy to=URL
@@ -145,9 +144,8 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  *   state tables path=PATH [lists=FIELD,...] [maps=FIELD,...] [state=on]
  *
  * In a value, % and two hexadecimal digits stand for a byte, such as a space. list, export, messages, parked, tasks and
- * paths return one page. Append its first line to the command to get the next page, until the reply is empty. move
- * fails with ADDRESS_IN_USE while a node hosts the path, and for up to 12 s after the end of that node. So does
- * fork while any node uses the store, and so does copy.
+ * paths return one page. Append its first line to the command to get the next page, until the reply is empty. fork
+ * and copy fail with ADDRESS_IN_USE while a node uses the store, and for up to 12 s after the end of that node.
  *
  * erase does one round. Until its reply is erased or nothing, repeat it with that reply as a further argument. Then,
  * and after put, repeat finish until its reply is empty. Before that, it is rows while some remain, or host while the

@@ -307,7 +307,7 @@ class SqlJson {
 
 }  // namespace
 
-// The plural of an abbreviation is one word, as in UserIDs. motet.table_name() in PostgreSQL has the same rules.
+// The plural of an abbreviation is one word, as in UserIDs.
 std::string snake_case(std::string_view name) {
     const auto is_in = [&](size_t at, char first, char last) {
         return at < name.size() && name[at] >= first && name[at] <= last;

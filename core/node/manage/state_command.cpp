@@ -30,7 +30,7 @@ namespace motet {
 namespace {
 
 constexpr std::string_view kStateVerbs =
-    "list|export|show|put|erase|finish|messages|parked|retry|discard|backup|create|paths|move|purge|fork|copy|tables|"
+    "list|export|show|put|erase|finish|messages|parked|retry|discard|backup|create|paths|purge|fork|copy|tables|"
     "kinds|tasks|retry-tasks|cancel-tasks|pause|resume";
 
 // For each verb: the argument that it needs, and all that it accepts.
@@ -48,7 +48,6 @@ constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
     {"file", "file"},
     {"system", "system"},
     {"", "after-path"},
-    {"path", "path|to|skip-existing"},
     {"path", "path"},
     {"", ""},
     {"to", "to"},
@@ -282,36 +281,6 @@ std::string page_of(const StateCommand &command, const std::vector<store::Stored
                              : line_with_tabs({path, host.empty() ? std::string_view("unhosted") : host});
     }
     return page;
-}
-
-// A target that no program can spawn would hide the states, so it must be a path as the engine writes it.
-bool is_target_of_move(const StateCommand &command) {
-    const Result<ActorPath> parsed = ActorPath::parse(command.target);
-    return (command.target.starts_with("/user/") || command.target.starts_with("/archive/")) && parsed.ok() &&
-           parsed.value().exact() && parsed.value().incarnation == 0 && parsed.value().local_text() == command.target &&
-           command.target != command.path;
-}
-
-Result<std::string> outcome_of_move(const StateCommand &command, const store::Moved &moved) {
-    const std::string states = std::to_string(moved.states), messages = std::to_string(moved.messages);
-    const std::string existing = std::to_string(moved.existing);
-    if (!moved.host.empty()) {
-        return Status(Code::ADDRESS_IN_USE, excerpt(command.path) + " is hosted by " + printable(moved.host) +
-                                                ", where its entities would go on without their states; stop the nodes "
-                                                "that host it, and then move it");
-    }
-    if (moved.existing > 0 && !command.skips_existing) {
-        return Status(Code::ALREADY_EXISTS,
-                      "nothing was moved, because " + existing + " of the keys, such as " + excerpt(moved.example) +
-                          ", already have a state under " + excerpt(command.target) +
-                          "; delete one of the two states of each, or leave these keys behind with --skip-existing");
-    }
-    if (moved.states + moved.messages + moved.existing == 0) {
-        return Status(Code::NOT_FOUND,
-                      "the store has nothing under " + excerpt(command.path) + "; `motet state paths` shows the paths");
-    }
-    return command.json ? "{\"states\":" + states + ",\"messages\":" + messages + ",\"skipped\":" + existing + "}"
-                        : line_with_tabs({states, messages, existing});
 }
 
 Status store_in_use(const std::string &host) {
@@ -600,7 +569,6 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     command.with_values = command.verb == Verb::export_ || values["values"] == "on";
     command.path = values["path"];
     command.target = values["to"];
-    command.skips_existing = values["skip-existing"] == "on";
     command.key = values.contains("key") ? std::optional(values["key"]) : std::nullopt;
     command.id = store::parse_public_id(values["id"]);
     command.name = values["file"] + values["system"];
@@ -617,9 +585,6 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     }
     if (needed == "id" && !command.id && values["id"] != "all") {
         return invalid("the id of a message or \"all\", and not " + excerpt(values["id"]));
-    }
-    if (command.verb == Verb::move && !is_target_of_move(command)) {
-        return invalid("another path below /user or /archive as its target, and not " + excerpt(command.target));
     }
     if (Status valid = needed == "system" ? Config().set("system.name", command.name) : Status(); !valid.ok()) {
         return Status(Code::INVALID, valid.message());
@@ -663,9 +628,6 @@ Status StateCommand::request(store::Store &store, Result<std::string> &outcome) 
     switch (verb) {
     case Verb::paths:
         return answer(store.admin().list_paths({now, after.path}), page);
-    case Verb::move:
-        return answer(store.admin().move_path({now, path, target, skips_existing}),
-                      [this](const store::Moved &moved) { return outcome_of_move(*this, moved); });
     case Verb::list:
     case Verb::export_:
         if (key) {

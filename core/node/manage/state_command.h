@@ -36,7 +36,6 @@ struct StateCommand {
         backup,
         create,
         paths,
-        move,
         purge,
         fork,
         copy,
@@ -68,9 +67,8 @@ struct StateCommand {
     Verb verb = Verb::list;
     bool json = false;
     bool with_values = false;
-    bool skips_existing = false;
     std::string path;
-    std::string target;  // the path to which a move goes, or the URL of a copy
+    std::string target;  // the URL of a copy
     std::optional<std::string> key;
     std::optional<std::pair<int64_t, int64_t>> id;  // see store::Selection; none: all parked messages
     std::string name;                               // of the file, or of the system

@@ -570,10 +570,6 @@ class MemoryAdmin final : public StoreAdmin {
         return link_.request([&](Store &sql) { return sql.admin().list_paths(query); });
     }
 
-    Result<Moved> move_path(const Move &move) override {
-        return link_.request([&](Store &sql) { return sql.admin().move_path(move); });
-    }
-
     Result<Fork> fork(Millis) override { return Status(Code::INVALID, "a store in memory has no copies"); }
 
     Status backup(const std::string &) override {

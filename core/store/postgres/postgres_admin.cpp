@@ -142,14 +142,6 @@ class PostgresAdmin final : public StoreAdmin {
                                });
     }
 
-    Result<Moved> move_path(const Move &move) override {
-        return connection_.one(postgres_sql::move_path, {move.from, move.to, move.skips_existing},
-                               [](const PgRow &row) {
-                                   return Moved{row.bytes("host"), row.number("existing"), row.bytes("example"),
-                                                row.number("moved_states"), row.number("moved_messages")};
-                               });
-    }
-
     Result<Fork> fork(Millis) override {
         return connection_.one(postgres_sql::fork, {store_id_of(random_number()), kPausedByFork}, [](const PgRow &row) {
             return Fork{row.bytes("host"), row.number("paused")};

@@ -190,19 +190,6 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
         return file_.finish(std::move(page));
     }
 
-    Result<Moved> move_path(const Move &move) override {
-        begin_revision();
-        Moved moved{text_of("node", sqlite_sql::host_of, move.from, move.now)};
-        if (auto row = file_.query(sqlite_sql::keys_of_both, move.from, move.to); moved.host.empty() && row.next()) {
-            moved.existing = row.number("count");
-            moved.example = row.bytes("example");
-        }
-        if (moved.host.empty() && (moved.existing == 0 || move.skips_existing)) {
-            move_keys(move, moved);
-        }
-        return file_.finish(std::move(moved));
-    }
-
     Result<Fork> fork(Millis now) override {
         begin_revision();
         Fork forked{text_of("node", sqlite_sql::any_node, now)};
@@ -391,31 +378,6 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
     void discard_row(int64_t id) {
         if (file_.run(sqlite_sql::park_discarded, id) == 0) {
             messages_.erase(id, file_.number(sqlite_sql::due_of_message, id));
-        }
-    }
-
-    // The states move first, so that those which are left name the keys whose messages stay. The target gets a claim
-    // without an owner if it has none, because list_paths() finds the paths by their claims.
-    void move_keys(const Move &move, Moved &moved) {
-        const int32_t count =
-            messages_.count_of(move.to) > 0 ? messages_.count_of(move.to) : std::max(messages_.count_of(move.from), 1);
-        messages_.end_backlogs(move.from);
-        const bool has_moved_rows = rows_.move(move, moved.existing > 0);
-        moved.states = file_.run(sqlite_sql::move_states, move.from, move.to);
-        moved.messages = file_.run(sqlite_sql::move_messages, move.from, move.to, count);
-        file_.run(sqlite_sql::delete_unmoved_reminders, move.from);
-        file_.run(sqlite_sql::move_tasks, move.from, move.to, count);
-        file_.run(sqlite_sql::delete_unmoved_tasks, move.from);
-        for (const int64_t id : ids_of(sqlite_sql::sent_by_moved, move.from)) {
-            file_.run(sqlite_sql::move_sender, id, move.to);
-            file_.run(sqlite_sql::revoke_claim_of_message, id);
-        }
-        if (moved.states + moved.messages > 0 || has_moved_rows) {
-            file_.run(sqlite_sql::copy_receipts, move.from, move.to);
-            file_.run(sqlite_sql::forget_moved_receipts, move.from);
-            file_.run(sqlite_sql::add_unowned_claim, move.to, count);
-            file_.run(sqlite_sql::revoke_claims, move.from);
-            file_.run(sqlite_sql::revoke_claims, move.to);
         }
     }
 

@@ -18,7 +18,6 @@
 #include "core/base/assertion.h"
 #include "core/base/descriptor.h"
 #include "core/base/text.h"
-#include "core/store/row_rules.h"
 #include "core/store/rules.h"
 #include "core/store/sqlite/sqlite_vfs.h"
 
@@ -36,13 +35,6 @@ void sql_partition_of(sqlite3_context *context, int, sqlite3_value **values) {
     const auto size = static_cast<size_t>(sqlite3_value_bytes(values[0]));
     if (const int count = sqlite3_value_int(values[1]); count > 0) {
         sqlite3_result_int(context, partition_of_key({key, size}, count));
-    }
-}
-
-void sql_raw_key(sqlite3_context *context, int, sqlite3_value **values) {
-    const auto *text = static_cast<const char *>(sqlite3_value_blob(values[0]));
-    if (const auto key = raw_key({text, static_cast<size_t>(sqlite3_value_bytes(values[0]))})) {
-        sqlite3_result_blob64(context, key->data(), key->size(), SQLITE_TRANSIENT);
     }
 }
 
@@ -189,8 +181,6 @@ void SqliteFile::configure() {
     sqlite3_progress_handler(connection_, 10'000, is_interrupted, this);
     note(sqlite3_create_function(connection_, "partition_of", 2, SQLITE_UTF8 | SQLITE_DETERMINISTIC, nullptr,
                                  sql_partition_of, nullptr, nullptr));
-    note(sqlite3_create_function(connection_, "raw_key", 1, SQLITE_UTF8 | SQLITE_DETERMINISTIC, nullptr, sql_raw_key,
-                                 nullptr, nullptr));
     busy_limit_ = patience_;
     const auto is_busy = [](void *file, int count) -> int {
         return static_cast<SqliteFile *>(file)->waits_again(count);

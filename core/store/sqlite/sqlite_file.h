@@ -104,7 +104,7 @@ class SqliteFile {
     const char *keep(std::string sql) { return kept_.insert(std::move(sql)).first->c_str(); }
 
     // sql: a constant or a result of keep(), because its address names the prepared statement. It can call
-    // partition_of(key, count) and raw_key(text).
+    // partition_of(key, count).
     template <typename... Values> Rows query(const char *sql, const Values &...values) {
         return {*this, sql, values...};
     }

@@ -19,7 +19,7 @@ class SqliteMessages {
     // Returns the number of partitions of a path; 0 if it has no claims.
     int32_t count_of(const std::string &path);
 
-    // Ends the backlogs of a path, so that its messages can move to other partitions or to another path.
+    // Ends the backlogs of a path, so that its messages can move to other partitions.
     void end_backlogs(const std::string &path);
 
     // What a read may still return, in bytes.

@@ -16,14 +16,13 @@ static Status skipped_by_trigger(const Table &table, const char *what) {
             table.name + ": a trigger has skipped the " + what + " of a row; let it raise an error instead"};
 }
 
-// Returns a statement with the names of these tables.
-const char *SqliteRows::sql(const char *text, const std::string &table, const std::string &target) {
+// Returns a statement with the name of this table.
+const char *SqliteRows::sql(const char *text, const std::string &table) {
+    constexpr std::string_view kPlaceholder = "@table";
+    const std::string name = '"' + table + '"';
     std::string statement = text;
-    for (size_t at = 0; (at = statement.find('@', at)) != statement.npos;) {
-        const bool is_target = statement.compare(at, 7, "@target") == 0;
-        const std::string name = '"' + (is_target ? target : table) + '"';
-        statement.replace(at, is_target ? 7 : 6, name);
-        at += name.size();
+    for (size_t at = 0; (at = statement.find(kPlaceholder, at)) != statement.npos; at += name.size()) {
+        statement.replace(at, kPlaceholder.size(), name);
     }
     return file_.keep(std::move(statement));
 }
@@ -161,10 +160,9 @@ Status SqliteRows::create_index(const Table &table, const Index &index) {
                : Status(status.message().starts_with("UNIQUE") ? Code::REFUSAL : Code::FAILED, status.message());
 }
 
-// It deletes at most `most` rows, or with -1 all, and remembers or forgets the clear. A later commit could not undo the
-// first part, so it also deletes the rest if the table can refuse that.
-Status SqliteRows::clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,
-                               int64_t most) {
+// It deletes a limited number of rows, and remembers or forgets the clear. A later commit could not undo the first
+// part, so it also deletes the rest if the table can refuse that.
+Status SqliteRows::clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared) {
     file_.run(sqlite_sql::forget_clear, table.name, key);
     if (!exists(table.name)) {
         return {};
@@ -183,7 +181,7 @@ Status SqliteRows::clear_table(const Table &table, const std::string &key, int64
             0) {
             return skipped_by_trigger(table, "deletion");
         }
-    } else if (erase(most)) {
+    } else if (erase(file_.thresholds.cleared_rows)) {
         if (file_.number(sqlite_sql::is_referenced, table.name) != 0) {
             erase(-1);
         } else {
@@ -200,8 +198,7 @@ Status SqliteRows::clear(const Clear &clear) {
             file_.run(sqlite_sql::delete_counter, table.name, key);
         }
         if (clear.table.empty() || clear.table == table.name) {
-            if (Status status = clear_table(table, key, clear.through, spared, file_.thresholds.cleared_rows);
-                !status.ok()) {
+            if (Status status = clear_table(table, key, clear.through, spared); !status.ok()) {
                 return status;
             }
         }
@@ -393,60 +390,6 @@ void SqliteRows::view_key(const KeyQuery &query, KeyView &view) {
             found.push_back({raw_id(rows.bytes("id"), table.kind), rows.bytes("value")});
         }
     }
-}
-
-void SqliteRows::finish_clears(const std::string &path) {
-    const std::vector<Clear> clears = list_clears();
-    for (const Table &table : tables_of(path)) {
-        for (const Clear &clear : clears) {
-            if (clear.table == table.name) {
-                file_.fail(clear_table(table, sql_key(clear.key), clear.through, spared_json(clear), -1));
-            }
-        }
-    }
-}
-
-int64_t SqliteRows::move_table(const Table &from, const Table &to) {
-    const bool is_state = from.kind == Table::Kind::state;
-    file_.run(sql(is_state ? sqlite_sql::copy_state_rows : sqlite_sql::copy_rows, from.name, to.name), to.path);
-    const int64_t count = file_.run(sql(sqlite_sql::delete_moved_rows, from.name), to.path);
-    return count + file_.run(sqlite_sql::move_counters, from.name, to.name, to.path);
-}
-
-void SqliteRows::rename_table(const Table &from, const Table &to) {
-    if (to.name != from.name) {
-        forget(to.name);
-        file_.run_script(sql(sqlite_sql::rename_table, from.name, to.name));
-        file_.run(sqlite_sql::rename_counters, from.name, to.name);
-    }
-    file_.run(sqlite_sql::rename_noted_table, from.name, to.name, to.path);
-}
-
-// An unfinished clear of either path must not meet the rows of the other one.
-bool SqliteRows::move(const Move &move, bool leaves_keys) {
-    finish_clears(move.from);
-    finish_clears(move.to);
-    file_.run(sqlite_sql::delete_marks, move.from);
-    file_.run(sqlite_sql::delete_marks, move.to);
-    const std::string prefix = table_name(move.from);
-    const std::vector<Table> known = tables_of(move.to);
-    int64_t count = 0;
-    for (const Table &from : tables_of(move.from)) {
-        Table to{move.to, from.collection, table_name(move.to), from.kind};
-        to.name += from.name.substr(std::min(prefix.size(), from.name.size()));
-        if (const auto same = std::ranges::find(known, to.collection, &Table::collection); same != known.end()) {
-            to.name = same->name;
-        }
-        const bool is_free = exists(from.name) && !exists(to.name) && to.name.size() <= kMaxTableName;
-        if (!leaves_keys && (is_free || to.name == from.name)) {  // the paths can differ only in their spelling
-            rename_table(from, to);
-            ++count;
-        } else if (exists(from.name)) {
-            file_.fail(create_table(to));
-            count += move_table(from, to);
-        }
-    }
-    return count > 0;
 }
 
 }  // namespace motet::store

@@ -32,27 +32,19 @@ class SqliteRows {
     TableRef table_of_state(const std::string &path);  // nullptr: there is none
     void view_key(const KeyQuery &query, KeyView &view);
 
-    // Moves the keys that have no state under the new path, so it must come before the move of the states. Returns
-    // whether it has changed something.
-    bool move(const Move &move, bool leaves_keys);
-
   private:
     bool exists(const std::string &name);
     bool is_noted(const Table &table);
     Status index_if_empty(const Table &table);
     std::vector<Table> tables_of(const std::string &path);
-    const char *sql(const char *text, const std::string &table, const std::string &target = {});
+    const char *sql(const char *text, const std::string &table);
     Status blame(const std::string &table);
-    void rename_table(const Table &from, const Table &to);
     void forget(const std::string &name);
     Status clear(const Clear &clear);
     Status erase_row(const Table &table, const std::string &key, const std::string &id);
     Status check_written(std::span<const RowChange *const> rows);
     Status change(RowWrite::Action action, std::span<const RowChange *const> rows);
-    Status clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,
-                       int64_t most);
-    void finish_clears(const std::string &path);
-    int64_t move_table(const Table &from, const Table &to);
+    Status clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared);
     FoundRows read(const RowRange &range, int64_t &bytes);
 
     SqliteFile &file_;

@@ -164,7 +164,7 @@ Task SqliteTasks::find(int64_t serial, bool with_data) {
     return task;
 }
 
-// The start of a task has deleted the message with its name. Only a move of a path can have brought another.
+// The start of a task has deleted the message with its name. Should there be another, it stays, as in PostgreSQL.
 void SqliteTasks::add_outcome(const SqliteFile::Rows &task, Message outcome, Batch &outcomes) {
     outcome.actor = {task.bytes("path"), task.bytes("key")};
     outcome.count = task.small("count");

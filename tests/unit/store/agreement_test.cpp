@@ -56,7 +56,7 @@ class Sequence {
             {14, &Sequence::exchange}, {5, &Sequence::pass_time},
             {8, &Sequence::query},     {6, &Sequence::view},
             {4, &Sequence::edit},      {4, &Sequence::retry_or_discard},
-            {2, &Sequence::move},      {2, &Sequence::rivals},
+            {1, &Sequence::fork},      {2, &Sequence::rivals},
             {4, &Sequence::recover},   {2, &Sequence::retry_tasks}};
         while (requests > 0) {
             const auto &[share, request] = kShares[random_.below(std::size(kShares))];
@@ -424,15 +424,9 @@ class Sequence {
         note("retry tasks", must(store_.admin().retry_tasks(serials, now_)));
     }
 
-    void move() {
-        if (one_in(3)) {
-            const Fork forked = must(store_.admin().fork(now_));
-            note("fork", forked.host, forked.paused);
-        } else {
-            const bool is_back = one_in(2);
-            const Moved moved = must(store_.admin().move_path({now_, kPaths[is_back], kPaths[!is_back], !one_in(4)}));
-            note("move", moved.host, moved.existing, moved.example, moved.states, moved.messages);
-        }
+    void fork() {
+        const Fork forked = must(store_.admin().fork(now_));
+        note("fork", forked.host, forked.paused);
         list_all();
         claim(false);
     }

@@ -88,9 +88,8 @@ TEST_P(StoreMigrations, RunningNodeWritesEachTableAfterItGotAColumn) {
 
     reopen();  // a rollback
     start();
-    const Moved moved = must(store->admin().move_path({0, kPath, "/user/moved"}));
-    EXPECT_EQ(moved.states, 2);
-    EXPECT_EQ(moved.messages, 3);
+    EXPECT_EQ(load("a") + load("b"), "13");
+    EXPECT_EQ(must(store->admin().list_messages({.path = kPath})).size(), 3u);
 }
 
 TEST_P(StoreMigrations, ConcurrentStartsApplyEachMigrationOnce) {

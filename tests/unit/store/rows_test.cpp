@@ -12,7 +12,7 @@ namespace motet::store {
 
 class StoreRows : public StoreFixture, public testing::WithParamInterface<const char *> {
   protected:
-    static constexpr const char *kTarget = "/user/allUserIDs/v2-HTTPWallets";
+    static constexpr const char *kOther = "/user/allUserIDs/v2-HTTPWallets";
 
     void SetUp() override {
         create(GetParam());
@@ -210,7 +210,7 @@ TEST_P(StoreRows, TrimGoesOnBelowItsCounter) {
 }
 
 TEST_P(StoreRows, MarksAreReplacedAndDeleted) {
-    write({.published = {{kPath, 0, "old"}, {kPath, 1, "old"}, {kTarget, 2, "other"}}});
+    write({.published = {{kPath, 0, "old"}, {kPath, 1, "old"}, {kOther, 2, "other"}}});
     write({.published = {{kPath, 0, ""}, {kPath, 1, "\xffnew"}}});
     must(store->queries().create_tables({&state, 1}));
     const std::vector<Published> marks = must(store->queries().list_published(kPath));
@@ -241,31 +241,7 @@ TEST_P(StoreRows, OperatorDeletesAllRowsOfAKey) {
     EXPECT_EQ(counter("a").last, 0);
 }
 
-TEST_P(StoreRows, RowsMoveWithTheirStates) {
-    const std::string stays = "\xff stays";
-    fill("deleted", Clear::kMaxCleared + 1);
-    fill("a", 2);
-    fill(stays, 1);
-    commit({.saves = {save("a", "1"), save(stays, "2"), {{kTarget, stays}, save("", "3").state}},
-            .rows = {.clears = {{kPath, "deleted"}},
-                     .rows = {put(members, "a", "x", "y"), publish("a", "x")},
-                     .published = {{kPath, 0, "form"}, {kTarget, 0, "form"}}}});
-    EXPECT_EQ(must(store->admin().move_path({0, kPath, kTarget, true})).states, 1);
-    start();
-    const TableRef moved = table("lines", Table::Kind::list, kTarget);
-    EXPECT_EQ(moved->name, "rows_all_user_ids_v2_http_wallets_lines");
-    EXPECT_EQ(all(moved, "a") + all(table("teamMembers", Table::Kind::map, kTarget), "a"), "1 2xy");
-    EXPECT_EQ(find({moved, "a"}).counter.last, 2);
-    EXPECT_EQ(must(store->queries().list_row_keys(*table("", Table::Kind::state, kTarget), {}, 9)).size(), 1u);
-    EXPECT_EQ(all(moved, stays) + all(moved, "deleted") + all(lines, "deleted") + all(lines, "a") + keys(), "");
-    EXPECT_EQ(all(lines, stays) + std::to_string(counter(stays).last) + std::to_string(counter("a").last), "110");
-    EXPECT_TRUE(must(store->commits().list_clears()).empty());
-    EXPECT_TRUE(must(store->queries().list_published(kPath)).empty() &&
-                must(store->queries().list_published(kTarget)).empty());
-    must(store->queries().create_tables({&moved, 1}));
-}
-
-TEST_P(StoreRows, DeclaredIndexIsBuiltWithoutDuplicatesAndFollowsItsTable) {
+TEST_P(StoreRows, DeclaredIndexIsBuiltWithoutDuplicates) {
     const Index index{"unique mail", true, "rows_accounts_mail", "_motet_1", "(value->>'mail')"};
     const auto indexed = std::make_shared<Table>(*state);
     indexed->indexes = {index};
@@ -282,20 +258,11 @@ TEST_P(StoreRows, DeclaredIndexIsBuiltWithoutDuplicatesAndFollowsItsTable) {
     EXPECT_EQ(must(store->queries().list_indexes(*state)).unique_one, "rows_accounts_mail_motet_1");
     EXPECT_NE(rejection({.rows = {publish("c", "same")}}).find(index.tag), std::string::npos);
 
-    must(store->admin().move_path({0, kPath, kTarget}));
-    EXPECT_TRUE(has_index(table("", Table::Kind::state, kTarget)));
-    must(store->queries().create_tables(std::vector<TableRef>{indexed}));
-    EXPECT_TRUE(has_index(state)) << "a new table has it at once, although its name is taken";
-}
-
-TEST_P(StoreRows, PathThatChangesOnlyItsSpellingKeepsItsTables) {
-    fill("a", 1);
-    must(store->admin().move_path({0, kPath, "/user/Accounts"}));
-    EXPECT_EQ(check().claims.at(0).owner, 0);
-    start();
-    const TableRef moved = table("lines", Table::Kind::list, "/user/Accounts");
-    must(store->queries().create_tables({&moved, 1}));
-    EXPECT_EQ(all(moved, "a"), "1");
+    const auto fresh = std::make_shared<Table>(*table("", Table::Kind::state, kOther));
+    EXPECT_EQ(fresh->name, "rows_all_user_ids_v2_http_wallets");
+    fresh->indexes = {index};
+    must(store->queries().create_tables(std::vector<TableRef>{fresh}));
+    EXPECT_TRUE(has_index(fresh)) << "a new table has it at once, although its name is taken";
 }
 
 TEST_P(StoreTables, UniqueIndexRefusesTheBatchAndSeesEachRound) {
@@ -479,7 +446,6 @@ TEST_P(StoreTables, DroppedTableIsInvalidUntilItIsCreatedAgain) {
     sql("DROP TABLE rows_accounts_lines; DROP TABLE rows_accounts");
     must(store->queries().create_tables(std::vector{table("lines", Table::Kind::map)}));
     EXPECT_EQ(counter("a").last, 0);
-    must(store->admin().move_path({0, kPath, kTarget}));
 }
 
 TEST_P(StoreTables, SeveralNodesCreateATableAtOnce) {
@@ -617,7 +583,6 @@ TEST_P(RowsInPostgres, OperatorGivesUpOnALockAndNamesItsTable) {
     StoreAdmin &admin = store->admin();
     must(user.run_script("BEGIN; SELECT FROM motet.rows_accounts FOR UPDATE"));
     EXPECT_EQ(locked_table(admin.put({{kPath, "a"}, "Balance", {}, "2", "{}"})), "rows_accounts");
-    EXPECT_EQ(locked_table(admin.move_path({0, kPath, kTarget})), "rows_accounts");
     must(user.run_script("ROLLBACK; BEGIN; LOCK motet.rows_accounts_lines"));
     EXPECT_EQ(locked_table(admin.erase({{kPath, "a"}})), "rows_accounts_lines");
     EXPECT_EQ(locked_table(admin.finish_edit({kPath, "b"}, 0)), "rows_accounts_lines");

@@ -282,14 +282,6 @@ TEST_P(StoreTasks, NodeThatLeavesReturnsItsOwn) {
     EXPECT_EQ(exchange(request("y", 1)).taken.at(0).crashes, 0);
 }
 
-TEST_P(StoreTasks, MoveWithTheirActors) {
-    commit({.saves = {save("a", "state")}, .tasks = {task("a", 1)}});
-    EXPECT_EQ(must(store->admin().move_path({100, kPath, "/user/new"})).states, 1);
-    EXPECT_EQ(exchange(request("x", 1)).taken.at(0).path, "/user/new");
-    erase({"/user/new", "a"});
-    EXPECT_EQ(exchange(request("x")).canceled.size(), 1u);
-}
-
 TEST_P(StoreTasks, PauseInAForkUntilARetry) {
     if (url.empty()) {
         return;

@@ -183,7 +183,7 @@ void Surveyor::list_paths(Pass pass) {
         inspect(pass, std::move(paths), begin);
         return Status();
     };
-    // The paths below /archive come before /user, and are meant to have no node.
+    // Only the paths below /user can be durable.
     pass.jobs.add(Lane::operators, store::PathQuery{wall_time(system_), "/user", true}, &store::StoreAdmin::list_paths,
                   take);
 }
@@ -232,7 +232,7 @@ void Surveyor::judge_paths(std::span<const std::string> paths, std::span<const s
             report.findings.push_back({ProblemKind::unhosted,
                                        (count == store::DueOfPath::kMaxCounted ? "at least " : "") +
                                            describe_waiting(count, oldest, age, ", which no node hosts") +
-                                           "; start its host, or correct the name with `motet state move`",
+                                           "; start its host, or give a renamed class its stored name again",
                                        oldest, age});
         } else if (times >= kUntilStates) {
             quiet.push_back(printable(paths[i]));
@@ -242,10 +242,10 @@ void Surveyor::judge_paths(std::span<const std::string> paths, std::span<const s
     if (const size_t all = quiet.size(); all > 0) {
         quiet.resize(std::min(all, kNamed));
         report.findings.push_back(
-            {ProblemKind::unhosted,
-             "the store " + report.name + " has states or stored calls under " + joined(quiet) +
-                 (all > kNamed ? " and " + std::to_string(all - kNamed) + " more" : "") +
-                 ", which no node hosts; if a release has changed the path, use `motet state move`"});
+            {ProblemKind::unhosted, "the store " + report.name + " has states or stored calls under " + joined(quiet) +
+                                        (all > kNamed ? " and " + std::to_string(all - kNamed) + " more" : "") +
+                                        ", which no node hosts; give a renamed class its stored name again, or erase "
+                                        "the keys of a removed one"});
     }
     for (size_t i = 0; has_news && i < report.findings.size(); ++i) {
         system_.log().warning(report.findings[i].text);

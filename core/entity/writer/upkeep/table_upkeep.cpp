@@ -30,26 +30,7 @@ struct WantedTables {
     std::string path;
     std::vector<store::TableRef> tables;
     std::vector<std::string> fields;  // the collections that are declared or retired
-    std::vector<std::string> former_names = {};
 };
-
-// A renamed class would give each key a new state, and the two states of a key could not be joined afterwards.
-Status check_moved(store::StoreQueries &store, const WantedTables &wanted) {
-    const size_t name_at = wanted.path.rfind('/') + 1;
-    for (const std::string &former : wanted.former_names) {
-        auto left = store.list_keys({wanted.path.substr(0, name_at) + former, ""}, 1);
-        auto own = store.list_keys({wanted.path, ""}, 1);
-        if (!left.ok() || !own.ok()) {
-            return std::move(left.ok() ? own.status() : left.status());
-        }
-        if (!left.value().empty() && own.value().empty()) {
-            return {Code::INVALID, "its states still have its former name. Stop the hosts of " + former +
-                                       ", and run `motet state move " + former + " " + wanted.path.substr(name_at) +
-                                       "`"};
-        }
-    }
-    return {};
-}
 
 // As with the fields of a state, a new collection beside one that is no longer declared looks like a renaming. It would
 // begin empty, and nothing could join its rows with the old ones afterwards.
@@ -115,9 +96,6 @@ Result<std::vector<std::string>> check_and_create(store::StoreQueries &store, co
 
 // INVALID has a clause that says why the path cannot run.
 Result<std::vector<std::string>> prepare_path(store::StoreQueries &store, const WantedTables &wanted) {
-    if (Status moved = check_moved(store, wanted); !moved.ok()) {
-        return moved;
-    }
     Result<std::vector<std::string>> dropped = check_and_create(store, wanted);
     if (!dropped.ok() && dropped.status().code() == Code::INVALID) {
         return Status(Code::INVALID, "one of its tables cannot be used: " + dropped.status().message());
@@ -180,12 +158,6 @@ void TableUpkeep::add_creation(Jobs &jobs, const Layout &layout, std::function<S
     WantedTables wanted{layout.path, layout.tables, declared.row_lists};
     wanted.fields.insert(wanted.fields.end(), declared.row_maps.begin(), declared.row_maps.end());
     wanted.fields.insert(wanted.fields.end(), declared.retired_fields.begin(), declared.retired_fields.end());
-    const Contracts &contracts = Contracts::of(system_);
-    const std::string name = layout.path.substr(layout.path.rfind('/') + 1);
-    if (const contract::Schema *state = contracts.reader_of(name); state && state->name == name) {
-        std::ranges::copy_if(state->was, std::back_inserter(wanted.former_names),
-                             [&](const std::string &former) { return contracts.reader_of(former) == state; });
-    }
     if (layout.release != 0) {
         const store::Release own{layout.path, layout.release, queue_.number_of_release(layout.path, layout.release)};
         jobs.add(Lane::in_turn, own, &store::StoreQueries::number_release,

@@ -1,4 +1,4 @@
--- What operators do: they view and edit one key, retry and discard messages, move a path, and fork a store.
+-- What operators do: they view and edit one key, retry and discard messages, and fork a store.
 
 -- Each change begins with this. All commits of the cluster queue behind it, even while it only waits for its lock. So it
 -- gives up soon, and the command tries again after a pause.
@@ -441,70 +441,4 @@ BEGIN
         most := most - 1;
         RETURN NEXT;
     END LOOP;
-END $$;
-
-CREATE FUNCTION motet.has_state(its_path text, its_key bytea) RETURNS bool LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN EXISTS (SELECT FROM motet.states WHERE (path, key) = (its_path, motet.short(its_key)));
-END $$;
-
--- A message that is not parked can be in the memory of its owner, whose claim therefore ends.
-CREATE FUNCTION motet.move_senders(source text, target text) RETURNS void LANGUAGE plpgsql SET enable_seqscan = on AS $$
-DECLARE
-    p record;
-BEGIN
-    FOR p IN WITH moved AS (UPDATE motet.messages SET sender_path = target
-                WHERE sender_path = source AND NOT motet.has_state(source, sender_key) RETURNING path, part, due)
-            SELECT DISTINCT path, part FROM moved WHERE due <> motet.parked() LOOP
-        UPDATE motet.claims SET owner = 0 WHERE (path, part) = (p.path, p.part);
-    END LOOP;
-END $$;
-
--- The states go first, so that those which are left name the keys whose messages and tasks stay. The target gets a claim
--- without an owner if it has none, because the paths are found by their claims.
-CREATE PROCEDURE motet.move_path(source text, target text, skips bool, OUT host text, OUT existing bigint,
-    OUT example bytea, OUT moved_states bigint, OUT moved_messages bigint) LANGUAGE plpgsql AS $$
-DECLARE
-    parts int;
-    has_moved_rows bool;
-BEGIN
-    CALL motet.enter();
-    PERFORM motet.hold_commits();
-    host := motet.host_of(source);
-    IF host IS NULL THEN
-        SELECT count(*) OVER (), coalesce(long_key, key) INTO existing, example FROM motet.states s WHERE path = source
-            AND (SELECT true FROM motet.states WHERE (path, key) = (target, s.key)) ORDER BY key LIMIT 1;
-    END IF;
-    IF host IS NULL AND (existing IS NULL OR skips) THEN
-        has_moved_rows := motet.move_rows(source, target, existing IS NOT NULL);
-        PERFORM motet.end_backlogs(source);
-        UPDATE motet.store SET revision = revision + 1;
-        parts := coalesce(motet.count_of(target), motet.count_of(source), 1);
-        UPDATE motet.states s SET path = target WHERE path = source
-            AND (SELECT true FROM motet.states WHERE (path, key) = (target, s.key)) IS NULL;
-        GET DIAGNOSTICS moved_states = ROW_COUNT;
-
-        DELETE FROM motet.tasks t WHERE path = source AND NOT motet.has_state(source, key)
-            AND (SELECT true FROM motet.tasks WHERE label = motet.label_of(target, t.key, t.name, true));
-        UPDATE motet.tasks SET path = target, count = parts, label = motet.label_of(target, key, name, true)
-            WHERE path = source AND NOT motet.has_state(source, key);
-
-        PERFORM motet.move_senders(source, target);
-        DELETE FROM motet.messages m WHERE path = source AND name IS NOT NULL AND NOT motet.has_state(source, key)
-            AND (SELECT true FROM motet.messages WHERE label = motet.label_of(target, m.key, m.name, m.is_of_task));
-        UPDATE motet.messages SET path = target, count = parts, part = motet.part_of(hash, parts),
-                label = motet.label_of(target, key, name, is_of_task)
-            WHERE path = source AND NOT motet.has_state(source, key);
-        GET DIAGNOSTICS moved_messages = ROW_COUNT;
-    END IF;
-    IF has_moved_rows OR moved_states + moved_messages > 0 THEN
-        INSERT INTO motet.receipts (path, key, once, expires, digest, client, is_awaited, type, data)
-            SELECT target, key, once, expires, digest, client, is_awaited, type, data FROM motet.receipts
-            WHERE path = source ON CONFLICT DO NOTHING;
-        DELETE FROM motet.receipts r WHERE path = source AND expires + 0 = motet.never()  -- their posts have gone
-            AND (SELECT true FROM motet.states WHERE (path, key) = (source, r.key)) IS NULL;
-        INSERT INTO motet.claims (path, part, count) VALUES (target, 0, parts) ON CONFLICT DO NOTHING;
-        UPDATE motet.claims SET owner = 0 WHERE path IN (source, target);
-    END IF;
-    COMMIT;
 END $$;

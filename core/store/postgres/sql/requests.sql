@@ -197,9 +197,6 @@ SELECT * FROM (WITH RECURSIVE claimed(path) AS (SELECT :after::text COLLATE "C"
     UNION ALL SELECT * FROM motet.paths(:after, :only_unhosted, :most)) found
 ORDER BY path LIMIT :most;
 
--- name: move_path(source, target, skips_existing)
-CALL motet.move_path(:source, :target, :skips_existing, NULL, NULL, NULL, NULL, NULL);
-
 -- name: fork(new_id, reason)
 CALL motet.fork(:new_id, :reason, NULL, NULL);
 

@@ -27,15 +27,6 @@ CREATE FUNCTION motet.type_of_id(kind text) RETURNS text LANGUAGE sql IMMUTABLE 
 CREATE FUNCTION motet.has_table(name text) RETURNS bool LANGUAGE sql STABLE AS
     $$SELECT to_regclass('motet.' || quote_ident(name)) IS NOT NULL$$;
 
--- These two do the same as their namesakes in row_rules.h.
-CREATE FUNCTION motet.raw_key(key text) RETURNS bytea LANGUAGE sql STABLE AS $$
-    SELECT CASE substr(convert_to(key, 'UTF8'), 1, 3) WHEN decode('efbfbd', 'hex')
-        THEN decode(encode(substr(convert_to(key, 'UTF8'), 4), 'escape'), 'hex') ELSE convert_to(key, 'UTF8') END $$;
-
-CREATE FUNCTION motet.table_name(path text) RETURNS text LANGUAGE sql IMMUTABLE AS $$
-    SELECT 'rows_' || lower(regexp_replace(regexp_replace(path COLLATE "C", '^/(user/)?', ''),
-        '[^A-Za-z0-9]|(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z](?:[a-rt-z]|s[a-z]))', '_', 'g')) $$;
-
 -- Returns the SQLSTATE for an error of a public table; see StoreCommits::commit(). It is MT004 for a lock, a conflict with
 -- another transaction or a lack of resources, MT003 if the table is to blame, and MT006 if the code does not tell. All
 -- others give MT002, since a trigger can raise any code. NULL: the server accepts no writes.
@@ -182,7 +173,7 @@ BEGIN
         OR EXISTS (SELECT FROM pg_rewrite WHERE ev_class = tree[1]);
 END $$;
 
--- It deletes at most `most` rows, or with NULL all. A later commit could not undo the first part, so it also deletes all
+-- It deletes at most `most` rows. A later commit could not undo the first part, so it also deletes all
 -- if the table can refuse that. The deleted rows stay in the index until a vacuum, so a list that is trimmed again and
 -- again begins where it has ended the last time.
 CREATE FUNCTION motet.clear_table(t motet.row_tables, its_key text, its_through bigint, its_spared text[], most bigint)
@@ -439,56 +430,4 @@ EXCEPTION WHEN OTHERS THEN
         RAISE;
     END IF;
     RAISE '%: %', its_name, SQLERRM USING ERRCODE = 'MT003';
-END $$;
-
--- Moves the keys that have no state under the new path, so it must come before the move of the states. An unfinished
--- clear of either path must not meet the rows of the other one. All commits wait meanwhile, so it gives up on a locked table.
-CREATE FUNCTION motet.move_rows(source text, target text, leaves_keys bool) RETURNS bool LANGUAGE plpgsql
-SET lock_timeout = '50ms' AS $$
-DECLARE
-    t motet.row_tables;
-    c motet.row_clears;
-    moves text := '(SELECT true FROM motet.states s '
-        'WHERE (s.path, s.key) = ($1, motet.short(motet.raw_key(own.key)))) IS NULL';
-    new_name text;
-    moved bigint;
-    has_moved bool := false;
-BEGIN
-    FOR t IN SELECT * FROM motet.row_tables WHERE path IN (source, target) LOOP
-        FOR c IN SELECT * FROM motet.row_clears WHERE name = t.name LOOP
-            PERFORM motet.clear_table(t, c.key, c.through, c.spared, NULL);
-        END LOOP;
-    END LOOP;
-    DELETE FROM motet.row_marks WHERE path IN (source, target);
-    FOR t IN SELECT * FROM motet.row_tables WHERE path = source LOOP
-        new_name := coalesce((SELECT name FROM motet.row_tables WHERE (path, collection) = (target, t.collection)),
-            motet.table_name(target) || substr(t.name, length(motet.table_name(source)) + 1));
-        IF new_name = t.name AND NOT leaves_keys THEN  -- the paths differ only in their spelling
-            UPDATE motet.row_tables SET path = target WHERE name = t.name;
-            has_moved := true;
-        ELSIF NOT leaves_keys AND motet.has_table(t.name) AND NOT motet.has_table(new_name) AND length(new_name) <= 63 THEN
-            PERFORM motet.forget_table(new_name);
-            EXECUTE format('ALTER TABLE motet.%I RENAME TO %I', t.name, new_name);
-            UPDATE motet.row_counters SET name = new_name WHERE name = t.name;
-            UPDATE motet.row_tables SET name = new_name, path = target WHERE name = t.name;
-            has_moved := true;
-        ELSIF motet.has_table(t.name) THEN
-            PERFORM motet.check_policies(t.name);
-            PERFORM motet.create_table(ROW(new_name, target, t.collection, t.kind));
-            EXECUTE format('WITH gone AS (DELETE FROM motet.%1$I own WHERE %2$s RETURNING %3$s) '
-                'INSERT INTO motet.%4$I (%3$s) SELECT * FROM gone %5$s', t.name, moves,
-                CASE t.kind WHEN 'state' THEN 'key, value' ELSE 'key, id, value, data' END, new_name,
-                CASE t.kind WHEN 'state' THEN 'ON CONFLICT (key) DO UPDATE SET value = excluded.value' END) USING target;
-            GET DIAGNOSTICS moved = ROW_COUNT;
-            has_moved := has_moved OR moved > 0;
-            EXECUTE 'UPDATE motet.row_counters own SET name = $2 WHERE name = $3 AND ' || moves
-                USING target, new_name, t.name;
-            GET DIAGNOSTICS moved = ROW_COUNT;
-            has_moved := has_moved OR moved > 0;
-        END IF;
-    END LOOP;
-    RETURN has_moved;
-EXCEPTION WHEN lock_not_available THEN
-    RAISE '%: another session holds a lock', concat_ws(' or ', t.name, CASE WHEN motet.has_table(new_name) THEN new_name END)
-        USING ERRCODE = 'MT004';
 END $$;

@@ -69,32 +69,6 @@ ORDER BY once;
 -- name: replace_reply(place, type, data)
 UPDATE receipts SET type = :type, data = :data WHERE rowid = :place;
 
--- Moves. They follow that of the states, so the states that are left name the keys which stay.
-
--- name: move_messages(source, target, count)
-UPDATE OR IGNORE messages SET path = :target, count = :count, part = partition_of(key, :count)
-WHERE path = :source AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = messages.key);
-
--- name: delete_unmoved_reminders(source)
-DELETE FROM messages WHERE path = :source AND name IS NOT NULL
-    AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = messages.key);
-
--- name: sent_by_moved(source)
-SELECT id FROM messages WHERE sender_path = :source
-    AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = messages.sender_key);
-
--- name: move_sender(id, target)
-UPDATE messages SET sender_path = :target WHERE id = :id;
-
--- name: copy_receipts(source, target)
-INSERT OR IGNORE INTO receipts (path, key, once, expires, digest, client, is_awaited, type, data)
-SELECT :target, key, once, expires, digest, client, is_awaited, type, data FROM receipts WHERE path = :source;
-
--- name: forget_moved_receipts(source)
--- Their posts have gone, so nothing would ever give them an expiry.
-DELETE FROM receipts WHERE path = :source AND expires = 9223372036854775807
-    AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = receipts.key);
-
 -- Forks and copies
 
 -- name: delete_all_backlogs()

@@ -61,12 +61,6 @@ SELECT count, owner, is_suspended, cluster, node FROM claims WHERE path = :path 
 -- name: is_held(path, part, owner)
 SELECT owner = :owner AND NOT is_suspended FROM claims WHERE path = :path AND part = :part;
 
--- name: add_unowned_claim(path, count)
-INSERT OR IGNORE INTO claims (path, part, count) VALUES (:path, 0, :count);
-
--- name: revoke_claims(path)
-UPDATE claims SET owner = 0 WHERE path = :path;
-
 -- name: forget_owners()
 UPDATE claims SET owner = 0, node = NULL;
 

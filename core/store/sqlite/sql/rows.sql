@@ -1,5 +1,5 @@
 -- The public tables, which hold the rows of entities and their published states. The name of a table cannot be a
--- parameter, so SqliteRows puts it in the place of @table, and that of a second one in the place of @target.
+-- parameter, so SqliteRows puts it in the place of @table.
 
 -- What is noted about them
 
@@ -165,30 +165,3 @@ SELECT id, data FROM @table WHERE key = :key AND id BETWEEN :first AND iif(:has_
 -- name: latest_values(key, most, most_bytes)
 SELECT id, iif(length(CAST(value AS BLOB)) <= :most_bytes, value, '') AS value FROM @table WHERE key = :key
 ORDER BY id DESC LIMIT :most;
-
--- Moves. They take the keys that have no state under the new path, and so come before the move of the states.
-
--- name: rename_table()
-ALTER TABLE @table RENAME TO @target;
-
--- name: rename_counters(name, new_name)
-UPDATE row_counters SET name = :new_name WHERE name = :name;
-
--- name: rename_noted_table(name, new_name, path)
-UPDATE row_tables SET name = :new_name, path = :path WHERE name = :name;
-
--- name: copy_state_rows(path)
-INSERT INTO @target (key, value) SELECT key, value FROM @table
-WHERE NOT EXISTS (SELECT 1 FROM states WHERE path = :path AND key = raw_key(@table.key))
-ON CONFLICT (key) DO UPDATE SET value = excluded.value;
-
--- name: copy_rows(path)
-INSERT INTO @target (key, id, value, data) SELECT key, id, value, data FROM @table
-WHERE NOT EXISTS (SELECT 1 FROM states WHERE path = :path AND key = raw_key(@table.key));
-
--- name: delete_moved_rows(path)
-DELETE FROM @table WHERE NOT EXISTS (SELECT 1 FROM states WHERE path = :path AND key = raw_key(@table.key));
-
--- name: move_counters(name, new_name, path)
-UPDATE row_counters SET name = :new_name
-WHERE name = :name AND NOT EXISTS (SELECT 1 FROM states WHERE path = :path AND key = raw_key(row_counters.key));

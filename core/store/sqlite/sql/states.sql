@@ -16,13 +16,6 @@ SELECT path, key, type, version, data FROM states WHERE (path, key) >= (:path, :
 -- name: keys_from(path, key, most)
 SELECT key FROM states WHERE path = :path AND key >= :key ORDER BY key LIMIT :most;
 
--- name: keys_of_both(source, target)
-SELECT count(*) AS count, min(key) AS example FROM states AS own
-WHERE path = :source AND EXISTS (SELECT 1 FROM states WHERE path = :target AND key = own.key);
-
--- name: move_states(source, target)
-UPDATE OR IGNORE states SET path = :target WHERE path = :source;
-
 -- name: record_schema(class, fingerprint, is_hosted, json)
 INSERT OR IGNORE INTO schemas (class, fingerprint, is_hosted, json) VALUES (:class, :fingerprint, :is_hosted, :json);
 

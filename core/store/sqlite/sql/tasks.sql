@@ -152,14 +152,7 @@ LEFT JOIN tasks failed ON failed.serial = (SELECT serial FROM (SELECT serial, st
     ORDER BY failures < 2, started, serial)
 WHERE waiting + delayed + running + parked > 0 OR has_host OR is_paused ORDER BY k.kind;
 
--- Operators. A move follows that of the states, so the states that are left name the keys which stay.
-
--- name: move_tasks(source, target, count)
-UPDATE OR IGNORE tasks SET path = :target, count = :count
-WHERE path = :source AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = tasks.key);
-
--- name: delete_unmoved_tasks(source)
-DELETE FROM tasks WHERE path = :source AND NOT EXISTS (SELECT 1 FROM states WHERE path = :source AND key = tasks.key);
+-- Operators
 
 -- name: delete_all_task_hosts()
 DELETE FROM task_hosts;
