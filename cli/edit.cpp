@@ -68,7 +68,6 @@ std::string host_of_key(const std::string &target, const ControlOptions &options
     return reply.done && view.contains("host") && view["host"].is_string() ? view["host"].get<std::string>() : "";
 }
 
-// A state that was saved before its type was renamed still has the former name.
 nlohmann::json schema_of_state(const std::string &target, const std::string &type, ControlOptions options) {
     const std::string advice = "; --unchecked stores the JSON without a check";
     options.json = true;
@@ -88,8 +87,7 @@ nlohmann::json schema_of_state(const std::string &target, const std::string &typ
     }
     const nlohmann::json file = nlohmann::json::parse(reply.text);
     for (const nlohmann::json &schema : file.value("types", nlohmann::json::array())) {
-        const std::vector<std::string> former = schema.value("was", std::vector<std::string>());
-        if (schema["name"] == type || std::ranges::count(former, type) > 0) {
+        if (schema["name"] == type) {
             return schema;
         }
     }
@@ -111,9 +109,8 @@ std::string type_of_state(const std::string &target, const ControlOptions &optio
 // The former state comes in the form that put reads, so that a mistake can be undone.
 ExitCode replace_state(const PutOptions &put, const ControlOptions &options) {
     const std::string stored = type_of_state(put.target, options);
-    std::string type = put.type.empty() ? stored : put.type;
+    const std::string type = put.type.empty() ? stored : put.type;
     const nlohmann::json schema = put.unchecked ? nlohmann::json() : schema_of_state(put.target, type, options);
-    type = schema.is_null() ? type : schema["name"].get<std::string>();
     const std::string json = put.json == "-" ? read_file("/dev/stdin") : put.json;
     const std::string payload = payload_from_json(type, schema, with_defaults(schema, json));
     const std::string arguments = arguments_of_key(put.target);

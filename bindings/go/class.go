@@ -83,7 +83,7 @@ func (m *method) callWith(parameters reflect.Value) any {
 }
 
 func mustDeclare(function, name string, goType, context reflect.Type, options ClassOptions) *class {
-	c := &class{registration: registration{name: name, goType: goType, was: options.Was}, options: options, context: context,
+	c := &class{registration: registration{name: name, goType: goType}, options: options, context: context,
 		byCall: map[reflect.Type]*method{}}
 	err := c.addMethods()
 	if err == nil {
@@ -99,7 +99,7 @@ func (c *class) addMethods() (err error) {
 	switch {
 	case c.goType.Kind() != reflect.Interface && !isStructPointer(c.goType):
 		return fmt.Errorf("use a pointer to a struct, or an interface")
-	case c.name == "" || strings.Contains(c.name+strings.Join(c.was, ""), "+"):
+	case c.name == "" || strings.Contains(c.name, "+"):
 		return fmt.Errorf("it needs a name, and cannot have a codec")
 	}
 	for i := 0; err == nil && i < c.goType.NumMethod(); i++ {

@@ -309,12 +309,8 @@ func (o *object) lacksComputed(ctx *Context, stored []byte) bool {
 }
 
 func (o *object) decodeStored(ctx *Context, number int, data []byte) error {
-	isOwn := number == o.number
-	for _, former := range o.class.was {
-		isOwn = isOwn || former == ctx.System().typeName(number)
-	}
-	reason := fmt.Sprintf("%q is expected; to take this type over, list its name in ClassOptions.Was", o.class.name)
-	if isOwn {
+	reason := fmt.Sprintf("it is not a state of %s; a class must keep its stored name", o.class.name)
+	if number == o.number {
 		err := o.decode(ctx, data)
 		if err == nil {
 			return nil

@@ -71,8 +71,6 @@ func (v AllocationStrategy) String() string {
 
 // ClassOptions are the options of NewEntity. A field with the zero value leaves its property unchanged.
 type ClassOptions struct {
-	// Was: former names of the class, or of the type of its state (docs/changes.md).
-	Was []string
 	// Indexes: indexes on its fields or on those of its rows, such as "unique lower(email)" and "logins: device"
 	// (docs/rows.md).
 	Indexes []string

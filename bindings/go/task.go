@@ -16,8 +16,6 @@ type Tasks[T any] struct{ class *class }
 
 // TaskClassOptions are the options of NewTasks.
 type TaskClassOptions struct {
-	// Was lists former names of the class, whose stored tasks it runs too.
-	Was []string
 	// Retired lists parameters and methods that were removed, such as send(note) and fax(). A stored task runs without such a
 	// parameter, and one of such a method is refused (docs/changes.md).
 	Retired []string
@@ -33,7 +31,7 @@ type TaskClassOptions struct {
 // are those of a plain Actor.
 func NewTasks[T any](name string, options ...TaskClassOptions) *Tasks[T] {
 	all := sumOf(options)
-	return &Tasks[T]{mustDeclare("NewTasks", name, typeFor[T](), typeFor[*Attempt](), ClassOptions{Was: all.Was, Retired: all.Retired})}
+	return &Tasks[T]{mustDeclare("NewTasks", name, typeFor[T](), typeFor[*Attempt](), ClassOptions{Retired: all.Retired})}
 }
 
 // isTasks returns whether NewTasks has declared a name.
@@ -49,7 +47,7 @@ func (t *Tasks[T]) Serve(system *System, create func() T, limit int, options ...
 	c := t.class
 	create, err := orZero(create)
 	props := Props{New: func() Actor { return &object{class: c, instance: create()} }, invalid: err, class: c}
-	declared := property.Set{"class": c.name, "tasks": property.Text(limit)}.Put("tasks.was", c.was).Put("tasks.retired", c.options.Retired)
+	declared := property.Set{"class": c.name, "tasks": property.Text(limit)}.Put("tasks.retired", c.options.Retired)
 	return system.Spawn(props.with(declared, sumOf(options).properties()), c.name)
 }
 

@@ -261,11 +261,7 @@ class ClassReader {
         if (made_.is_of_tasks) {
             adapt_to_tasks();
         }
-        Json state{{"name", made_.name}};
-        if (!former_names_.empty()) {
-            state["was"] = former_names_;
-        }
-        made_.state = schema_with(std::move(state), fields_);
+        made_.state = schema_with({{"name", made_.name}}, fields_);
         return std::move(made_);
     }
 
@@ -283,9 +279,7 @@ class ClassReader {
     }
 
     void read_member(MemberReader &reader, const std::string &name, size_t index) {
-        if (name == "was" && reader.at_name()) {
-            former_names_.push_back(printable(reader.rest()));
-        } else if (name == "index" && reader.at_name() && !MemberReader(reader).take_word("was")) {
+        if (name == "index" && reader.at_name() && !MemberReader(reader).take_word("was")) {
             made_.indexes.emplace_back(reader.rest());
         } else if (name == "option" && reader.at_name() && !MemberReader(reader).take_word("was")) {
             read_option(reader);
@@ -393,7 +387,6 @@ class ClassReader {
     std::optional<std::string_view> member_;  // that is being read
     std::map<std::string, Json> records_{{MemberReader::kFailure, MemberReader("code: i32, error: text)").fields()}};
     Json fields_ = Json::array();
-    std::vector<std::string> former_names_;
     std::set<std::string> names_;
 };
 

@@ -40,7 +40,7 @@ Status check_all_of(Document &document) { return check_payload(document.schema()
 
 Status declare_class(System &system, const Declarations &declared, bool is_host) {
     std::vector<const contract::Schema *> schemas;
-    if (declared.has_fields() || (is_host && (declared.is_durable() || !declared.state.was.empty()))) {
+    if (declared.has_fields() || (is_host && declared.is_durable())) {
         schemas.push_back(&declared.state);
     }
     for (const Declarations::Method &method : declared.methods) {
@@ -158,10 +158,10 @@ Status MethodRun::load(Context &context, const Envelope &message) {
         }
         stored = state.value() ? bytes_in(state.value()->data) : Bytes();
         if (state.value() && state.value() != instance_.checked) {
-            const std::string &type = state.value()->type;
-            const Status fits = type == of_state.name || std::ranges::binary_search(of_state.was, type)
+            const Status fits = state.value()->type == of_state.name
                                     ? check_payload(of_state, stored)
-                                    : Status(Code::TYPE_MISMATCH, "it is not a " + of_state.name);
+                                    : Status(Code::TYPE_MISMATCH, "it is not a state of " + of_state.name +
+                                                                      "; a class must keep its stored name");
             if (!fits.ok()) {
                 return step_->reject_state(fits.message());
             }

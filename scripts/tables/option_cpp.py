@@ -54,26 +54,21 @@ def with_setters(name, comment, members, hosted=()):
 
 
 def class_structs():
-    def names(name, key, meaning):
-        return options.Option(name, key, "list", "", "", meaning)
-
-    # The former names of entities are in the schema of their state, so they have no property.
-    was = names("was", "", "former names of the class, whose stored data it takes over (docs/changes.md)")
-    indexes = names(
+    indexes = options.Option(
         "indexes",
         "durable.indexes",
+        "list",
+        "",
+        "",
         'indexes on its fields or on those of its rows, such as "unique lower(email)" or "logins: device" '
         "(docs/rows.md)",
     )
-    of_tasks = [
-        names("was", "tasks.was", "former names of the class, whose stored tasks it runs too"),
-        options.option_of(options.all_rows()["tasks.retired"]),
-    ]
+    of_tasks = [options.option_of(options.all_rows()["tasks.retired"])]
     return [
         with_setters(
             "ClassOptions",
             "What a motet::Entity declares with MOTET_OPTIONS.",
-            [was, indexes, *(each for each in options.class_options() if each.key not in options.OF_ALL_HOSTS)],
+            [indexes, *(each for each in options.class_options() if each.key not in options.OF_ALL_HOSTS)],
             [each for each in options.class_options() if each.key in options.OF_ALL_HOSTS],
         ),
         with_setters("TaskClassOptions", "What a class of tasks declares with MOTET_OPTIONS.", of_tasks),

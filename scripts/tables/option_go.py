@@ -44,8 +44,7 @@ def field(option):
 
 
 #: What a class declares that is not a property of its own.
-DECLARED = """\t// Was: former names of the class, or of the type of its state (docs/changes.md).
-\tWas []string
+DECLARED = """\
 \t// Indexes: indexes on its fields or on those of its rows, such as "unique lower(email)" and "logins: device"
 \t// (docs/rows.md).
 \tIndexes []string

@@ -45,7 +45,6 @@ NAMES = [
         "the same in all languages; it names the entities and their message types. A base class for several entities "
         "has none",
     ),
-    ("was: str | Iterable[str] = ()", "former names of the class"),
     (
         "indexes: str | Iterable[str] = ()",
         'on its fields or those of its rows, such as `["unique lower(email)", "plan, created_at", "logins: device"]` '
@@ -122,7 +121,7 @@ def function(of):
 def class_keywords():
     declared = options.class_options()
     parameters = [("cls", None), ("*", None), *NAMES, *map(parameter, declared)]
-    last = "super().__init_subclass__()\n    cls._motet_declare(name, was, indexes, properties)"
+    last = "super().__init_subclass__()\n    cls._motet_declare(name, indexes, properties)"
     made = definition("__init_subclass__", parameters, "None", OF_CLASS, map(entry, declared), last)
     return made.replace(": AllocationStrategy", ": motet.AllocationStrategy")
 
@@ -220,9 +219,7 @@ class EntityOptions:
 
 {class_keywords()}
     @classmethod
-    def _motet_declare(
-        cls, name: str | None, was: str | Iterable[str], indexes: str | Iterable[str], properties: Mapping[str, object]
-    ) -> None:
+    def _motet_declare(cls, name: str | None, indexes: str | Iterable[str], properties: Mapping[str, object]) -> None:
         raise NotImplementedError
 ''',
     }

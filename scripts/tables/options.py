@@ -38,7 +38,7 @@ OF_STORE = [
 ]
 OF_ALL_HOSTS = [f"entities.{name}" for name in ("open-to-clients", "partitions", "role", "strategy", "family")]
 #: Each binding derives these from a class, in its own way.
-FROM_CLASS = "class durable durable.indexes durable.row-lists durable.row-maps tasks.retired tasks.was".split()
+FROM_CLASS = "class durable durable.indexes durable.row-lists durable.row-maps tasks.retired".split()
 DURABLE = (
     "whether its fields are stored. Otherwise they are only in memory, and it has no rows, posts, reminders, tasks or "
     "idempotency keys"
@@ -115,7 +115,7 @@ def option_of(row, name=None):
 
 
 def class_options():
-    """What a class of entities declares beside its name, its former names and its indexes."""
+    """What a class of entities declares beside its name and its indexes."""
     rows = all_rows()
     durable = Option("durable", "durable", "boolean", "on", "", DURABLE)
     return [durable, *(option_of(rows[key]) for key in OF_STORE + OF_ALL_HOSTS)]

@@ -19,7 +19,6 @@ GROUPS = {
 RULES = {
     "anything": "any text",
     "field": "the name of a field",
-    "type-name": "the name of a class",
     "role-or-empty": "a role",
     "local-path": "paths of actors with commas",
 }

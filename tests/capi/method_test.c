@@ -178,6 +178,7 @@ static const motet_member_t TILL[] = {
 
 static const motet_member_t WORKER[] = {
     {"tasks", NULL},
+    {"option retired = fax()", NULL},
     {"work(amount: i64) -> stream of i64", work},
     {"rest(amount: i64)", do_nothing},
     {"report(amount: i64) -> stream of i64", report},
@@ -399,28 +400,6 @@ static void storing_calls(const world_t *world) {
 
 static void posts_tasks_and_reminders_come_back_as_methods(void) { in_both_worlds(storing_calls, SETTINGS); }
 
-static void serving_a_former_name(const world_t *world) {
-    static const motet_member_t renamed[] = {{"tasks", NULL},
-                                             {"option retired = fax()", NULL},
-                                             {"was workers", NULL},
-                                             {"work(amount: i64) -> stream of i64", count},
-                                             {NULL, NULL}};
-    motet_props_t *workers = NULL, *helpers = NULL;
-    CHECK_OK(motet_system_declare_class(world->system, "workers", WORKER, NULL, &workers));
-    CHECK_OK(motet_system_declare_class(world->system, "helpers", renamed, NULL, &helpers));
-    CHECK_OK(motet_props_set(helpers, "tasks", "2"));
-    CHECK_OK(motet_props_set(helpers, "tasks.cluster-limit", "2"));
-    CHECK_OK(motet_props_set(helpers, "tasks.rate", "0.5"));
-    host_durable(world);
-    CHECK_OK(pass_on(world, "task", "workers.work", 3, NULL));
-    CHECK_OK(motet_system_spawn(world->system, helpers, "helpers", NULL, 0, NULL));
-    await_state(world, 3, "listed");
-    motet_props_free(workers);
-    motet_props_free(helpers);
-}
-
-static void a_renamed_class_runs_its_former_tasks(void) { in_both_worlds(serving_a_former_name, SETTINGS); }
-
 static void a_state_is_read_by_former_names_or_left_alone(void) {
     static const motet_member_t releases[][3] = {
         {{"sum: i64 = 20", NULL}, {"note: text", NULL}, {NULL, NULL}},
@@ -524,7 +503,6 @@ int main(int argc, char **argv) {
         TEST(posts_tasks_and_reminders_come_back_as_methods),
         TEST(a_state_is_read_by_former_names_or_left_alone),
         TEST(results_and_items_arrive_only_in_the_loop),
-        TEST(a_renamed_class_runs_its_former_tasks),
         TEST(a_declared_index_refuses_a_duplicate),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

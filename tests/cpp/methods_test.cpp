@@ -506,26 +506,6 @@ TEST_F(CppMethods, HooksAndOtherMessagesAreSaved) {
     EXPECT_EQ(balance(), 12);
 }
 
-struct Guest : Customer {
-    MOTET_METHODS(Guest, "guests", (visit), (look))
-    MOTET_OPTIONS(Guest, .was = {"customers"})
-
-    int look() const { return visits; }
-};
-
-struct Lodger : Guest {
-    MOTET_METHODS(Lodger, "lodgers", (look))
-};
-
-TEST_F(CppMethods, RenamedClassTakesOverItsStates) {
-    EXPECT_TRUE(motet::detail::State<Lodger>::motet_was().empty());
-    start();
-    system->spawn(motet::actor<Customer>(), "ada").call<&Customer::visit>().ask(patience).get();
-    start();
-    EXPECT_EQ(system->spawn(motet::actor<Guest>(), "ada").call<&Guest::look>().ask(patience).get(), 2);
-    EXPECT_PRED2(contains, system->schemas(), "customers");
-}
-
 struct InWords : motet::Entity {
     std::string balance;
     MOTET_FIELDS(balance)
@@ -533,26 +513,33 @@ struct InWords : motet::Entity {
     void visit() { balance = "forty"; }
     MOTET_METHODS(InWords, "words", (visit))
 };
-struct InNumbers : Hosted {
-    using Hosted::Hosted;
-    MOTET_OPTIONS(InNumbers, .was = {"words"})
+struct InNumbers : motet::Entity {
+    int balance = 0;
+    MOTET_FIELDS(balance)
+
+    void visit() { balance = 40; }
+    MOTET_METHODS(InNumbers, "words", (visit))
 };
 
 TEST_F(CppMethods, StateOfAnotherClassOrOneThatDoesNotFitFailsEachCall) {
-    const auto expect_failures = [&](const motet::Props &props, const char *reason) {
-        start();
-        script.instances = 0;
-        ada = motet::RefTo<Account>(system->spawn(props, "ada"));
-        for (int call = 0; call < 2; ++call) {
-            EXPECT_TRUE(error_of([&] { add(1); }).starts_with("TYPE_MISMATCH"));
-            EXPECT_PRED2(contains, error_of([&] { balance(); }), reason);
-        }
-        EXPECT_EQ(script.instances, 1);
+    const auto expect_failures = [](const auto &call, const char *reason) {
+        EXPECT_TRUE(error_of(call).starts_with("TYPE_MISMATCH"));
+        EXPECT_PRED2(contains, error_of(call), reason);
     };
     start();
     system->spawn(motet::actor<InWords>(), "ada").call<&InWords::visit>().ask(patience).get();
-    expect_failures(motet::actor<Hosted>(&script), "not a state of accounts");
-    expect_failures(motet::actor<InNumbers>(&script), "balance: an integer");
+
+    start();
+    const motet::Props props = motet::actor<Hosted>(&script);
+    script.instances = 0;
+    ada = motet::RefTo<Account>(system->spawn(props, "ada"));
+    expect_failures([&] { add(1); }, "not a state of accounts");
+    expect_failures([&] { balance(); }, "not a state of accounts");
+    EXPECT_EQ(script.instances, 1);
+
+    start();
+    const auto numbers = system->spawn(motet::actor<InNumbers>(), "ada");
+    expect_failures([&] { numbers.call<&InNumbers::visit>().ask(patience).get(); }, "balance: an integer");
 }
 
 TEST_F(CppMethods, SingletonIsDurable) {

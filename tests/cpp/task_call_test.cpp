@@ -97,20 +97,13 @@ TEST_F(CppTaskCall, StartReturnsTheIdOfTheTaskAndChecksItsGroup) {
                  "group of a task");
 }
 
-struct Supplier {
-    int charge(int cents) { return cents; }
-
-    MOTET_METHODS(Supplier, "suppliers", (charge, cents))
-    MOTET_OPTIONS(Supplier, .was = {"providers"})
-};
-
-TEST_F(CppTaskCall, RenamedClassRunsTheTasksOfItsFormerNameAtItsRate) {
-    system.serve<Supplier>(2, {.cluster_limit = 2, .rate = 0.05});
+TEST_F(CppTaskCall, TasksBeginAtTheRateOfTheirServer) {
+    system.serve<Provider>(2, {.cluster_limit = 2, .rate = 0.05});
     start(motet::task<&Provider::charge>(1));
     await_outcomes(1);
     start(motet::task<&Provider::charge>(2));
     kit.advance(10s);
-    EXPECT_EQ(journal.outcomes, Texts{"1"});
+    EXPECT_EQ(journal.outcomes.size(), 1u);
     await_outcomes(2);
 }
 

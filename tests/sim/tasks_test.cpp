@@ -658,19 +658,6 @@ TEST(Tasks, PausedKindBeginsNoneButKeepsItsTimeouts) {
     EXPECT_EQ(tasks.jobs.size(), 2u);
 }
 
-TEST(Tasks, ThoseOfAFormerNameShareTheLimit) {
-    Tasks tasks;
-    tasks.start(3);
-    tasks.options.kind = "former";
-    tasks.start(3, "b");
-    tasks.work = [&](const Job &job) { tasks.reply_after(kSecond, job); };
-    tasks.serve(1, 2, {{"tasks.was", "former"}});
-    for (size_t second = 1; second <= 3; ++second) {
-        tasks.notes.run_for(900 * kMillisecond);
-        EXPECT_EQ(tasks.jobs.size(), 2 * second);
-    }
-}
-
 // Closes a node in order, and starts the next.
 void deploy(Notes &notes, uint8_t node) {
     EXPECT_TRUE(notes.nodes[node]->close(60 * kSecond).ok());

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	wallets         = motet.NewEntity[*wallet]("wallets", motet.ClassOptions{Was: []string{"purses"}, Partitions: 4})
+	wallets         = motet.NewEntity[*wallet]("wallets", motet.ClassOptions{Partitions: 4})
 	walletsInMemory = motet.NewEntity[*wallet]("wallets", motet.ClassOptions{Partitions: 4}, inMemory)
 )
 
@@ -496,9 +496,9 @@ func storing[Fields any](name string, fields Fields) motet.Props {
 
 func TestStateOfAnotherReleaseIsTakenOverOrLeftAlone(t *testing.T) {
 	for problem, props := range map[string]motet.Props{
-		"":                 storing("purses", struct{ Cents int }{5}),
-		"Balance":          storing("purses", struct{ Balance string }{"five"}),
-		"ClassOptions.Was": storing("pouches", struct{ Balance int }{5}),
+		"":            storing("wallets", struct{ Cents int }{5}),
+		"Balance":     storing("wallets", struct{ Balance string }{"five"}),
+		"stored name": storing("pouches", struct{ Balance int }{5}),
 	} {
 		banking(t, problem, func(b *bank) {
 			b.restart()

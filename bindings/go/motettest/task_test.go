@@ -106,14 +106,10 @@ func TestOptionsOfATaskAddUp(t *testing.T) {
 	})
 }
 
-type bard struct{ poet }
-
-var bards = motet.NewTasks[*bard]("bards", motet.TaskClassOptions{Was: []string{"poets"}})
-
-func TestRenamedClassRunsTheTasksOfItsFormerNameAtItsRate(t *testing.T) {
-	inClub(t, "renamed", func(c *club) {
-		create := func() *bard { return &bard{poet{new([]string), c.kit}} }
-		c.must(errorOf(bards.Serve(c.system, create, 2, motet.ServeOptions{Rate: 0.02}, motet.ServeOptions{ClusterLimit: 2})))
+func TestTasksBeginAtTheRateOfTheirServer(t *testing.T) {
+	inClub(t, "rate", func(c *club) {
+		create := func() *poet { return &poet{new([]string), c.kit} }
+		c.must(errorOf(poets.Serve(c.system, create, 2, motet.ServeOptions{Rate: 0.02}, motet.ServeOptions{ClusterLimit: 2})))
 		c.order(poem("one"))
 		c.order(poem("two"))
 		c.is("[[one]]")(c.outcomes)

@@ -293,7 +293,7 @@ def test_an_unreadable_state_is_never_overwritten(hint, version, reason):
 
 
 def test_a_state_is_read_under_former_names_and_loses_only_retired_fields():
-    class Renamed(motet.Entity, name="sums", was="counters"):
+    class Renamed(motet.Entity, name="counters"):
         amount: Annotated[int, motet.field(was="cents")] = 0
         note: str = ""
 
@@ -308,7 +308,9 @@ def test_a_state_is_read_under_former_names_and_loses_only_retired_fields():
             await system.spawn(Renamed, "counter").add()
         assert refusal.value.code == Code.TYPE_MISMATCH
         system = await restart(kit, system)
-        with pytest.raises(motet.Error, match='was="counters"'):
+        with pytest.raises(
+            motet.Error, match="stored counters .* not a state of others; a class must keep its stored name"
+        ):
             await system.spawn(with_options(Renamed, name="others"), "counter").add()
         system = await restart(kit, system)
         assert await system.spawn(with_options(Renamed, retired=["other", "gone"]), "counter").add() == 6

@@ -40,7 +40,7 @@ class Teller(motet.Entity, name="accounts"):
     def count(self, up_to: int) -> AsyncIterator[int]: ...
 
 
-class Account(Teller, was="ledgers"):
+class Account(Teller):
     balance: int = 0
     notes: list[str] = []
     friend: Account | None = None
@@ -691,7 +691,7 @@ async def test_calls_are_ordinary_messages_with_schemas(system):
     assert system._node.codec.encode(reply)[1] == b"\x81\xa5value\x02"
     deposit, count, state = (declared()[name] for name in ("accounts.deposit", "accounts.count", "accounts"))
     assert (deposit["method"], deposit["reply"]) == ("Teller.deposit", "accounts.deposit.reply")
-    assert (deposit.get("stream"), count["stream"], state["was"]) == (None, True, ["ledgers"])
+    assert (deposit.get("stream"), count["stream"]) == (None, True)
     assert [field["name"] for field in state["records"]["InMemory"]] == ["balance", "notes", "friend"]
     echo = motet.typed(Account, system.spawn(lambda context, message: context.reply(message)))
     with pytest.raises(motet.Error, match="accounts.look.reply is expected, not accounts.look"):

@@ -85,7 +85,7 @@ def test_options_set_only_their_properties():
 class Ledger(motet.Entity, retired=["fax"], remember_ids=60, partitions=64): ...
 
 
-class Books(Ledger, name="books", was="ledgers", version=2):
+class Books(Ledger, name="books", version=2):
     async def close(self) -> None: ...
 
 
@@ -97,20 +97,12 @@ def test_a_derived_class_inherits_the_options_and_can_override_them():
     assert motet.Props(Next).settings == inherited | {"durable.version": "3"}
 
 
-def test_a_derived_class_inherits_former_names_only_with_the_name():
-    class Next(Books): ...
-
-    class Journals(Books, name="journals"): ...
-
-    assert (Next._motet_interface().was, Journals._motet_interface().was) == (("ledgers",), ())
-
-
-def test_a_class_of_tasks_declares_its_former_names_and_what_it_has_removed():
-    class Mailer(motet.Tasks, name="mailers", was="senders", retired=["fax()"]): ...
+def test_a_class_of_tasks_declares_what_it_has_removed():
+    class Mailer(motet.Tasks, name="mailers", retired=["fax()"]): ...
 
     class Smtp(Mailer): ...
 
-    assert motet.Props(Smtp).settings == {"class": "mailers", "tasks.was": "senders", "tasks.retired": "fax()"}
+    assert motet.Props(Smtp).settings == {"class": "mailers", "tasks.retired": "fax()"}
 
 
 def test_the_options_of_hosts_are_not_in_the_way_of_a_singleton():

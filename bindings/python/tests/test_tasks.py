@@ -218,24 +218,6 @@ def test_retry_after_costs_no_attempt(delay, runs):
     simulate(story)
 
 
-def test_a_renamed_class_runs_the_tasks_of_its_former_name_within_one_limit():
-    class Supplier(Provider, name="suppliers", was="providers"): ...
-
-    async def whole():
-        async with motet.System(MEMBER) as system:
-            system.host(Order)
-            order = system.entity(Order, "first")
-            ids = [await motet.call(order.begin(name, "slow"), timeout=60) for name in "ab"]
-            system.serve(motet.Props(Supplier, log := []), limit=1)
-            await asyncio.sleep(9)
-            assert len(log) == 1
-            assert [(await outcome_of(name))[1] for name in "ab"] == ids
-            await order.ask("word")
-            assert (await outcome_of("answer"))[1] == [Word("word")]
-
-    TestKit(1).run(whole())
-
-
 @pytest.mark.parametrize("limits", [{"limit": 1}, {"limit": 3, "cluster_limit": 1}, {"limit": 3, "group_limit": 1}])
 def test_a_canceled_task_keeps_its_place_for_five_seconds(limits):
     async def whole():

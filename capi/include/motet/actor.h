@@ -217,8 +217,6 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   tasks.retired                 parameters and methods that were removed, such as send(note) and fax(). A stored task
  *                                 runs without such a parameter, and one of such a method waits for a release that has
  *                                 it (docs/changes.md). Needs tasks. Accepted: the name of a field
- *   tasks.was                     former names, whose stored tasks it runs too. A class sets this from its own. Needs
- *                                 tasks. Accepted: the name of a class
  *
  * Kinds:
  *

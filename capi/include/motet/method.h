@@ -55,7 +55,6 @@ typedef int32_t (*motet_method_fn)(motet_context_t *context, motet_value_t *self
  *   statement(count: i32 = 10) -> stream of Line
  *   record Line(text: text, at: time)           the name begins with a capital letter
  *   index unique lower(email)                   an index, also of rows: index lines: at (docs/rows.md)
- *   was rooms                                   a former name of the class
  *   option followed = lines,state               an option, with its value as in a setting
  *   tasks                                       it is a class of tasks, which has only methods (docs/tasks.md)
  *   receive                                     gets all other messages and signals; see motet_context_message()

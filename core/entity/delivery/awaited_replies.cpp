@@ -5,7 +5,6 @@
 
 #include "core/base/assertion.h"
 #include "core/entity/step/stored_message.h"
-#include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/message/post.h"
 
@@ -88,7 +87,7 @@ bool AwaitedReplies::is_overtaken(const ActorRef *ask, int64_t repetition) const
 
 void AwaitedReplies::answer(const store::Receipt &receipt, const ActorRef &ask, const Cell &receiver,
                             const TraceContext &trace) {
-    if (const TypeId type = learn_type(Contracts::of(receiver.system()).present_name(receipt.type)); type != 0) {
+    if (const TypeId type = learn_type(receipt.type); type != 0) {
         hold(&ask)->deliver(Envelope::certain(type, view_of(receipt.data), &receiver, trace));
     } else {
         Ask::fail(&ask, trace, Code::FAILED,

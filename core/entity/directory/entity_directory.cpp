@@ -39,7 +39,6 @@ Status EntityDirectory::start(System &system) {
     return {};
 }
 
-// A reference can be stored for longer than its class keeps its name, so a former name stands for the present one.
 Ptr<EntityGroup> EntityDirectory::group(std::string_view name) {
     {
         const Snapshot<Routes>::Reading taken = taken_.read();
@@ -47,16 +46,7 @@ Ptr<EntityGroup> EntityDirectory::group(std::string_view name) {
             return found->second;
         }
     }
-    const Ptr<EntityRoute> own = route_of(name);
-    const contract::Schema *state = Contracts::of(*shared_.system).reader_of(name);
-    if (!state || state->name == name || !check_entities_name(state->name).ok()) {
-        return own;
-    }
-    std::unique_lock lock(mutex_);
-    const auto entry = entries_.find(name);
-    const bool is_hosted = entry != entries_.end() && entry->second.is_hosted();
-    lock.unlock();
-    return is_hosted ? own : route_of(state->name);
+    return route_of(name);
 }
 
 // Any name in a message makes an entry, so those that nothing uses are removed whenever their number has doubled.

@@ -111,14 +111,8 @@ class DurableStrategy final : public SpawnStrategy {
         if (!fault.empty()) {
             return Status(Code::BAD_VALUE, "actor \"" + name.text() + "\": " + fault);
         }
-        TaskSettings tasks = settings.tasks;
-        // A class in C declares its former names with its state.
-        if (const contract::Schema *state = Contracts::of(parent.system()).reader_of(name.text());
-            state && state->name == name.text() && tasks.former_kinds.empty()) {
-            tasks.former_kinds = state->was;
-        }
         declare_options(parent.system(), name.text(), settings, true);
-        return Durables::of(parent.system()).serve_tasks(parent, props, std::move(name), tasks);
+        return Durables::of(parent.system()).serve_tasks(parent, props, std::move(name), settings.tasks);
     }
 };
 

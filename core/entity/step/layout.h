@@ -23,7 +23,6 @@ struct TaskSettings {
     int32_t cluster_limit = 0;  // this and the next two: 0 for none
     double rate = 0;
     int32_t group_limit = 0;
-    std::vector<std::string> former_kinds = {};
 };
 
 // See properties.def.

@@ -130,11 +130,11 @@ Status StepRef::reject_state(std::string_view reason) const {
 // without an error, so the engine looks for those that it does not keep. A deletion needs no such check, because it is
 // meant to erase all fields.
 Status StepRef::check_replacement(const store::State &loaded, const store::State &next) const {
+    if (loaded.type != next.type) {
+        return unfit(loaded, unreadable("it is not a state of " + next.type + "; a class must keep its stored name"));
+    }
     const Contracts &contracts = Contracts::of(system());
     const contract::Schema *reader = contracts.reader_of(loaded.type);
-    if ((reader ? reader->name : loaded.type) != next.type) {
-        return unfit(loaded, unreadable("the class " + next.type + " does not have that former name"));
-    }
     const std::string loss =
         reader ? describe_erased_fields(*reader, loaded, next, actor_.partition->layout->settings.retired_fields,
                                         contracts.releases())

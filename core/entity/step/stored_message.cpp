@@ -146,18 +146,17 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
 }
 
 Envelope *make_envelope(const store::Message &message, const Contracts *contracts) {
-    const auto make = [contracts, trace = view_of(message.trace)](const std::string &name, const std::string &data) {
-        const TypeId type = learn_type(contracts ? contracts->present_name(name) : name);
+    const auto make = [trace = view_of(message.trace)](const std::string &name, const std::string &data) {
+        const TypeId type = learn_type(name);
         return Envelope::certain(is_engines(name) ? 0 : type, view_of(data), nullptr,
                                  TraceContext::from_bytes(trace.data(), std::min(trace.size(), TraceContext::kSize)));
     };
     if (Origin::kind_of(message) == Origin::Kind::outcome) {
         const Origin origin = Origin::of(message);
         const Origin::Callback &call = origin.done;
-        return make(call.type, contracts
-                                   ? contracts->methods().with_outcome(contracts->present_name(call.type), call.data,
-                                                                       message.type, view_of(message.data))
-                                   : call.data);
+        return make(call.type, contracts ? contracts->methods().with_outcome(call.type, call.data, message.type,
+                                                                             view_of(message.data))
+                                         : call.data);
     }
     return make(message.type, message.data);
 }

@@ -52,7 +52,7 @@ Status refusal_in(TypeId reply, Bytes payload);
 TypeId learn_type(std::string_view name);
 
 // Returns the message of a row, without a sender. Its type is 0 if this process can learn no further names.
-// contracts: unless nullptr, they give the type its present name, and a callback its outcome.
+// contracts: unless nullptr, they give a callback its outcome.
 Envelope *make_envelope(const store::Message &message, const Contracts *contracts = nullptr);
 
 }  // namespace motet::durable

@@ -58,13 +58,12 @@ Status with_kind_for_child(const Status &error, const Cell &child, const std::st
     return {error.code(), std::move(text)};
 }
 
-std::unique_ptr<RunSpan> start_task_span(System &system, const store::Task &task, const std::string &type,
-                                         const TraceContext &cause) {
+std::unique_ptr<RunSpan> start_task_span(System &system, const store::Task &task, const TraceContext &cause) {
     const store::Millis now = wall_time(system);
     const store::Millis waited =
         std::clamp<store::Millis>(now - std::max(task.due, task.started), 0, kMaxDelay / kMillisecond);
     auto run = std::make_unique<RunSpan>(system, Run{.kind = SpanKind::consumer,
-                                                     .type = type,
+                                                     .type = task.type,
                                                      .actor = name_in_text({task.path, task.key}),
                                                      .cause = cause,
                                                      .attempt = task.attempts + 1,
@@ -148,16 +147,15 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
             code == Code::OK ? on_reply(running, std::move(*reply)) : on_failure(running, {code, text});
         });
     };
-    const std::string called = type_of_attempt(task.type, attempt.server->kind, attempt.server->settings.former_kinds);
     TraceContext trace = restored_trace(system_, task.trace);
     if (system_.recorder().records(trace)) {
-        attempt.span = start_task_span(system_, task, called, trace);
+        attempt.span = start_task_span(system_, task, trace);
         trace = attempt.span->span().context;
         attempt.trace = stored_trace(system_, trace);
     }
     const std::string name = task.attempts + 1 >= attempt.terms.attempts ? name_of_task(task) : "";
     options.last_attempt_of = name;
-    Result<Ptr<Ask>> sent = Ask::send(system_, *attempt.child, learn_type(called),
+    Result<Ptr<Ask>> sent = Ask::send(system_, *attempt.child, learn_type(task.type),
                                       call_of_attempt(call, attempt.terms.id, task.attempts + 1), options, trace, done);
     attempt.ask = sent.ok() ? std::move(sent.value()) : nullptr;
     return std::move(sent.status());

@@ -2,8 +2,6 @@
 
 #include <msgpack.hpp>
 
-#include <algorithm>
-
 #include "core/base/config/value.h"
 #include "core/base/text.h"
 #include "core/entity/step/step_rows.h"
@@ -23,13 +21,6 @@ ByteVector call_of_attempt(Bytes call, const std::string &id, int32_t attempt) {
         sink.bytes.insert(sink.bytes.end(), entry.whole.begin(), entry.whole.end());
     }
     return std::move(sink.bytes);
-}
-
-std::string type_of_attempt(const std::string &type, const std::string &kind,
-                            std::span<const std::string> former_kinds) {
-    const size_t dot = type.rfind('.');
-    return dot != type.npos && std::ranges::count(former_kinds, type.substr(0, dot)) > 0 ? kind + type.substr(dot)
-                                                                                         : type;
 }
 
 std::string item_of_task(Bytes payload) {

@@ -15,10 +15,6 @@ namespace motet::durable {
 // Returns the map of a call with "$task" and "$attempt" before its entries.
 ByteVector call_of_attempt(Bytes call, const std::string &id, int32_t attempt);
 
-// Returns the type that a stored call has for a server: senders.send for mailers.send, if that is a former name.
-std::string type_of_attempt(const std::string &type, const std::string &kind,
-                            std::span<const std::string> former_kinds);
-
 // Returns an item of a stream as {"value": X}, which that of a method is already.
 std::string item_of_task(Bytes payload);
 

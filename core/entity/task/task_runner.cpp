@@ -121,41 +121,29 @@ std::vector<std::string> TaskRunner::take_wakes() {
     return hosts_.addresses();
 }
 
-// The tasks of a former name are the older ones, so they come first.
-const std::string &TaskRunner::kind_to_take(const TaskServer &server) const {
-    const std::vector<std::string> &former = server.settings.former_kinds;
-    const auto found = std::ranges::find_first_of(former, backlogged_);
-    return found == former.end() ? server.kind : *found;
-}
-
 static int32_t stricter(int32_t limit, int32_t other) {
     return limit == 0 || (other > 0 && other < limit) ? other : limit;
 }
 
-// Several servers can have one kind, and one server several kinds. It has room for only one of them at a time.
+// Several servers can have one kind.
 void TaskRunner::add_offers(store::TaskExchange &request, bool may_take, Nanos now) {
     shares_.clear();
     for (const std::shared_ptr<TaskServer> &server : servers_) {
         const TaskSettings &settings = server->settings;
         const bool is_failing = server->is_failing(now), is_braked = is_failing && hosts_.has_sound(server->kind);
-        const Share share{server, kind_to_take(*server),
-                          may_take ? std::min(server->room(now, is_braked), kMaxTaken) : 0, is_braked};
-        std::set<std::string> kinds(settings.former_kinds.begin(), settings.former_kinds.end());
-        kinds.insert(server->kind);
-        for (const std::string &kind : kinds) {
-            auto offer = std::ranges::find(request.offers, kind, &store::TaskExchange::Offer::kind);
-            if (offer == request.offers.end()) {
-                offer = request.offers.insert(offer, {.kind = kind, .is_failing = true, .release = server->release()});
-            }
-            offer->room += kind == share.kind ? share.room : 0;
-            offer->places += server->places(now);
-            server->add_groups_in_grace(offer->groups, now);
-            offer->cluster_limit = stricter(offer->cluster_limit, settings.cluster_limit);
-            offer->group_limit = stricter(offer->group_limit, settings.group_limit);
-            offer->spacing =
-                std::max<int64_t>(offer->spacing, settings.rate > 0 ? std::llround(1e6 / settings.rate) : 0);
-            offer->is_failing = offer->is_failing && is_failing;
+        const Share share{server, may_take ? std::min(server->room(now, is_braked), kMaxTaken) : 0, is_braked};
+        auto offer = std::ranges::find(request.offers, server->kind, &store::TaskExchange::Offer::kind);
+        if (offer == request.offers.end()) {
+            offer =
+                request.offers.insert(offer, {.kind = server->kind, .is_failing = true, .release = server->release()});
         }
+        offer->room += share.room;
+        offer->places += server->places(now);
+        server->add_groups_in_grace(offer->groups, now);
+        offer->cluster_limit = stricter(offer->cluster_limit, settings.cluster_limit);
+        offer->group_limit = stricter(offer->group_limit, settings.group_limit);
+        offer->spacing = std::max<int64_t>(offer->spacing, settings.rate > 0 ? std::llround(1e6 / settings.rate) : 0);
+        offer->is_failing = offer->is_failing && is_failing;
         request.lists_hosts = request.lists_hosts || is_failing;
         shares_.push_back(share);
     }
@@ -251,8 +239,8 @@ void TaskRunner::take(const store::TaskExchange &request, store::ExchangedTasks 
     for (store::Task &task : result.taken) {
         bytes += std::ssize(task.data);
         const auto share = std::ranges::max_element(
-            left, {}, [&](const Share &each) { return each.kind == task.kind ? each.room : 0; });
-        MOTET_ASSERT(share != left.end() && share->kind == task.kind && share->room > 0);
+            left, {}, [&](const Share &each) { return each.server->kind == task.kind ? each.room : 0; });
+        MOTET_ASSERT(share != left.end() && share->server->kind == task.kind && share->room > 0);
         --share->room;
         if (share->is_probe) {
             share->server->note_probe(now);
@@ -261,7 +249,7 @@ void TaskRunner::take(const store::TaskExchange &request, store::ExchangedTasks 
     }
     backlogged_ = std::move(result.backlogged);
     for (const Share &share : shares_) {
-        if (std::ranges::count(backlogged_, share.kind) > 0 && share.server->has_stalled(now)) {
+        if (std::ranges::count(backlogged_, share.server->kind) > 0 && share.server->has_stalled(now)) {
             attempts_.name_oldest(*share.server);
         }
     }
@@ -284,13 +272,13 @@ void TaskRunner::plan_next(const store::TaskExchange &request, store::Millis nex
     if (is_serving()) {
         poll_at_ = std::min(due, now + kSecond);
     }
-    for (const auto &[server, kind, room, is_probe] : shares_) {
+    for (const auto &[server, room, is_probe] : shares_) {
         if (attempts_.is_closing || is_probe || server->free_places(now) == 0) {
             continue;
         }
         if (room == 0) {
             poll_at_ = std::min(poll_at_, now + kWithoutRoom);
-        } else if (is_cut_short || kind != kind_to_take(*server)) {
+        } else if (is_cut_short) {
             wake();
         }
     }

@@ -53,7 +53,6 @@ class TaskRunner {
     // What a request offers for one server.
     struct Share {
         std::shared_ptr<TaskServer> server;
-        std::string kind;
         int32_t room = 0;
         bool is_probe = false;
     };
@@ -62,7 +61,6 @@ class TaskRunner {
 
     bool is_serving() const { return poll_at_ != INT64_MAX; }
     Nanos exchange_time() const;
-    const std::string &kind_to_take(const TaskServer &server) const;
     void add_offers(store::TaskExchange &request, bool may_take, Nanos now);
     void plan_next(const store::TaskExchange &request, store::Millis next_due, bool is_cut_short, Nanos now);
     void doubt_own_tasks();

@@ -147,16 +147,6 @@ Status Contracts::check(std::string_view type, Bytes payload) const {
     return schema ? contract::check_payload(*schema, payload) : Status();
 }
 
-std::string Contracts::present_name(const std::string &type) const {
-    for (size_t dot = reader_of(type) ? type.npos : type.find('.'); dot != type.npos; dot = type.find('.', dot + 1)) {
-        const contract::Schema *state = reader_of(std::string_view(type).substr(0, dot));
-        if (const contract::Schema *present = state ? reader_of(state->name + type.substr(dot)) : nullptr) {
-            return present->name;
-        }
-    }
-    return type;
-}
-
 const contract::Schema *Contracts::reader_of(std::string_view type) const {
     const std::lock_guard lock(mutex_);
     if (const contract::Schema *schema = exchange_.own().find(type)) {

@@ -49,10 +49,6 @@ class Contracts final : public Extension {
     // as long as this object.
     const contract::Schema *reader_of(std::string_view type) const;
 
-    // Returns the name that a stored call or result has now: wallets.deposit for accounts.deposit, if the state of
-    // wallets has the former name accounts. Any other name stays.
-    std::string present_name(const std::string &type) const;
-
     // Returns what a reader may skip in the payloads of a class: what this node has retired if it hosts the class, and
     // otherwise what its hosts have.
     std::vector<std::string> retired_in(std::string_view of_class) const;

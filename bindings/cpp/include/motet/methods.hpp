@@ -45,19 +45,13 @@ template <class Class> constexpr std::string_view class_name() {
 }
 
 // Calls use() with the MOTET_OPTIONS of each base of a class, and then with its own. Overload resolution finds the
-// nearest class that has the macro, and leaves out the one that has been found already. Former names belong to one
-// name.
-template <class Class, class Found = void, class Derived = Class, class Use>
-void use_options([[maybe_unused]] Use use) {
+// nearest class that has the macro, and leaves out the one that has been found already.
+template <class Class, class Found = void, class Use> void use_options([[maybe_unused]] Use use) {
     if constexpr (requires(Class * own, Found * found) { motet_has_options(own, found); }) {
         using Nearest =
             std::remove_pointer_t<decltype(motet_has_options(std::declval<Class *>(), std::declval<Found *>()))>;
-        use_options<Nearest, Nearest, Derived>(use);
-        auto options = Nearest::motet_options();
-        if (class_name<Nearest>() != class_name<Derived>()) {
-            options.was.clear();
-        }
-        use(options);
+        use_options<Nearest, Nearest>(use);
+        use(Nearest::motet_options());
     }
 }
 
@@ -305,11 +299,6 @@ template <class Class> struct State {
     }();
     static constexpr std::string_view motet_field_names{};
     static constexpr bool motet_computes_defaults = true;  // the constructor must not run only to make a schema
-    static std::vector<std::string> motet_was() {
-        std::vector<std::string> was;
-        use_options<Class>([&](const auto &options) { was = options.was.empty() ? was : options.was; });
-        return was;
-    }
     template <class Use> auto motet_use_fields(Use &&use) const {
         if constexpr (HasFields<Class>) {
             return object->motet_use_fields(use);

@@ -48,8 +48,6 @@ template <> struct detail::Words<AllocationStrategy> {
 
 // What a motet::Entity declares with MOTET_OPTIONS.
 struct ClassOptions {
-    // Former names of the class, whose stored data it takes over (docs/changes.md).
-    std::vector<std::string> was = {};
     // Indexes on its fields or on those of its rows, such as "unique lower(email)" or "logins: device" (docs/rows.md).
     std::vector<std::string> indexes = {};
     // Whether its fields are stored. Otherwise they are only in memory, and it has no rows, posts, reminders, tasks or
@@ -115,8 +113,6 @@ inline void set_hosted_options(Props &props, const ClassOptions &options) {
 
 // What a class of tasks declares with MOTET_OPTIONS.
 struct TaskClassOptions {
-    // Former names of the class, whose stored tasks it runs too.
-    std::vector<std::string> was = {};
     // Parameters and methods that were removed, such as send(note) and fax(). A stored task runs without such a
     // parameter, and one of such a method waits for a release that has it (docs/changes.md).
     std::vector<std::string> retired = {};
@@ -124,7 +120,6 @@ struct TaskClassOptions {
 
 namespace detail {
 inline void set_options(Props &props, const TaskClassOptions &options) {
-    detail::set_if_given(props, "tasks.was", options.was);
     detail::set_if_given(props, "tasks.retired", options.retired);
 }
 }  // namespace detail

@@ -28,11 +28,7 @@ class Schema {
     template <Sendable T> MOTET_DETAIL_RARELY static std::string of() {
         constexpr std::string_view codec = codec_of<T>();
         Schema schema(message_name<T>::value);
-        if constexpr (requires { T::motet_was(); }) {
-            schema.former_names(T::motet_was());
-        } else {
-            schema.former_names(options_of<T>.was);
-        }
+        schema.former_names(options_of<T>.was);
         schema.add(options_of<T>.receive_only ? R"(,"receive-only":true)" : "");
         if constexpr (requires { message_name<T>::reply; }) {
             schema.method(T::motet_class, T::motet_record, message_name<T>::reply, T::motet_is_stream);
@@ -96,9 +92,9 @@ class Schema {
         return add("\"");
     }
 
-    template <class Names> MOTET_DETAIL_RARELY void former_names(const Names &names) {
+    MOTET_DETAIL_RARELY void former_names(const FormerNames &names) {
         add(R"(,"was":[)");
-        for (const auto &name : names) {
+        for (const char *name : names) {
             item().quoted(name);
         }
         add("]");

@@ -6,7 +6,6 @@
 #include <motet/exception.hpp>
 #include <motet/scanner.hpp>
 
-#include <algorithm>
 #include <cstdint>
 #include <new>
 #include <string>
@@ -255,14 +254,14 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
         const Bytes bytes(motet_bytes_data(out), motet_bytes_size(out));
         std::string reason;
         try {
-            if (is_own(system, type)) {
+            if (type == type_of<State<Class>>(system)) {
                 decode(system, bytes);
                 if (copy != nullptr) {
                     *copy = as_text(bytes);
                 }
                 return;
             }
-            reason = std::string("it is not a state of ") + name + "; list a former name in .was of MOTET_OPTIONS";
+            reason = std::string("it is not a state of ") + name + "; a class must keep its stored name";
         } catch (const std::bad_alloc &) {
             throw;
         } catch (const Error &error) {
@@ -272,16 +271,6 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
         }
         check(motet_step_reject_state(actor, MOTET_STEP_CURRENT, reason.c_str()));
         throw Error(Code::type_mismatch, reason);  // not reached: the rejection always throws
-    }
-
-    static bool is_own(motet_system_t *system, motet_type_t type) {
-        if (type == type_of<State<Class>>(system)) {
-            return true;
-        }
-        const auto was = State<Class>::motet_was();
-        return std::any_of(was.begin(), was.end(), [&](const std::string &former) {
-            return motet_system_type(system, former.c_str()) == type;
-        });
     }
 
     State<Class> state_;

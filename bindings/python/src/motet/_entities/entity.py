@@ -85,13 +85,11 @@ class Entity(EntityOptions):
     _motet_activity: Activity | None = None
 
     @classmethod
-    def _motet_declare(
-        cls, name: str | None, was: str | Iterable[str], indexes: str | Iterable[str], options: Mapping[str, object]
-    ) -> None:
+    def _motet_declare(cls, name: str | None, indexes: str | Iterable[str], options: Mapping[str, object]) -> None:
         cls._motet_indexes, cls._motet_options = names_of(indexes), properties.given(options)
         base = cls._motet_description
         if name is not None or base is not None:  # a base class for several entities has no name
-            cls._motet_description = Description(cls, name, names_of(was), base)
+            cls._motet_description = Description(cls, name, base)
             cls._motet_description.publish()
 
     @classmethod
@@ -168,12 +166,11 @@ class Description:
 
     hooks: ClassVar[tuple[str, ...]] = _HOOKS
 
-    def __init__(self, cls: type, name: str | None, was: tuple[str, ...], base: Description | None) -> None:
+    def __init__(self, cls: type, name: str | None, base: Description | None) -> None:
         inherited = base if base is not None and name in (None, base.name) else None
         self.cls = cls
         self.name: str = inherited.name if inherited else name  # type: ignore[assignment]
-        self.was: tuple[str, ...] = was or (inherited.was if inherited else ())
-        check_names(self.name, self.was)
+        check_names(self.name)
         classes = [each for each in reversed(cls.__mro__) if each not in Entity.__mro__]
         sources = {key: each for each in classes for key in vars(each)}
         members = {key: vars(source)[key] for key, source in sources.items()}
@@ -188,7 +185,7 @@ class Description:
         stored = [each for each in fields if each.name[0] != "_"]
         self.stored = {each.name for each in stored}
         self.settable = self.stored | {key for key, value in members.items() if inspect.isdatadescriptor(value)}
-        self.state = methods.state_type(cls, self.name, self.was, stored)
+        self.state = methods.state_type(cls, self.name, stored)
         self.methods: dict[str, Method] = {}
         #: For the class of each call: its method, the function, and whether that can wait.
         self.handlers: dict[type, tuple[Method, Callable[..., Any], bool]] = {}

@@ -20,7 +20,6 @@ class EntityOptions:
         cls,
         *,
         name: str | None = None,
-        was: str | Iterable[str] = (),
         indexes: str | Iterable[str] = (),
         durable: bool | None = None,
         version: int | None = None,
@@ -45,7 +44,6 @@ class EntityOptions:
 
         name: the same in all languages; it names the entities and their message types. A base class for several
             entities has none.
-        was: former names of the class.
         indexes: on its fields or those of its rows, such as `["unique lower(email)", "plan, created_at", "logins:
             device"]` (docs/rows.md). A derived class adds to those of its bases.
         durable: whether its fields are stored. Otherwise they are only in memory, and it has no rows, posts, reminders,
@@ -93,10 +91,8 @@ class EntityOptions:
             "entities.family": _properties.items(family),
         }
         super().__init_subclass__()
-        cls._motet_declare(name, was, indexes, properties)
+        cls._motet_declare(name, indexes, properties)
 
     @classmethod
-    def _motet_declare(
-        cls, name: str | None, was: str | Iterable[str], indexes: str | Iterable[str], properties: Mapping[str, object]
-    ) -> None:
+    def _motet_declare(cls, name: str | None, indexes: str | Iterable[str], properties: Mapping[str, object]) -> None:
         raise NotImplementedError

@@ -20,7 +20,6 @@ from motet._base.errors import Refusal, make_error
 from motet._entities.entity import Description, Entity
 from motet._entities.rows import Collection
 from motet._entities.step import milliseconds
-from motet._messages.fields import names_of
 from motet._messages.methods import Field, Method
 from motet._messages.values import fold
 from motet._refs.invocations import Kind, handled
@@ -43,7 +42,6 @@ class Tasks:
         system.serve(Mailer, limit=10)
 
     name: the same in all languages; it names the tasks and their message types. A derived class inherits it.
-    was: former names, whose stored tasks this class runs too.
     retired: parameters and methods that were removed, such as "send(note)" and "fax()". A stored task runs without such
         a parameter, and one of such a method is refused (docs/changes.md).
 
@@ -54,14 +52,12 @@ class Tasks:
     _motet_description: ClassVar[Description | None] = None
     _motet_options: ClassVar[dict[str, str]] = {}
 
-    def __init_subclass__(
-        cls, *, name: str | None = None, was: str | Iterable[str] = (), retired: Iterable[str] | None = None
-    ) -> None:
+    def __init_subclass__(cls, *, name: str | None = None, retired: Iterable[str] | None = None) -> None:
         super().__init_subclass__()
         cls._motet_options = properties.given({"tasks.retired": properties.items(retired)})
         base = cls._motet_description
         if name is not None or base is not None:  # a base class for several others has no name
-            cls._motet_description = _Signatures(cls, name, names_of(was), base)
+            cls._motet_description = _Signatures(cls, name, base)
             cls._motet_description.publish()
 
 
@@ -71,7 +67,7 @@ class _Signatures(Description):
     hooks = ()
 
     def settings(self) -> dict[str, str]:
-        return {"class": self.name, **self.options, **properties.given({"tasks.was": list(self.was) or None})}
+        return {"class": self.name, **self.options}
 
     def _collections(self, members: dict[str, Any], hints: dict[str, Any]) -> list[Collection]:
         return []

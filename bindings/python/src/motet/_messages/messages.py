@@ -169,7 +169,7 @@ def register_message(
     return register
 
 
-def check_names(name: str, was: tuple[str, ...]) -> None:
+def check_names(name: str, was: tuple[str, ...] = ()) -> None:
     """Raises ValueError for a name that a type cannot have."""
     for each in (name, *was):
         if not 1 <= len(each) <= 255 or not each.isascii() or not each.isprintable() or each.startswith("motet."):

@@ -155,9 +155,9 @@ def _can_change(value: object) -> bool:
     return type(value).__module__ not in ("datetime", "uuid") and copy.deepcopy(value) is not value
 
 
-def state_type(owner: type, name: str, was: tuple[str, ...], fields: list[Field]) -> MessageType:
+def state_type(owner: type, name: str, fields: list[Field]) -> MessageType:
     """Returns the type of the stored fields of a class. It is not registered, because only a host declares it."""
-    known = MessageType(_record(owner, "", fields), name, was)
+    known = MessageType(_record(owner, "", fields), name)
     _verify(known, owner.__name__)
     return known
 

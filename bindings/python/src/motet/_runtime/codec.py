@@ -392,7 +392,7 @@ class StateCodec:
 
     def __init__(self, codec: Codec, known: MessageType, cls: type) -> None:
         self._type, self.number = known, codec.number(known.name)
-        self._codec, self._numbers = codec, {0, self.number, *map(codec.number, known.was)}
+        self._codec = codec
         self._encode, self._decode = codec._typed_encoder(known), codec.typed_decoder(known)
         self._fields = [field.name for field in dataclasses.fields(known.cls)]
         self._writers = {field.attribute: field.form.write for field in known.record.fields}  # type: ignore[union-attr]
@@ -442,9 +442,8 @@ class StateCodec:
 
         only_changed: the other fields keep their objects, to which a cache of the entity may refer.
         """
-        if number not in self._numbers:
-            found = self._codec.name(number)
-            raise ValueError(f'{self._type.name} is expected; to take this state over, give the class was="{found}"')
+        if number not in (0, self.number):
+            raise ValueError(f"it is not a state of {self._type.name}; a class must keep its stored name")
         with contextlib.suppress(Exception):  # a method can leave any value in a field
             if only_changed and self.encode(entity) == data:
                 return

@@ -170,9 +170,9 @@ final class EntityActor implements Actor {
         byte[] payload = Codecs.take(out -> Motet.step_state(self, step.number(), out));
         String name = context.system().types().name(stored);
         try {
-            if (!name.equals(methods().name) && !methods().was.contains(name)) {
-                throw new TypeMismatch("the type " + methods().name + " is expected; to take this state over, add"
-                        + " was = \"" + name + "\" to the @EntityName");
+            if (!name.equals(methods().name)) {
+                throw new TypeMismatch(
+                        "it is not a state of " + methods().name + "; a class must keep its stored name");
             }
             type.fields().restore(entity, payload, initial, context.system()::ref);
         } catch (TypeMismatch unreadable) {

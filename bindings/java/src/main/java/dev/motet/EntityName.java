@@ -21,7 +21,4 @@ import java.lang.annotation.Target;
 public @interface EntityName {
     /** The name under which the entities are hosted, in every language. It is also the message type of their state. */
     String value();
-
-    /** Its former names. The states that were stored under them are read too, and their stored tasks are run. */
-    String[] was() default {};
 }

@@ -30,7 +30,6 @@ final class Methods {
 
     final Class<?> type;
     final String name;
-    final List<String> was;
     private final Map<Method, Signature> byMethod = new LinkedHashMap<>();
     private final Map<Layout, Signature> byCall = new IdentityHashMap<>();
 
@@ -44,7 +43,6 @@ final class Methods {
         }
         this.type = type;
         name = annotation.value();
-        was = List.of(annotation.was());
         Map<String, Method> byName = new HashMap<>();
         Method[] all = type.getMethods();
         Arrays.sort(all, Comparator.comparing(Method::getName));

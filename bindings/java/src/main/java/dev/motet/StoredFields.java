@@ -35,7 +35,7 @@ final class StoredFields {
         List<Shape.Part> parts = new ArrayList<>();
         addFields(type, stored, parts);
         fields = stored.toArray(java.lang.reflect.Field[]::new);
-        state = new Layout(methods.name, type.getName(), parts, Map.of("was", methods.was), true);
+        state = new Layout(methods.name, type.getName(), parts, Map.of(), true);
         Object[] values = read(sample);
         for (int i = 0; i < values.length; i++) {
             if (values[i] instanceof SortedMap || values[i] instanceof SortedSet) {

@@ -23,8 +23,7 @@ record TaskActor(Methods methods, Object object) implements Actor {
                         first.getAndSet(null), () -> new TaskActor(methods, objects.get())))
                 .with("class", methods.name)
                 .with("dispatcher", "pinned");
-        props = retired == null ? props : props.with("tasks.retired", retired);
-        return methods.was.isEmpty() ? props : props.with("tasks.was", String.join(",", methods.was));
+        return retired == null ? props : props.with("tasks.retired", retired);
     }
 
     TaskActor {

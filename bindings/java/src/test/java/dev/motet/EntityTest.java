@@ -44,7 +44,7 @@ class EntityTest {
         private static final long serialVersionUID = 1;
     }
 
-    @EntityName(value = "wallets", was = "purses")
+    @EntityName("wallets")
     interface Wallet {
         long deposit(long amount);
 
@@ -496,7 +496,7 @@ class EntityTest {
         });
     }
 
-    @EntityName("purses")
+    @EntityName("wallets")
     interface Purse {
         void fill();
     }
@@ -510,7 +510,7 @@ class EntityTest {
     }
 
     @Test
-    void aSpawnedClassIsDurableAndReadsTheStateOfItsFormerName() throws Exception {
+    void aSpawnedClassIsDurableAndKeepsItsStateWhenItIsRenamedInTheCode() throws Exception {
         TestKit.run(1, made -> {
             ActorSystem.start(config())
                     .spawn(Purse.class, PurseEntity::new, "ada")

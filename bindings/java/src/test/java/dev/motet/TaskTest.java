@@ -222,18 +222,13 @@ class TaskTest {
         });
     }
 
-    @EntityName(value = "chargers", was = "models")
-    interface Charger {
-        String charge(int failures);
-    }
-
     @Test
-    void aRenamedInterfaceRunsTheTasksOfItsFormerNameAtItsRate() throws Exception {
+    void tasksBeginAtTheRateOfTheirServer() throws Exception {
         TestKit.run(1, made -> {
             host(node());
             system.serve(
-                    Charger.class,
-                    () -> new FakeModel(calls)::charge,
+                    Model.class,
+                    () -> new FakeModel(calls),
                     ServeOptions.of(2).clusterLimit(2).rate(0.05));
             String id = start(charge(1), false);
             made.advance(Duration.ofSeconds(15));
