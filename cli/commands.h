@@ -152,8 +152,9 @@ ExitCode show_console(View view, const ControlOptions &options);
 ExitCode show_key(const std::string &entity, ControlOptions options);
 
 struct CheckOptions {
-    std::vector<std::string> files;  // the older releases, and the new one last
-    bool strict = false;             // a suspect difference fails too
+    std::vector<std::string> files;    // the older releases, and the new one last
+    std::vector<std::string> removed;  // the stored classes that may have vanished
+    bool strict = false;               // a suspect difference of a plain message fails too
 };
 // Compares files with message types, and prints the differences.
 ExitCode check_types(const CheckOptions &options, bool json);

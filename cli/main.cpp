@@ -245,9 +245,12 @@ void add_drain(CLI::App &command, ControlOptions &options) {
 void add_check(CLI::App &command, CheckOptions &options) {
     CLI::Option *check = command.add_option("--check", options.files,
                                             "instead, compare the files of older releases with that of a new one;\n"
-                                            "fails if a type is incompatible");
+                                            "fails if a type is incompatible, or a stored class has vanished");
     check->type_name("OLD... NEW")->expected(2, -1);
-    command.add_flag("--strict", options.strict, "also fail if a type is suspect")->needs(check);
+    add_option(&command, "--removed", "NAME", options.removed,
+               "a stored class that the new release has removed on purpose; can be repeated")
+        ->needs(check);
+    command.add_flag("--strict", options.strict, "also fail if a plain message is suspect")->needs(check);
 }
 
 void add_generate(CLI::App *command, GenerateOptions &options) {

@@ -1,9 +1,11 @@
 // The commands that compare the message types of releases, and write classes for them.
 #include <motet/contract.h>
 
+#include <algorithm>
 #include <iostream>
 #include <map>
 #include <memory>
+#include <set>
 #include <sstream>
 
 #include "commands.h"
@@ -50,6 +52,18 @@ void mark_tasks(generate::Model &model, const std::string &name) {
                      (names.empty() ? "none" : names));
 }
 
+// A misspelled or outdated name must not pass, because it would hide a later loss of that class.
+void check_removed(const std::vector<std::string> &removed, const std::set<std::string> &vanished) {
+    for (const std::string &name : removed) {
+        if (!vanished.contains(name)) {
+            throw UsageError(
+                "--removed: expected a class that an older release stores and the new one does not, and not " +
+                quote_argument(name) + "; the files have " +
+                (vanished.empty() ? "none" : generate::joined({vanished.begin(), vanished.end()})));
+        }
+    }
+}
+
 }  // namespace
 
 ExitCode generate_types(const GenerateOptions &options, ControlOptions control) {
@@ -89,6 +103,7 @@ ExitCode generate_types(const GenerateOptions &options, ControlOptions control) 
 ExitCode check_types(const CheckOptions &options, bool json) {
     const std::string newer = read_file(options.files.back());
     std::string out;
+    std::set<std::string> vanished;
     bool failed = false;
     for (size_t index = 0; index + 1 < options.files.size(); ++index) {
         const std::string &file = options.files[index];
@@ -102,12 +117,21 @@ ExitCode check_types(const CheckOptions &options, bool json) {
         std::istringstream lines(reinterpret_cast<const char *>(motet_bytes_data(found)));
         motet_bytes_free(found);
         for (std::string verdict, text; std::getline(lines, verdict, '\t') && std::getline(lines, text);) {
+            if (verdict == "vanished") {
+                const std::string name = text.substr(0, text.find(": "));
+                vanished.insert(name);
+                if (std::ranges::count(options.removed, name) > 0) {
+                    continue;
+                }
+                verdict = "incompatible";
+            }
             failed = failed || verdict == "incompatible" || (options.strict && verdict == "suspect");
             out += !json ? file + '\t' + verdict + '\t' + text + '\n'
                          : (out.empty() ? R"({"old":)" : R"(,{"old":)") + json_string(file) + R"(,"verdict":)" +
                                json_string(verdict) + R"(,"description":)" + json_string(text) + '}';
         }
     }
+    check_removed(options.removed, vanished);
     std::cout << (json ? '[' + out + "]\n" : out);
     return failed ? kRefused : kDone;
 }

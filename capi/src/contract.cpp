@@ -98,8 +98,7 @@ motet_error_t *motet_schemas_compare(const char *older, const char *newer, motet
         }
         std::string lines;
         for (const motet::contract::Mismatch &found : compare_releases(before.value(), after.value())) {
-            lines += std::string(found.is_of_rollback ? "rollback" : name_of(found.verdict)) + '\t' +
-                     found.describe("old", "new") + '\n';
+            lines += std::string(found.label()) + '\t' + found.describe("old", "new") + '\n';
         }
         *out = new motet_bytes{std::move(lines)};
         return {};

@@ -94,6 +94,27 @@ class Usage(Scratch):
             self.assertEqual((done.returncode, done.stdout), (code, ""))
             self.assertIn(named, done.stderr)
 
+    def test_a_stored_class_may_vanish_only_if_the_check_is_told(self):
+        for file, classes in {"1": "abc", "2": "bc", "3": "c"}.items():
+            hosts = [
+                {"name": f"{name}.host.options", "type": "opaque", "host": {"stored": True, "version": 0}}
+                for name in classes
+            ] + [{"name": "m.host.options", "type": "opaque", "host": {"version": 0}}] * (file == "2")
+            (self.folder / file).write_text(json.dumps({"types": hosts}))
+        for removed, code, found in (
+            ("", 1, ["1 incompatible a", "1 incompatible b", "2 incompatible b", "2 note m"]),
+            ("b", 1, ["1 incompatible a", "2 note m"]),
+            ("ab", 0, ["2 note m"]),
+            ("abc", 2, []),  # the new release still has it
+            ("abx", 2, []),
+        ):
+            options = [f"--removed={name}" for name in removed]
+            done = self.run_motet("types", "--strict", *options, "--check", "1", "2", "3")
+            lines = [line.split(":")[0].replace("\t", " ") for line in done.stdout.splitlines()]
+            self.assertEqual((done.returncode, lines), (code, found), done)
+            if code == 2:
+                self.assertIn(f'and not "{removed[-1]}"; the files have a, b', done.stderr)
+
     def test_classes_are_generated_only_from_schemas_that_agree(self):
         for name, types in {
             "a": {"t.A+utf8": "text", "t.B+mine": "opaque"},

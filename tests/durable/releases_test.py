@@ -76,7 +76,7 @@ class Changes(unittest.TestCase):
 
         TestKit().run(run())
 
-    def check(self, old, new, fails=(), rollback=()):
+    def check(self, old, new, fails=(), rollback=(), options=()):
         """fails, rollback: a text for each line of that kind."""
 
         async def export(release):
@@ -88,7 +88,9 @@ class Changes(unittest.TestCase):
             files = [pathlib.Path(folder, name) for name in ("old", "new")]
             for file, release in zip(files, (old, new), strict=True):
                 file.write_text(TestKit().run(export(release)))
-            result = subprocess.run([BUILD / "cli/motet", "types", "--check", *files], capture_output=True, text=True)
+            result = subprocess.run(
+                [BUILD / "cli/motet", "types", "--check", *files, *options], capture_output=True, text=True
+            )
         lines = [line.split("\t")[1:] for line in result.stdout.splitlines()]
         expected = [("incompatible", text) for text in fails] + [("rollback", text) for text in rollback]
         self.assertEqual([kind for kind, _ in lines], [kind for kind, _ in expected], result)
@@ -108,6 +110,30 @@ class Changes(unittest.TestCase):
         await asyncio.sleep(20)
         self.assertFalse(task.done(), task)
         return task
+
+    def test_rename_a_class(self):
+        class Account(motet.Entity, name="accounts"):
+            balance: int = 0
+
+            async def deposit(self, amount: int) -> int:
+                self.balance += amount
+                return self.balance
+
+        class Wallet(Account, name="accounts"): ...
+
+        class Mistake(Account, name="wallets"): ...
+
+        async def story(deployment):
+            deployment.first = await deployment.start(Release(Account))
+            await deployment.first.entity(Account, "ada").deposit(100)
+            for cls, balance in (Mistake, 0), (Wallet, 100):
+                ada = await deployment.replace(deployment.first, Release(cls))
+                self.assertEqual(await ada.deposit(0), balance)
+
+        self.simulate(story)
+        self.check(Release(Account), Release(Wallet))
+        self.check(Release(Account), Release(Mistake), fails=["keep accounts as its stored name"])
+        self.check(Release(Account), Release(Mistake), options=["--removed", "accounts", "--strict"])
 
     def test_add_a_field_to_the_state(self):
         class Old(motet.Entity, name="fields"):

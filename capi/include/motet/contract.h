@@ -66,9 +66,15 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas_of(mote
                                                                             MOTET_OWNED motet_bytes_t **out);
 
 /* Compares two results of motet_system_schemas(), of an older and a newer release, in both directions. Returns a line
- * for each difference that matters, the worst first: "incompatible", "suspect" or "narrower", a tab, and a description.
- * The lines with "rollback" follow: what the older release of a class would not understand, and so would wait. Free the
- * result with motet_bytes_free(). Errors: INVALID (the message names the file and the reason). Since 0.1. */
+ * for each difference that matters: a word, a tab, and a description. The words come in this order:
+ *
+ *   vanished            the newer release no longer stores a class. The description begins with its name and a colon
+ *   incompatible        a verdict of docs/contracts.md, for a class or a plain message
+ *   suspect, narrower   the other verdicts, only for plain messages
+ *   note                any other change of a class that its author should know of
+ *   rollback            what the older release of a class would not understand
+ *
+ * Free the result with motet_bytes_free(). Errors: INVALID (the message names the file and the reason). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schemas_compare(const char *older, const char *newer,
                                                                           MOTET_OWNED motet_bytes_t **out);
 

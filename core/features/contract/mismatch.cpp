@@ -11,6 +11,8 @@ namespace motet::contract {
 
 namespace {
 
+using Finding = Mismatch::Finding;
+
 std::string_view without_codec(std::string_view name) { return name.substr(0, name.find('+')); }
 
 // Finds the types of one program by other names than their present ones.
@@ -100,21 +102,23 @@ void compare_direction(const NameIndex &writer, const NameIndex &reader, bool fi
 // Compares what one release of a class writes with what another understands.
 class ClassComparison {
   public:
-    ClassComparison(const Catalog &writer, std::string written_class, const NameIndex &reader, std::string read_class)
-        : writer_(writer), reader_(reader), written_class_(std::move(written_class)),
-          read_class_(std::move(read_class)), host_(hosting_in(reader.catalog(), read_class_)) {}
+    ClassComparison(const Catalog &writer, const Catalog &reader, std::string name)
+        : writer_(writer), reader_(reader), name_(std::move(name)), host_(hosting_in(reader, name_)) {}
 
     void add_to(std::vector<Mismatch> &out, bool is_of_rollback) const {
         for (const auto &written : writer_.schemas()) {
-            if (written->class_name() != written_class_ || writer_.is_replaced(*written)) {
+            if (written->class_name() != name_ || writer_.is_replaced(*written)) {
                 continue;
             }
-            const Schema *read = reader_.reader_of(read_class_ + written->name.substr(written_class_.size()));
+            const Schema *read = reader_.find(written->name);
             for (Difference &difference : compare(*written, read, is_of_rollback)) {
-                if (difference.verdict > Verdict::compatible &&
-                    (!is_of_rollback || difference.verdict == Verdict::incompatible || !read)) {
+                const bool is_incompatible = difference.verdict == Verdict::incompatible;
+                if (difference.verdict > Verdict::compatible && (!is_of_rollback || is_incompatible || !read)) {
+                    const Finding finding = is_of_rollback    ? Finding::rollback
+                                            : is_incompatible ? Finding::judged
+                                                              : Finding::note;
                     out.push_back({std::move(difference), written->name, !is_of_rollback, written->language,
-                                   read ? read->language : "", is_of_rollback});
+                                   read ? read->language : "", finding});
                 }
             }
         }
@@ -133,15 +137,13 @@ class ClassComparison {
                      written.name + ": the reader lacks this method, so its calls wait; if none are left, retire " +
                          method}};
         }
-        const bool is_in_memory = host_ && !host.is_stored && written.name == written_class_;
+        const bool is_in_memory = host_ && !host.is_stored && written.name == name_;
         return read && !is_in_memory ? compare_payloads(written, *read, &host) : std::vector<Difference>();
     }
 
     std::vector<Difference> compare_options(const Hosting &written, bool is_of_rollback) const {
         std::vector<Difference> found;
-        const auto add = [&](const std::string &text) {
-            found.push_back({Verdict::incompatible, written_class_ + text});
-        };
+        const auto add = [&](const std::string &text) { found.push_back({Verdict::incompatible, name_ + text}); };
         if (written.version > host_->version) {
             add(": the writer has the version " + std::to_string(written.version) + ", and the reader " +
                 std::to_string(host_->version) +
@@ -170,9 +172,8 @@ class ClassComparison {
     }
 
     const Catalog &writer_;
-    const NameIndex &reader_;
-    const std::string written_class_;
-    const std::string read_class_;
+    const Catalog &reader_;
+    const std::string name_;
     const Hosting *const host_;  // of the reader; nullptr if it only calls the class
 };
 
@@ -182,6 +183,21 @@ std::set<std::string> classes_in(const Catalog &catalog) {
         classes.emplace(each.schema->class_name());
     }
     return classes;
+}
+
+bool stores(const Catalog &catalog, const std::string &of_class) {
+    const Hosting *host = hosting_in(catalog, of_class);
+    return host && host->is_stored;
+}
+
+// The store knows a class only by its name, so a class under another name would begin with empty keys.
+Mismatch vanished(const std::string &name) {
+    const Difference loss{Verdict::incompatible,
+                          name +
+                              ": the reader no longer stores this class, so its states, rows, posts, reminders and "
+                              "tasks would be left behind; if you have renamed the class, keep " +
+                              name + " as its stored name, and if you have removed it, pass --removed " + name};
+    return {loss, name, true, {}, {}, Finding::vanished};
 }
 
 Catalog without_classes(const Catalog &catalog, const std::set<std::string> &classes) {
@@ -210,6 +226,11 @@ std::vector<Mismatch> compare_messages(const Catalog &older, const Catalog &newe
 
 }  // namespace
 
+std::string_view Mismatch::label() const {
+    static constexpr std::string_view kNames[] = {"vanished", "", "note", "rollback"};
+    return finding == Finding::judged ? name_of(verdict) : kNames[static_cast<size_t>(finding)];
+}
+
 std::string Mismatch::describe(std::string_view first, std::string_view second) const {
     const auto side = [](std::string_view place, const std::string &language) {
         return std::string(place) + (language.empty() ? "" : ", in " + language);
@@ -229,23 +250,24 @@ std::vector<Mismatch> compare_catalogs(const Catalog &first, const Catalog &seco
 }
 
 std::vector<Mismatch> compare_releases(const Catalog &older, const Catalog &newer) {
-    const NameIndex of_older(older);
-    const NameIndex of_newer(newer);
-    const std::set<std::string> present = classes_in(newer);
-    std::set<std::string> compared;
+    const std::set<std::string> before = classes_in(older), after = classes_in(newer);
     std::vector<Mismatch> mismatches;
-    for (const std::string &before : classes_in(older)) {
-        const Schema *state = of_newer.reader_of(before);
-        if (const std::string after = state ? state->name : before; present.contains(after)) {
-            ClassComparison(older, before, of_newer, after).add_to(mismatches, false);
-            ClassComparison(newer, after, of_older, before).add_to(mismatches, true);
-            compared.insert({before, after});
+    for (const std::string &name : before) {
+        if (stores(older, name) && !stores(newer, name)) {
+            mismatches.push_back(vanished(name));
+        } else if (!after.contains(name)) {
+            mismatches.push_back(
+                {{Verdict::suspect, name + ": the reader lacks this class"}, name, true, {}, {}, Finding::note});
+        }
+        if (after.contains(name)) {
+            ClassComparison(older, newer, name).add_to(mismatches, false);
+            ClassComparison(newer, older, name).add_to(mismatches, true);
         }
     }
-    std::ranges::move(compare_messages(without_classes(older, compared), without_classes(newer, compared)),
+    std::ranges::move(compare_messages(without_classes(older, before), without_classes(newer, before)),
                       std::back_inserter(mismatches));
     std::ranges::stable_sort(mismatches, [](const Mismatch &a, const Mismatch &b) {
-        return a.is_of_rollback != b.is_of_rollback ? b.is_of_rollback : is_worse(a, b);
+        return a.finding != b.finding ? a.finding < b.finding : is_worse(a, b);
     });
     return mismatches;
 }

@@ -126,7 +126,7 @@ class PayloadComparison {
 
     template <class Text> void add(Verdict verdict, const std::string &place, const Text &text) {
         constexpr size_t kMaxOfVerdict = 20;
-        if (verdict != Verdict::same && counts_[static_cast<size_t>(verdict)]++ < kMaxOfVerdict) {
+        if (verdict != Verdict::same && (host_ || counts_[static_cast<size_t>(verdict)]++ < kMaxOfVerdict)) {
             differences_.push_back({verdict, place + ": " + text()});
         }
     }
@@ -319,9 +319,13 @@ class PayloadComparison {
             });
         } else if (host_ && !host_->retires(name) && !is_kept && (writes_back() || reader_.is_method)) {
             add(host_->is_stored || !reader_.is_method ? Verdict::incompatible : Verdict::suspect, place, [&] {
-                return "the reader lacks this field, so work that would lose " +
-                       std::string(field.preset.empty() ? "its value" : "another value than its default") +
-                       " waits, unless " + name + " is retired";
+                // A step cannot know what it loses in a row that it has not read.
+                const bool is_row = !reader_.is_method && reader_.name.ends_with(".row");
+                return std::string("the reader lacks this field, so ") +
+                       (is_row ? "a put drops it from a row that its step has not read, and other " : "") +
+                       "work that would lose " +
+                       (field.preset.empty() ? "its value" : "another value than its default") + " waits, unless " +
+                       name + " is retired";
             });
         } else {
             add(Verdict::compatible, place, [] { return "the reader skips this field"; });

@@ -32,7 +32,8 @@ inline bool is_worse(const Difference &a, const Difference &b) { return a.verdic
 // each verdict. The work is limited for any two schemas.
 //
 // host: unless nullptr, the schemas are those of a class, and the reader has these options. Then all that it would not
-// understand is incompatible, by the rules with which it judges each payload when it runs.
+// understand is incompatible, by the rules with which it judges each payload when it runs. The result
+// then has every difference, because each names a field that its author must think about.
 std::vector<Difference> compare_payloads(const Schema &writer, const Schema &reader, const Hosting *host = nullptr);
 
 }  // namespace motet::contract

@@ -140,7 +140,7 @@ Catalog catalog_with(std::initializer_list<Schema> schemas) {
 std::string lines_of(const std::vector<Mismatch> &mismatches) {
     std::string lines;
     for (const Mismatch &mismatch : mismatches) {
-        lines += std::string(name_of(mismatch.verdict)) + " " + mismatch.describe("A", "B") + "\n";
+        lines += std::string(mismatch.label()) + " " + mismatch.describe("A", "B") + "\n";
     }
     return lines;
 }
@@ -187,6 +187,57 @@ TEST(Mismatch, ReleaseThatLacksATypeIsSuspect) {
     EXPECT_EQ(lines_of(compare_releases(older, newer)),
               "suspect t.Old: the reader lacks this type (writer: A; reader: B)\n");
     EXPECT_EQ(lines_of(compare_releases(Catalog(), newer)), "");
+}
+
+Schema host_of(const std::string &name, bool is_stored) { return schema_of(Hosting{is_stored}.schema(name, false)); }
+
+Schema method_of(const std::string &name, const std::string &parameters = "") {
+    return named(name + ".pay", "{'record':'T'}", ",'method':'T.pay','records':{'T':[" + parameters + "]}");
+}
+
+// Returns the word and the place of each line.
+std::string findings_of(std::initializer_list<Schema> older, std::initializer_list<Schema> newer) {
+    std::string all;
+    for (const Mismatch &each : compare_releases(catalog_with(older), catalog_with(newer))) {
+        all += std::string(each.label()) + " " + each.text.substr(0, each.text.find(':') + 1);
+    }
+    return all;
+}
+
+TEST(Mismatch, StoredClassVanishesIfItIsGoneOnlyCalledOrInMemory) {
+    const Schema stored = host_of("a", true), state = named("a", "'i8'"), pay = method_of("a");
+    EXPECT_EQ(findings_of({stored, state, pay}, {host_of("b", true), method_of("b")}), "vanished a:");
+    EXPECT_EQ(findings_of({stored, state, pay}, {pay}), "vanished a:");
+    EXPECT_EQ(findings_of({stored, state, pay}, {host_of("a", false), state, pay}), "vanished a:");
+    EXPECT_EQ(findings_of({stored, state, pay}, {stored, state, pay}), "");
+}
+
+TEST(Mismatch, ClassHasNotesWhereAPlainMessageIsSuspect) {
+    const Schema stored = host_of("a", true), in_memory = host_of("a", false), pay = method_of("a");
+    EXPECT_EQ(findings_of({in_memory, named("a", "'i8'"), pay}, {}), "note a:");
+    EXPECT_EQ(findings_of({pay}, {}), "note a:");
+    EXPECT_EQ(findings_of({in_memory, pay}, {in_memory}), "note a.pay:");
+    EXPECT_EQ(findings_of({stored, pay}, {stored}), "incompatible a.pay:");
+    EXPECT_EQ(findings_of({stored, method_of("a", "{'name':'n','type':'i8','default':1}")},
+                          {stored, method_of("a", "{'name':'n','type':'i8','default':2}")}),
+              "note a.pay.n:");
+}
+
+TEST(Mismatch, RollbackNamesEachNewFieldOfARow) {
+    constexpr size_t kAdded = 30;
+    const auto release = [](size_t added) {
+        std::string fields = "{'name':'count','type':'i8'}";
+        for (size_t number = 0; number < added; ++number) {
+            fields += ",{'name':'new" + std::to_string(number) + "','type':'i8','default':0}";
+        }
+        const std::string records = "{'T':[{'name':'value','type':{'record':'Line'}}],'Line':[" + fields + "]}";
+        return catalog_with({host_of("a", true), named("a.lines.row", "{'record':'T'}", ",'records':" + records)});
+    };
+    const std::vector<Mismatch> found = compare_releases(release(0), release(kAdded));
+    ASSERT_EQ(found.size(), kAdded);
+    EXPECT_TRUE(lines_of({found[0]})
+                    .starts_with("rollback a.lines.row.value.new0: the reader lacks this field, so a put drops it"))
+        << found[0].text;
 }
 
 }  // namespace
