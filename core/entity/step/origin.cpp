@@ -97,7 +97,6 @@ std::string Origin::encode() const {
     return string_of(sink.bytes);
 }
 
-// The class is left out, since it can be renamed.
 int64_t digest_of(std::string_view type, const CallHashes &of_caller) {
     const uint64_t method = stable_hash(type.substr(type.rfind('.') + 1));
     return static_cast<int64_t>((Random::mix(method) & kBitsOfMethod) |
