@@ -578,19 +578,22 @@ class Changes(unittest.TestCase):
                 elif what == "close":
                     self.context.delete_state()
                     self.context.post(self.context.entity(Ledger, "other").change("nothing"))
+                elif what == "reset":
+                    self.context.delete_state()
+                    await self.change("remind")
 
         async def story(deployment):
             system = await deployment.start(Release(Ledger))
-            opened = ["put", "delete", "remind", "nothing", "close"]
+            opened = ["put", "delete", "remind", "nothing", "close", "reset"]
             for what in opened:
                 await system.entity(Ledger, what).open()
             await deployment.replace(system, Release(Ledger, version=1))
             for key in [*opened, "new remind", "new nothing"]:
                 await deployment.first.entity(Ledger, key).change(key.split()[-1])
             keys = (await deployment.first.stored_keys(Ledger)).keys
-            self.assertEqual(sorted(keys), ["delete", "new remind", "nothing", "put", "remind"])
+            self.assertEqual(sorted(keys), ["delete", "new remind", "nothing", "put", "remind", "reset"])
             await deployment.replace(deployment.first, Release(Ledger))
-            for key in "put", "delete", "remind", "new remind":
+            for key in "put", "delete", "remind", "new remind", "reset":
                 await self.fails(deployment.first.entity(Ledger, key).change("nothing"), "version 1", timeout=5)
             for key in "nothing", "close", "new nothing":
                 await deployment.first.entity(Ledger, key).change("nothing")
@@ -645,7 +648,11 @@ class Changes(unittest.TestCase):
 
             async def mail(self, text: str, urgent: bool, mark: str) -> None:
                 task = motet.task(NewMailer).send(text, urgent)
-                self.context.start_task(text, task, done=self.sent(motet.OUTCOME, mark), attempts=1, delay=60)
+                done = self.counted() if mark == "#" else self.sent(motet.OUTCOME, mark)
+                self.context.start_task(text, task, done=done, attempts=1, delay=60)
+
+            async def counted(self) -> None:
+                self.log.append("#")
 
             async def sent(self, outcome: str, mark: str = "") -> None:
                 self.log.append(outcome + mark)
@@ -656,7 +663,7 @@ class Changes(unittest.TestCase):
         async def story(deployment):
             system = await deployment.start(Release(New))
             system.serve(NewMailer, limit=1)
-            for arguments in (("plain", False, ""), ("urgent", True, ""), ("marked", False, "!")):
+            for arguments in (("plain", False, ""), ("urgent", True, ""), ("marked", False, "!"), ("n", False, "#")):
                 await system.entity(New, "ada").mail(*arguments)
             old = await deployment.replace(system, Release(Old))
             deployment.first.serve(OldMailer, limit=1)
@@ -665,7 +672,7 @@ class Changes(unittest.TestCase):
             new = await deployment.replace(deployment.first, Release(New))
             deployment.first.serve(NewMailer, limit=1)
             await asyncio.sleep(100)
-            self.assertEqual(await new.get(), ["plain", "marked!", "URGENT"])
+            self.assertCountEqual(await new.get(), ["plain", "marked!", "#", "URGENT"])
 
         self.simulate(story)
 
@@ -919,6 +926,42 @@ class Updates(unittest.TestCase):
             await self.start(Freezable)
             await self.stop(old)
             await asyncio.gather(*calls)
+
+        self.simulate(story)
+
+    def test_a_client_runs_no_code_that_is_not_open_to_it(self):
+        class Audited(Open, open_to_clients=["withdraw", "audit"]): ...
+
+        async def story(first, second):
+            one, client = await self.start(first), await self.start(**{"cluster.client.enabled": True})
+            await client.entity(Open, 0).withdraw()
+            other = await self.start(second)
+            calls = [
+                asyncio.ensure_future(motet.call(client.entity(Open, key).audit(), timeout=60)) for key in range(20)
+            ]
+            await asyncio.sleep(20)
+            self.assertFalse(any(call.done() for call in calls))
+            await self.stop(one if first is Open else other)
+            await asyncio.gather(*calls)
+
+        self.simulate(lambda: story(Open, Audited))
+        self.simulate(lambda: story(Audited, Open))
+
+    def test_a_call_of_a_singleton_waits_for_a_new_host(self):
+        class Old(motet.Entity, name="tills"):
+            async def total(self) -> None: ...
+
+        class New(Old):
+            async def close_day(self) -> None: ...
+
+        async def story():
+            old, new = await self.start(), await self.start()
+            await old.spawn(motet.singleton(Old), "till").total()
+            call = asyncio.ensure_future(motet.call(new.spawn(motet.singleton(New), "till").close_day(), timeout=60))
+            await asyncio.sleep(20)
+            self.assertFalse(call.done(), call)
+            await self.stop(old)
+            await call
 
         self.simulate(story)
 

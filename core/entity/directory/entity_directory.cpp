@@ -111,23 +111,25 @@ bool EntityDirectory::is_open_to_clients(std::string_view name) const {
 }
 
 // A client sends all its messages through one host, whichever release has their keys. So that host also admits what
-// another member opens. This gives no client a new right, because it could have chosen that member.
+// another member opens. But no host may have the method without opening it, since that code does not expect clients.
 Opening EntityDirectory::opening_of(std::string_view name, std::string_view type) const {
     const bool is_call = type.size() > name.size() && type.starts_with(name) && type[name.size()] == '.';
     const std::string_view method = is_call ? type.substr(name.size() + 1) : "";
     const auto is_meant = [&](const std::string &each) { return each == type || (is_call && folded(each) == method); };
-    {
-        const std::lock_guard lock(mutex_);
-        const auto found = entries_.find(name);
-        if (found != entries_.end() && std::ranges::any_of(found->second.settings.open_to_clients, is_meant)) {
-            return Opening::open;
-        }
+    std::unique_lock lock(mutex_);
+    const auto found = entries_.find(name);
+    const bool is_open_here =
+        found != entries_.end() && std::ranges::any_of(found->second.settings.open_to_clients, is_meant);
+    lock.unlock();
+    if (!is_call || folded(method) != method) {
+        return is_open_here ? Opening::open : Opening::closed;
     }
     const Contracts &contracts = Contracts::of(*shared_.system);
-    return !is_call || folded(method) != method                                     ? Opening::closed
-           : contracts.is_opened_by_member(name, method)                            ? Opening::open
-           : contracts.is_allowed_elsewhere(name, &contract::Hosting::open, method) ? Opening::in_other_release
-                                                                                    : Opening::closed;
+    if (const auto [is_opened, is_kept_closed] = contracts.openings_of(name, method); is_opened || is_open_here) {
+        return is_kept_closed ? Opening::in_other_release : Opening::open;
+    }
+    return contracts.is_allowed_elsewhere(name, &contract::Hosting::open, method) ? Opening::in_other_release
+                                                                                  : Opening::closed;
 }
 
 // A member publishes that it takes part together with the record of its store. One that only sends publishes neither.

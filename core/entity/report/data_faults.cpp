@@ -104,7 +104,8 @@ void DataFaults::add_problems(Nanos now, std::vector<Problem> &problems) {
     std::erase_if(tables_, [now](const auto &each) { return now - each.second.last >= kTableIsShown; });
     has_rejections_ = !tables_.empty();
     for (const auto &[actor, known] : states_) {
-        problems.push_back({ProblemKind::mismatch, known.why + "; change the program, or use `motet put`",
+        problems.push_back({ProblemKind::mismatch,
+                            known.why + "; deploy a release that reads it, or correct it with `motet put`",
                             id_in_console(actor), now - known.first, known.type});
     }
     for (auto &[name, known] : tables_) {

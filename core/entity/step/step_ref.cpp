@@ -78,7 +78,7 @@ bool StepRef::must_load() const {
 
 // A key can need a save although its fields are unchanged. Only a key with a state is listed, so its first row needs
 // one. And only the state has the version that keeps older code away from all that the step has stored. A key that the
-// step has deleted is not brought back for that.
+// step has deleted is brought back only for work that will run one of its methods.
 bool StepRef::must_save() const {
     const int32_t version = actor_.partition->layout->settings.version;
     const OpenStep::Access open(actor_.open_step(), number_);
@@ -92,9 +92,14 @@ bool StepRef::must_save() const {
     const auto is_put = [](const auto &change) { return change.second != nullptr; };
     const auto is_set = [](const store::Reminder &each) { return each.change != store::Reminder::Change::cancel; };
     const auto is_start = [](const auto &task) { return !task->type.empty(); };
+    const auto concerns_key = [step](const store::Post &post) {
+        const Origin origin = Origin::of(post.message);
+        return !step->has_deleted() || !origin.done.type.empty() || !origin.failed.type.empty() ||
+               post.message.actor == post.message.sender;
+    };
     return (step->rows && std::ranges::any_of(step->rows->changes, is_put)) ||
-           (version > 0 && !step->has_deleted() &&
-            (!step->posts.empty() || std::ranges::any_of(step->reminders, is_set) ||
+           (version > 0 &&
+            (std::ranges::any_of(step->posts, concerns_key) || std::ranges::any_of(step->reminders, is_set) ||
              std::ranges::any_of(step->tasks, is_start)));
 }
 

@@ -172,12 +172,20 @@ bool Contracts::has_other_host(std::string_view of_class) const {
     return releases_.has_other_host(of_class, exchange_.own());
 }
 
-bool Contracts::is_opened_by_member(std::string_view of_class, std::string_view method) const {
+std::pair<bool, bool> Contracts::openings_of(std::string_view of_class, std::string_view method) const {
+    const std::string whole = std::string(of_class).append(".").append(method);
+    bool is_opened = false, is_kept_closed = false;
     const std::lock_guard lock(mutex_);
-    return std::ranges::any_of(exchange_.catalogs_of_members(), [&](const contract::Catalog *catalog) {
-        const contract::Hosting *host = contract::hosting_in(*catalog, of_class);
-        return host && contract::has_name(host->open, method);
-    });
+    std::set<const contract::Catalog *> catalogs = exchange_.catalogs_of_members();
+    catalogs.insert(&exchange_.own());
+    for (const contract::Catalog *catalog : catalogs) {
+        if (const contract::Hosting *host = contract::hosting_in(*catalog, of_class)) {
+            const bool opens = contract::has_name(host->open, method);
+            is_opened = is_opened || opens;
+            is_kept_closed = is_kept_closed || (!opens && catalog->find(whole));
+        }
+    }
+    return {is_opened, is_kept_closed};
 }
 
 bool Contracts::is_allowed_elsewhere(std::string_view of_class, std::vector<std::string> contract::Hosting::*option,

@@ -56,8 +56,8 @@ class Contracts final : public Extension {
     // Returns whether a class has had a host of another release than this node's.
     bool has_other_host(std::string_view of_class) const;
 
-    // Returns whether a present member hosts a class, and opens a method to clients.
-    bool is_opened_by_member(std::string_view of_class, std::string_view method) const;
+    // Returns whether a present host of a class opens a method to clients, and whether one has it but does not.
+    std::pair<bool, bool> openings_of(std::string_view of_class, std::string_view method) const;
 
     // Returns whether a request that this host does not allow should wait, because another release lists its name in
     // that option, or may turn out to. Like a call, it waits for a moment if this node has never heard of the name.

@@ -169,7 +169,8 @@ bool Releases::is_default(std::string_view type, const Skipped &field) const {
     return agree[true].value_or(agree[false].value_or(field.is_nil()));
 }
 
-// One that has all fields is better than one that would skip their defaults.
+// One that has all fields is better than one that would skip their defaults. A host that lacks a callback gives it the
+// outcome in any case, which its method need not take.
 const Schema *Releases::find_host(std::string_view type, Bytes payload) const {
     const Schema *found = nullptr;
     for (const auto &[schema, is_hosted] : named(type)) {
@@ -179,7 +180,8 @@ const Schema *Releases::find_host(std::string_view type, Bytes payload) const {
         bool skips = false, loses = false;
         visit_skipped(*schema, payload, [&](const Skipped &field) {
             skips = true;
-            loses = loses || !(field.value.empty() || is_default(type, field));
+            const bool is_outcome = field.place == "outcome" || field.place.starts_with("outcome.");
+            loses = loses || !(field.value.empty() || is_outcome || is_default(type, field));
         });
         if (!skips) {
             return schema.get();

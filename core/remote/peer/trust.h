@@ -40,7 +40,7 @@ class Trust {
 
     // The reason for a message that need not fail, since it can wait for that release; see defer_call().
     static constexpr std::string_view kOpenInOtherRelease =
-        "a client sent it, and no host that is up lists it in the option open_to_clients";
+        "a client sent it, and not all hosts that have it list it in the option open_to_clients";
 
     Trust(const Config &config, TypeTable &types, IsKnown is_known, FindEntities find_entities = nullptr);
 

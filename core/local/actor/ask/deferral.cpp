@@ -45,6 +45,13 @@ std::string_view name_of_call(System &system, TypeId type) {
     return name ? name : "";
 }
 
+// A singleton passes its calls on to its child `instance`, on whichever node that runs.
+bool is_receiver(const std::string &target, std::string_view receiver) {
+    const size_t local = target.find("/user/");
+    return target.ends_with(receiver) ||
+           (local != target.npos && receiver.ends_with(target.substr(local) + "/instance"));
+}
+
 }  // namespace
 
 std::string deferral_text(std::string_view reason) {
@@ -74,7 +81,7 @@ bool defer_call(const Envelope &call, const Status &reason, const ActorRef &rece
 
 bool repeat_deferred(const Envelope &failure, ActorRef &ask, ActorRef &target, TypeId type, Nanos pause) {
     const std::optional<DeferredCall> call = decode<DeferredCall>(failure.payload());
-    if (!call || call->receiver.empty() || !target.public_path().ends_with(call->receiver) ||
+    if (!call || call->receiver.empty() || !is_receiver(target.public_path(), call->receiver) ||
         call->type != name_of_call(ask.system(), type)) {
         return false;
     }
