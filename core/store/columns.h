@@ -45,7 +45,8 @@ Message live_message_in(const auto &row, std::string path) {
 StoredMessage message_in(const auto &row) {
     Message message = live_message_in(row, row.bytes("path"));
     message.is_discarded = row.flag("is_discarded");
-    MessageId id{message.actor.path, row.small("part"), row.number("backlog"), message.due, message.id, message.line};
+    MessageId id{message.actor.path, row.small("part"), row.number("backlog"), message.due,
+                 message.id,         message.line,      message.nonce};
     return {std::move(id), std::move(message)};
 }
 

@@ -33,7 +33,8 @@ std::vector<TablePlan> private_plans() {
     return {
         {"store", "id:- system:- last_message:- revision:-"},
         {"formats", "format:- needs:- motet_version:-"},
-        {"commits", "writer:- number:- node:- made:-"},
+        {"commits", "writer:n number:n node:- made:-", postgres_sql::copy_past_writers},
+        {"past_writers", "writer:n number:n", postgres_sql::copy_past_writers},
         {"nodes", "node:- expires:-"},
         {"task_hosts",
          "node:- kind:- expires:- places:- cluster_limit:- spacing:- is_failing:- group_limit:- groups:-"},
@@ -59,7 +60,8 @@ std::vector<TablePlan> private_plans() {
          "on_failure:b late:b data:b",
          postgres_sql::copy_tasks, "state <> 'canceled'"},
         {"row_tables", "name:t path:t collection:t kind:t", postgres_sql::copy_row_tables},
-        {"row_counters", "name:t key:t last:n trimmed:n incarnation:n saved:n", postgres_sql::copy_row_counters},
+        {"row_counters", "name:t key:t last:n trimmed:n incarnation:n writer:n number:n saved:n",
+         postgres_sql::copy_row_counters},
         {"row_clears", "name:t key:t through:n spared:t", postgres_sql::copy_row_clears},
         {"row_marks", "path:t part:n form:b", postgres_sql::copy_row_marks},
     };

@@ -35,9 +35,15 @@ struct TableIndexes {
     std::string unique_one = {};          // the first that refuses duplicates, declared or not, beside the primary key
     bool is_busy = false;                 // a session builds an index of the table, or does something that excludes it
     std::string blocker = {};             // for whose transaction that session waits, as in Holder::name
+    // The indexes that are complete, and so refuse duplicates, while their builds still wait for older transactions.
+    std::vector<std::string> enforced = {};
 
-    bool has(const Index &index) const {
-        return std::ranges::any_of(valid, [&](const std::string &name) { return name.ends_with(index.tag); });
+    bool has(const Index &index) const { return is_among(valid, index); }
+    bool enforces(const Index &index) const { return has(index) || is_among(enforced, index); }
+
+  private:
+    static bool is_among(const std::vector<std::string> &names, const Index &index) {
+        return std::ranges::any_of(names, [&](const std::string &name) { return name.ends_with(index.tag); });
     }
 };
 
@@ -86,6 +92,7 @@ struct RowChange {
 // Deletes many rows of one key. A commit deletes at most kMaxCleared from each table, so that other actors do not wait
 // for it. If it reaches that limit, the store remembers the clear for that table; otherwise it forgets an earlier one.
 // If a trigger or a foreign key can refuse a deletion, the commit deletes all rows, so that a refusal undoes all of it.
+// So it does if the table has a unique index, which would refuse a new row because of one that is about to go.
 struct Clear {
     static constexpr int32_t kMaxCleared = 2000;
 
@@ -105,6 +112,9 @@ struct Counter {
     // A random number from the first append. An erasure deletes the counter, so a later list of the key has another
     // one.
     int64_t incarnation = 0;
+    int64_t writer =
+        0;  // this and the next: the commit that has last changed it, as in LastCommit. A load leaves them out
+    int64_t number = 0;
 
     bool operator==(const Counter &) const = default;
 };
@@ -141,6 +151,7 @@ struct RowRange {
     bool is_reversed = false;  // it begins at the last one
     int32_t most = 0;          // with 0, only the counter is read
     int64_t most_bytes = 1;    // no further row is added when their data has reached this size
+    int64_t writer = 0;        // unless 0, the store also tells its last commit
 };
 
 struct FoundRows {
@@ -153,6 +164,7 @@ struct FoundRows {
     Counter counter = {};          // of a list
     std::string error = {};        // the table cannot be read, as after a DROP TABLE
     bool is_locked = false;        // by another session, so nothing was read. No further range follows
+    int64_t reached = -1;          // the number of the last commit of RowRange::writer; -1: the store has none
 };
 
 }  // namespace motet::store

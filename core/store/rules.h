@@ -63,7 +63,8 @@ inline int64_t group_of(const Task &task) {
 
 inline MessageId row_of(const Message &message) {
     const auto &[path, key] = message.actor;
-    return {path, partition_of_key(key, message.count), backlog_of(key), message.due, message.id, message.line};
+    return {path,         partition_of_key(key, message.count), backlog_of(key), message.due, message.id, message.line,
+            message.nonce};
 }
 
 // Returns the change that moves a message into its line, which is then due at this time.

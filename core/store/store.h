@@ -54,6 +54,7 @@ struct LastCommit {
 struct Checked {
     std::vector<Claim> claims;
     int64_t number = -1;  // of the writer's last commit. -1: the store does not know the writer
+    Millis made = 0;      // that commit, by the clock of the store
 };
 
 struct ActorId {
@@ -106,6 +107,7 @@ struct MessageId {
     Millis due = 0;
     int64_t id = 0;
     int64_t line = 0;
+    int64_t nonce = 0;  // after a failover, another message can have the same id
 };
 
 struct Save {
@@ -213,7 +215,7 @@ struct Reminder {
     bool cancels_all() const { return change == Change::cancel && message.name.empty(); }
 };
 
-// One transaction, in the order of these fields. A row that is missing is not an error.
+// One transaction, in the order of these fields. A message that is missing matters only if the batch ends it.
 struct Batch {
     std::vector<Claim> claims;      // of one node, sorted by path and partition
     std::vector<Save> saves;        // each actor at most once
@@ -470,6 +472,9 @@ class StoreCommits {
 
     // Returns true when the batch is durable. Returns false, and changes nothing, if an owner or the last commit
     // differs. has_repeats: unless nullptr, it is set if a post was left out because of its `once`.
+    //
+    // It fails with NOT_FOUND, and has no effect, if the store lacks a message that the batch handles or parks. The
+    // text is the id of that message. The store has then gone back, and the step must not outlive its cause.
     //
     // Users can add constraints and triggers to the tables of rows. Four errors say that the batch has failed there, so
     // it has had no effect and the store is still open. Their texts begin with the name of the table, if that is known.

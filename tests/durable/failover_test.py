@@ -39,6 +39,32 @@ class Till(motet.Entity, name="tills"):
         return self.charges
 
 
+class Wallet(motet.Entity, name="wallets", followed=["notes"]):
+    balance: int = 100
+    notes: motet.RowList[str]
+
+    async def note(self, text: str) -> None:
+        self.notes.append(text)
+
+    async def pay(self, amount: int) -> int:
+        self.balance -= amount
+        if amount:
+            self.context.post(self.context.entity(Shop, "books").credit(amount))
+        return self.balance
+
+
+class Shop(motet.Entity, name="shops"):
+    sales: motet.RowList[int]
+
+    async def credit(self, amount: int) -> None:
+        has_credit_begun.set()
+        await may_credit_end.wait()
+        self.sales.append(amount)
+
+    async def total(self) -> int:
+        return sum(row.value for row in await self.sales.last(100))
+
+
 class Room(motet.Actor):
     visits = 0
 
@@ -114,6 +140,47 @@ class Failover(unittest.IsolatedAsyncioTestCase):
         self.assertFalse(lost_ids & new_ids)
         lost_numbers, new_numbers = ({id.partition("-")[0] for id in ids} for ids in (lost_ids, new_ids))
         self.assertTrue(lost_numbers & new_numbers, "the store has used no number twice, so the ids prove nothing")
+
+    async def test_a_credit_is_lost_with_its_debit_and_a_follower_learns_of_lost_rows(self):
+        global has_credit_begun, may_credit_end
+        has_credit_begun, may_credit_end = asyncio.Event(), asyncio.Event()
+        primary = self.enterContext(Postgres())
+        standby = self.enterContext(Postgres(standby_of=primary))
+        settings = {"log.level": "error", "cluster.url": url_of(primary, standby)}
+        one, other = [await self.enterAsyncContext(motet.System(settings)) for _ in range(2)]
+        one.host(Wallet)
+        other.host(Shop)
+        wallet, shop, diary = one.entity(Wallet, "ada"), one.entity(Shop, "books"), one.entity(Wallet, "bob")
+
+        async def patiently(call):
+            async def attempt():
+                with contextlib.suppress(motet.Error):  # it has met the failover
+                    return [await call()]
+
+            return (await await_until(attempt, within=PATIENCE))[0]
+
+        self.assertEqual([await patiently(lambda: wallet.pay(0)), await patiently(shop.total)], [100, 0])
+        await asyncio.to_thread(standby.catch_up, primary)
+        await asyncio.to_thread(standby.stop)
+        await diary.note("lost")
+        notes = aiter(motet.follow(diary.notes))
+        lost = await anext(notes)
+        await wallet.pay(30)
+        await has_credit_begun.wait()
+        with self.assertLogs("motet", "ERROR") as log:
+            for step in primary.kill, standby.start, standby.promote:
+                await asyncio.to_thread(step)
+            may_credit_end.set()
+            await await_until(lambda: sum("has gone back" in line for line in log.output) == 2, within=PATIENCE)
+            self.assertEqual([await patiently(lambda: wallet.pay(0)), await patiently(shop.total)], [100, 0])
+            for text in "new", "newer":
+                await motet.call(diary.note(text), idempotency_key=text, timeout=PATIENCE)
+        self.assertEqual(sum("has gone back" in line for line in log.output), 2)
+        self.assertIn("It has lost the last 2 commits of this node", "".join(log.output))
+        for follower in notes, aiter(motet.follow(diary.notes, after=lost.cursor)):
+            with self.assertRaises(motet.Error) as failure:
+                await anext(follower)
+            self.assertEqual(failure.exception.code, motet.Code.NOT_FOUND)
 
     async def test_a_cluster_needs_no_function_of_the_write_ahead_log(self):
         server = self.enterContext(Postgres())

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import dataclasses
 import pathlib
 import subprocess
 import sys
@@ -28,6 +29,23 @@ class User(motet.Entity, name="users", publish_state=True, partitions=6):
         self.email = email
         self.visits += 1
         return str(self.context.system.address)
+
+
+@dataclasses.dataclass
+class Ticket:
+    seat: int
+
+
+class Show(motet.Entity, name="shows", indexes=["tickets: unique seat"]):
+    tickets: motet.RowList[Ticket]
+
+    async def book(self, seat: int) -> None:
+        self.tickets.append(Ticket(seat))
+
+    async def refill(self, count: int) -> None:
+        self.tickets.clear()
+        for seat in reversed(range(count)):
+            self.tickets.append(Ticket(seat))
 
 
 @contextlib.asynccontextmanager
@@ -99,11 +117,11 @@ class Direct(unittest.IsolatedAsyncioTestCase):
         await await_until(is_shown, PATIENCE)
 
     @contextlib.contextmanager
-    def snapshot(self):
+    def snapshot(self, first=""):
         """No concurrent build can end meanwhile."""
         command = [self.server.programs / "psql", "-XAtq", self.server.url]
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as session:
-            print("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;", file=session.stdin, flush=True)
+            print(f"BEGIN ISOLATION LEVEL REPEATABLE READ; {first}; SELECT 1;", file=session.stdin, flush=True)
             session.stdout.readline()
             yield
 
@@ -113,6 +131,11 @@ class Direct(unittest.IsolatedAsyncioTestCase):
             sum("statement: CREATE" in line and "CONCURRENTLY" in line for line in log.splitlines()), count
         )
         self.assertNotIn("deadlock detected", log)
+
+    async def expect_refusal(self, system):
+        await register(system, "ada", "same")
+        with self.assertRaises(motet.ConstraintViolation):
+            await register(system, "bob", "same")
 
     async def expect_indexes_at_once(self):
         systems = [await self.start("unique lower(email)", "visits") for _ in range(2)]
@@ -141,8 +164,8 @@ class Direct(unittest.IsolatedAsyncioTestCase):
         await self.until(VALIDITY, "true true")
         self.expect_builds(2)
 
-    async def test_a_host_waits_for_the_unique_index_of_a_builder_that_was_killed(self):
-        old = await self.start_filled()
+    async def test_a_host_relies_on_the_complete_index_of_a_builder_that_was_killed(self):
+        await self.start_filled()
         with self.snapshot():
             with subprocess.Popen([sys.executable, __file__, BUILD, "--host", self.url]) as builder:
                 try:
@@ -150,24 +173,51 @@ class Direct(unittest.IsolatedAsyncioTestCase):
                 finally:
                     builder.kill()
             new = await self.start("unique email")
-            await self.until("SELECT builder_expires < now() - interval '2 s' FROM motet.row_tables", "t")
+            await new.cluster.wait_up(PATIENCE)
+            await self.until_it_has_keys(new)
+            await self.expect_refusal(new)
+        await self.until(VALIDITY, "true")
+        self.expect_builds(1)
+
+    async def test_a_host_waits_for_a_unique_index_that_is_not_complete(self):
+        old = await self.start_filled()
+        with self.snapshot("LOCK motet.rows_users IN ROW EXCLUSIVE MODE"):
+            new = await self.start("unique email")
             await self.expect_problem("users does not run on this node.*waits for session")
             self.assertEqual(await hosts_seen_by(new), {str(old.address)})
             self.assertRaisesRegex(motet.Error, "not built yet", new.check_ready)
         await new.cluster.wait_up(PATIENCE)
         await self.until_it_has_keys(new)
-        self.assertEqual(await self.sql(VALIDITY), "true")
-        self.expect_builds(1)
 
-    async def test_a_builder_closes_and_the_next_one_replaces_its_broken_build(self):
+    async def test_an_interrupted_build_refuses_duplicates_until_the_next_one_replaces_it(self):
         await self.start_filled()
         with self.snapshot():
             async with host(self.url, "unique email"):
                 await self.until(f"SELECT count(*) {BLOCKED}", "1")
             await self.until(f"SELECT pg_terminate_backend(pid, 60000) {BLOCKED}", "t")
-        self.assertEqual(await self.sql(VALIDITY), "false")
-        await (await self.start("unique email")).cluster.wait_up(PATIENCE)
-        self.assertEqual(await self.sql(VALIDITY), "true")
+            self.assertEqual(await self.sql(VALIDITY), "false")
+            await (new := await self.start("unique email")).cluster.wait_up(PATIENCE)
+            self.assertEqual(await self.sql(VALIDITY), "false false")
+            await self.expect_refusal(new)
+        await self.until(VALIDITY, "true")
+
+    async def start_show(self):
+        system = await self.enterAsyncContext(motet.System({"log.level": "off", "cluster.url": self.url}))
+        system.host(Show)
+        return system.entity(Show, "a")
+
+    async def test_a_taken_seat_fails_no_other_booking(self):
+        show = await self.start_show()
+        calls = (motet.call(show.book(seat), timeout=PATIENCE) for seat in [0, 1, 0, *range(2, 50)])
+        outcomes = await asyncio.gather(*calls, return_exceptions=True)
+        self.assertIsInstance(outcomes.pop(2), motet.ConstraintViolation)
+        self.assertEqual(outcomes, [None] * 50)
+
+    async def test_a_long_list_is_refilled_with_the_same_unique_values(self):
+        show = await self.start_show()
+        for _ in range(2):
+            await motet.call(show.refill(3000), timeout=PATIENCE)
+        self.assertEqual(await self.sql("SELECT count(*) FROM motet.rows_shows_tickets"), "3000")
 
     async def test_a_failed_build_is_reported_and_repeated(self):
         old = await self.start_filled()

@@ -67,7 +67,7 @@ endif()
 
 # Failovers, also behind connection poolers; old stores, copies, maintenance, and what users add to the tables.
 if(MOTET_BINDINGS)
-    foreach(name poolers failover age copies maintenance neighbors queue indexes)
+    foreach(name poolers failover age copies maintenance neighbors queue indexes rewrites)
         add_test(NAME durable/${name} COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/${name}_test.py ${PROJECT_BINARY_DIR})
         set_tests_properties(durable/${name} PROPERTIES LABELS postgres TIMEOUT 1200)
     endforeach()

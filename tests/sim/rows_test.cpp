@@ -168,6 +168,39 @@ TEST_F(RowsTest, StepThatViolatesAnIndexFailsAloneWithThoseThatBuildOnIt) {
     EXPECT_EQ(notes.report().errors + notes.report().lost_claims, 0u);
 }
 
+TEST_F(RowsTest, AnotherClassWaitsForFewCommitsBesideManyViolations) {
+    constexpr Nanos kCommit = 10 * kMillisecond;
+    spawn(notes.system(), "plain", {{"durable", "on"}, {"durable.row-lists", "lines"}},
+          std::bind_front(&Notes::receive, &notes));
+    make_users_unique();
+    run("put-user mail taken", "first");
+    notes.store().set_commit_delay(kCommit);
+    std::vector<Ptr<Future>> calls;
+    for (int i = 0; i < 500; ++i) {
+        calls.push_back(notes.ask({std::to_string(i), "put-user mail " + (i % 50 ? "taken" : std::to_string(i))}));
+    }
+    int beside = 0;
+    for (; !calls.back()->done(); ++beside) {
+        const Ptr<Future> other = notes.ask({"", "say x"}, "/user/plain");
+        notes.run_for(7 * kCommit / 2);  // the rest of a commit, a trial, and its own
+        ASSERT_TRUE(other->done() && other->status().ok()) << beside;
+    }
+    EXPECT_GT(beside, 10);
+    for (size_t i = 0; i < calls.size(); ++i) {
+        EXPECT_EQ(Notes::reply(calls[i]), i % 50 ? "REFUSAL" : "");
+    }
+}
+
+TEST_F(RowsTest, ValueOfAClearedRowIsFreeAtOnce) {
+    run("");
+    notes.store().run_sql("CREATE UNIQUE INDEX one_line ON rows_notes_lines (value) WHERE value <> '\"x\"'");
+    for (const char *step : {"fill 4000", "fill 4000", "fill 4000", "say last"}) {
+        run(step);
+    }
+    EXPECT_EQ(run("clear; say last; save ok"), "ok");
+    EXPECT_EQ(count("rows_notes_lines"), 1);
+}
+
 TEST_F(RowsTest, ViolationIsTheOutcomeOfItsPostAndLaterPostsRunAgain) {
     make_users_unique();
     run("put-user mail taken", "first");

@@ -160,6 +160,23 @@ TEST(Tasks, RunBesideTheirEntityAndHaveOneOutcome) {
     EXPECT_EQ(tasks.stored(), 0);
 }
 
+// The server has made no commit, so no error tells it.
+TEST(Tasks, OneWhoseEndTheStoreHasLostRunsAgainSoon) {
+    for (const uint8_t server : {1, 2}) {
+        Tasks tasks(2);
+        tasks.serve(server);
+        tasks.notes.run_for(3600 * kSecond);
+        tasks.send("+x");
+        tasks.notes.run_for(5 * kSecond);
+        const auto backup = tasks.notes.store().snapshot();
+        tasks.jobs.at(0).reply("lost");
+        EXPECT_EQ(tasks.state(2 * kSecond), "=x:lost ");
+        tasks.notes.store().restore(backup);
+        tasks.work = [](const Job &job) { job.reply("again"); };
+        EXPECT_EQ(tasks.state(45 * kSecond), "=x:again ");
+    }
+}
+
 TEST(Tasks, StepThatFailsStartsNone) {
     Tasks tasks;
     tasks.serve();

@@ -397,7 +397,9 @@ void Deliveries::blame(const store::Message &message) {
         const store::Millis due = wall_time(system_) + pause_after(crashes - 1) / kMillisecond;
         attempts_.emplace_back(store::yielding_of(message, message.attempts, error, due)).starts = message.starts;
     } else {
-        attempts_.push_back({store::row_of(message), store::Attempt::Then::parks, message.attempts, error});
+        // If its sender is told, the batch deletes the row. The attempt then only holds back the next read.
+        const auto then = fate == Fate::is_parked ? store::Attempt::Then::parks : store::Attempt::Then::stays;
+        attempts_.push_back({store::row_of(message), then, message.attempts, error});
         given_up_.emplace_back(message).error = error;
     }
     forget(key);
@@ -623,7 +625,7 @@ void Deliveries::add_changes(store::Batch &batch) {
             batch.posts.push_back(post_of(message));
         } else if (const store::Message failure = make_failure(Code::FAILED, message.error);
                    listener_of(message) == Listener::failed) {
-            batch.handled.push_back(store::row_of(message));  // that comes before its attempt, which then finds no row
+            batch.handled.push_back(store::row_of(message));
             add_outcome(batch, message, &failure);
         } else {
             add_parking(batch, message, failure);

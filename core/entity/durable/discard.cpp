@@ -6,13 +6,13 @@
 
 namespace motet::durable {
 
-// Replaces the discarded messages by their outcomes, and returns their number. Two operators can find the same rows, so
-// each outcome has an id.
+// Replaces the discarded messages by their outcomes, and returns their number. If another operator has ended one of
+// these rows meanwhile, the store refuses the batch, and the page is listed again.
 static Result<int64_t> tell_senders(store::StoreAdmin &store, store::MessageQuery query, const char *why,
                                     store::Millis now, int64_t nonce) {
-    constexpr store::Millis kDay = 86'400'000;
+    constexpr int kMostRefusals = 100;
     const store::Message failure = make_failure(Code::FAILED, why);
-    for (int64_t count = 0;;) {
+    for (int64_t count = 0, refusals = 0;;) {
         Result<std::vector<store::StoredMessage>> page = store.list_messages(query);
         if (!page.ok()) {
             return std::move(page.status());
@@ -24,23 +24,20 @@ static Result<int64_t> tell_senders(store::StoreAdmin &store, store::MessageQuer
         batch.now = now;
         batch.nonce = nonce ^ count;
         for (const auto &[row, message] : page.value()) {
-            query.after = row;
-            if (const size_t before = batch.posts.size(); message.is_discarded) {
+            if (message.is_discarded) {
                 batch.handled.push_back(row);
                 if (message.sender.path != query.path ||
                     message.sender.key != query.key) {  // that would bring an erased key back
                     add_outcome(batch, message, &failure);
                 }
-                if (batch.posts.size() > before) {
-                    batch.posts.back().once = "discarded " + store::public_id(message);
-                    batch.posts.back().expires = now + kDay;
-                }
             }
         }
-        if (Status stored = batch.handled.empty() ? Status() : store.commit_outcomes(batch); !stored.ok()) {
+        if (Status stored = batch.handled.empty() ? Status() : store.commit_outcomes(batch); stored.ok()) {
+            query.after = page.value().back().row;
+            count += std::ssize(batch.handled);
+        } else if (stored.code() != Code::NOT_FOUND || ++refusals == kMostRefusals) {
             return stored;
         }
-        count += std::ssize(batch.handled);
     }
 }
 

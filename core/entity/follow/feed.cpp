@@ -1,5 +1,6 @@
 #include "core/entity/follow/feed.h"
 
+#include <charconv>
 #include <msgpack.hpp>
 
 #include "core/base/assertion.h"
@@ -14,12 +15,12 @@ namespace motet::durable {
 
 namespace {
 
-constexpr size_t kMarkDigits = 8;
+constexpr size_t kMarkDigits = 8, kWriterDigits = 16;
 
-// Returns what follows the number in a cursor.
-std::string_view marks_in(std::string_view cursor) {
-    const size_t dot = cursor.find('.');
-    return dot == cursor.npos ? "" : cursor.substr(dot + 1);
+uint64_t from_hex(std::string_view digits) {
+    uint64_t number = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), number, 16);
+    return number;
 }
 
 int64_t size_in_memory(const std::string &item) { return std::ssize(item) + int64_t{sizeof item}; }
@@ -54,15 +55,22 @@ void fill_page(News &news, int32_t most, auto first, auto last) {
 }  // namespace
 
 Status resolve_cursor(FollowFields &fields) {
-    const std::string_view text = fields.cursor, digits = text.substr(0, text.find('.')), marks = marks_in(text);
+    constexpr size_t kNumberAt = kMarkDigits + kWriterDigits;
+    const std::string text = std::exchange(fields.cursor, {});
+    const std::string digits = text.substr(0, text.find('.')),
+                      marks = text.substr(std::min(digits.size() + 1, text.size()));
     const std::optional<int64_t> number = text.empty() ? fields.after : parse_integer(digits);
-    const bool has_marks = (marks.size() == kMarkDigits || marks.size() == 2 * kMarkDigits) &&
+    const bool has_marks = marks.size() > kNumberAt && marks.size() < kNumberAt + kWriterDigits &&
                            marks.find_first_not_of("0123456789abcdef") == marks.npos;
     if (!number || (digits != text && (!has_marks || *number <= 0 || digits != std::to_string(*number)))) {
         return {Code::INVALID, "a follower resumes after the cursor of a row, or a number, and not " + excerpt(text)};
     }
     fields.after = *number;
-    fields.cursor.resize(has_marks ? text.size() : 0);
+    if (has_marks) {
+        fields.mark = from_hex(marks.substr(0, kMarkDigits));
+        fields.writer = static_cast<int64_t>(from_hex(marks.substr(kMarkDigits, kWriterDigits)));
+        fields.number = static_cast<int64_t>(from_hex(marks.substr(kNumberAt)));
+    }
     return {};
 }
 
@@ -74,39 +82,41 @@ int64_t ListFeed::resolve(const FollowFields &cursor) const {
 }
 
 // A list that has never had a row has no incarnation yet, so its followers accept whichever comes.
-uint64_t ListFeed::mark() const { return counter_->last == 0 ? 0 : static_cast<uint64_t>(counter_->incarnation) | 1; }
+uint64_t ListFeed::mark() const { return counter_->last == 0 ? 0 : static_cast<uint32_t>(counter_->incarnation) | 1; }
 
-std::string ListFeed::cursor_of(int64_t number, std::string_view row) const {
-    return std::to_string(number) + '.' + hex(mark(), kMarkDigits) + hex(stamp_of(row));
+News ListFeed::empty_page(int64_t after) const {
+    return {.after = after, .mark = mark(), .type = type_, .commit = {counter_->writer, counter_->number}};
 }
 
 std::string ListFeed::item_of(int64_t number, std::string_view row) const {
+    char digits[kWriterDigits];
+    const char *const end = std::to_chars(digits, std::end(digits), counter_->number, 16).ptr;
     std::string item = make_item(number, row);
     ByteSink entry;
-    BodyPacker(entry).pack("cursor").pack(cursor_of(number, row));
+    BodyPacker(entry).pack("cursor").pack(std::to_string(number) + '.' + hex(mark(), kMarkDigits) +
+                                          hex(static_cast<uint64_t>(counter_->writer), kWriterDigits) +
+                                          std::string(std::cbegin(digits), end));
     ++item[0];  // the size of the map
     return item.append(entry.bytes.begin(), entry.bytes.end());
 }
 
-bool ListFeed::is_of_erased_list(const FollowFields &cursor) const {
-    return (cursor.mark != 0 && cursor.mark != mark()) ||
-           (!cursor.cursor.empty() && !cursor.cursor.starts_with(cursor_of(cursor.after)));
+bool ListFeed::is_of_erased_list(const FollowFields &cursor) const { return cursor.mark != 0 && cursor.mark != mark(); }
+
+void ListFeed::accept(FollowFields &cursor) const {
+    if (counter_ && counter_->writer == cursor.writer && counter_->number >= cursor.number) {
+        cursor.writer = 0;
+    }
 }
 
-// A row that has since been replaced or removed tells nothing, and that is far more common than a restore. But no row
-// gains a stamp, so one that has any must have had it in the cursor.
-News ListFeed::compare(FollowFields &cursor, const store::FoundRows &found) {
-    const bool exists = !found.rows.empty() && found.rows.front().id == store::RowId(cursor.after);
-    const std::string stamp = exists ? hex(stamp_of(found.rows.front().data)) : "";
-    const std::string_view marks = marks_in(cursor.cursor);
-    if (!stamp.empty() && (marks.size() != 2 * kMarkDigits || !marks.ends_with(stamp))) {
-        return {.kind = News::Kind::gap,
-                .type = "the row " + std::to_string(cursor.after) +
-                        " is not the one that the follower has had; the store may have been restored, so begin again "
-                        "at 0"};
-    }
-    cursor.cursor.clear();
-    return {};
+bool ListFeed::accept(FollowFields &cursor, const store::FoundRows &found) {
+    cursor.writer = found.reached >= cursor.number ? 0 : cursor.writer;
+    return cursor.writer == 0;
+}
+
+News ListFeed::gap_of_lost_commit() {
+    return {.kind = News::Kind::gap,
+            .type = "the store has lost rows since the follower's last one, as in a restore or a failover; begin "
+                    "again at 0"};
 }
 
 News ListFeed::news(const FollowFields &cursor) const {
@@ -119,7 +129,7 @@ News ListFeed::news(const FollowFields &cursor) const {
                         " is of another list, such as one that was erased; begin again at 0"};
     }
     const int64_t last = counter_->last, trimmed = counter_->trimmed;
-    News news{.after = resolve(cursor), .mark = mark(), .type = type_};
+    News news = empty_page(resolve(cursor));
     if (news.after > last) {
         return {.kind = News::Kind::gap,
                 .type = "the last row has the number " + std::to_string(last) + ", but the follower has had " +
@@ -133,7 +143,7 @@ News ListFeed::news(const FollowFields &cursor) const {
                 .type = "the rows up to " + std::to_string(trimmed) + " were removed, but the follower has had only " +
                         std::to_string(news.after) + "; begin again at 0"};
     }
-    if (!is_in_memory || needs_comparison(cursor)) {
+    if (!is_in_memory || cursor.writer != 0) {
         news.kind = News::Kind::needs_store;
     } else if (news.after < last) {
         fill_page(news, page_items_, items_.end() - (last - news.after), items_.end());
@@ -142,11 +152,8 @@ News ListFeed::news(const FollowFields &cursor) const {
 }
 
 store::RowRange ListFeed::range(const FollowFields &cursor) const {
-    if (!counter_ || is_of_erased_list(cursor)) {
-        return {};
-    }
-    if (needs_comparison(cursor)) {
-        return {{}, {}, cursor.after, cursor.after, false, 1, kMaxPageBytes};
+    if (!counter_ || is_of_erased_list(cursor) || cursor.writer != 0) {
+        return {.table = {}, .key = {}, .writer = cursor.writer};
     }
     return {{}, {}, std::min(resolve(cursor), counter_->last) + 1, counter_->last, false, page_items_, kMaxPageBytes};
 }
@@ -157,7 +164,8 @@ News ListFeed::take(const store::RowRange &range, const store::FoundRows &found)
         found.counter.trimmed >= std::get<int64_t>(*range.first)) {  // the next news() names that gap
         return {};
     }
-    News news{.kind = News::Kind::page, .after = std::get<int64_t>(*range.last), .mark = mark(), .type = type_};
+    News news = empty_page(std::get<int64_t>(*range.last));
+    news.kind = News::Kind::page;
     int64_t bytes = 0;
     for (const auto &[id, data] : found.rows) {
         news.items.push_back(item_of(std::get<int64_t>(id), data));
@@ -170,10 +178,12 @@ News ListFeed::take(const store::RowRange &range, const store::FoundRows &found)
 }
 
 // Any change but an append empties the memory, so the followers that are behind read the store.
-void ListFeed::confirmed(const StepRows &rows, size_t table) {
+void ListFeed::confirmed(const StepRows &rows, size_t table, store::LastCommit commit) {
     const std::optional<store::Counter> before = counter_;
     if (const auto counter = rows.counters.find(table); counter != rows.counters.end()) {
         counter_ = counter->second;  // the one that a read is about to bring can be older
+        counter_->writer = commit.writer;
+        counter_->number = commit.number;
     }
     if (!before) {
         return;

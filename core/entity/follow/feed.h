@@ -8,6 +8,7 @@
 #include "core/entity/step/progress.h"
 #include "core/entity/step/step_rows.h"
 #include "core/local/message/follow.h"
+#include "core/store/store.h"
 
 namespace motet::durable {
 
@@ -22,14 +23,17 @@ struct News {
     uint64_t mark = 0;
     std::string type = {};  // for a gap, its description
     std::vector<std::string> items = {};
+    store::LastCommit commit = {};  // a part of the next cursor of a list
 };
 
-// Sets `after` from the cursor that a program has given. A mere number leaves nothing to compare, so it is removed.
-// Errors: INVALID.
+// Replaces the cursor that a program has given by the fields for which it stands. Errors: INVALID.
 Status resolve_cursor(FollowFields &fields);
 
-// The cursor of a row is its number, a dot, and two marks in hexadecimal: that of its list, and its own stamp. The
-// second is missing if the row has none, as after it was replaced.
+// A store that has gone back gives the numbers of lost rows to new ones. So a cursor also names a commit after which
+// the list had all its rows, and a follower gets a page only if the store still has that commit.
+//
+// As a text, the cursor of a row is its number, a dot, and three numbers in hexadecimal: the mark of its list, and the
+// writer and number of that commit.
 class ListFeed {
   public:
     ListFeed(std::string type, int32_t page_items) : type_(std::move(type)), page_items_(page_items) {}
@@ -41,13 +45,13 @@ class ListFeed {
     store::RowRange range(const FollowFields &cursor) const;
     News take(const store::RowRange &range, const store::FoundRows &found);
 
-    // A follower that resumes gets no page until the store has read its last row. Returns whether it waits for that.
-    static bool needs_comparison(const FollowFields &cursor) { return !cursor.cursor.empty(); }
+    // These two remove the commit from a cursor if the store has it. The first knows only the last change of the list.
+    // The second takes a read for the writer of that cursor, and returns whether it could.
+    void accept(FollowFields &cursor) const;
+    static bool accept(FollowFields &cursor, const store::FoundRows &found);
+    static News gap_of_lost_commit();
 
-    // Takes a read that begins at that row. Returns a gap if the row is not the one that the follower has had.
-    static News compare(FollowFields &cursor, const store::FoundRows &found);
-
-    void confirmed(const StepRows &rows, size_t table);
+    void confirmed(const StepRows &rows, size_t table, store::LastCommit commit);
 
     // Keeps at most this many bytes, and returns how many it has.
     int64_t shrink(int64_t most);
@@ -56,7 +60,7 @@ class ListFeed {
     // These require the counter.
     int64_t resolve(const FollowFields &cursor) const;
     uint64_t mark() const;
-    std::string cursor_of(int64_t number, std::string_view row = {}) const;
+    News empty_page(int64_t after) const;
     std::string item_of(int64_t number, std::string_view row) const;
     bool is_of_erased_list(const FollowFields &cursor) const;
 

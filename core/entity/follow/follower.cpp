@@ -204,8 +204,9 @@ class Follower final : public RefCounted {
         MOTET_ASSERT(!page_);  // the stream has got all of the page before
         cursor.after = page->fields.after;
         cursor.mark = page->fields.mark;
+        cursor.writer = page->fields.writer;
+        cursor.number = page->fields.number;
         cursor.continues = true;
-        cursor.cursor.clear();
         failures_ = 0;
         page_ = page;
         sent_ = 0;

@@ -42,7 +42,8 @@ ByteVector encode_page(const News &news, const Contracts &contracts) {
         }
     }
     return encode_body<FollowPage>(
-        news.type, [&](BodyPacker &packer) { pack_items(packer, news.items); }, news.after, news.mark, retired, state);
+        news.type, [&](BodyPacker &packer) { pack_items(packer, news.items); }, news.after, news.mark,
+        news.commit.writer, news.commit.number, retired, state);
 }
 
 bool is_awaited(const Question &question) { return is_open_ask(*question.message) && !is_ended_ask(*question.message); }
@@ -180,7 +181,7 @@ Status Followers::add_progress(const Question &question, Nanos now) {
     return {};
 }
 
-void Followers::confirmed(const std::string &key, const Step &step) {
+void Followers::confirmed(const std::string &key, const Step &step, store::LastCommit commit) {
     for (auto each = entries_.lower_bound({key, ""}); each != entries_.end() && each->first.first == key; ++each) {
         const std::string &what = each->first.second;
         auto &feed = each->second.feed;
@@ -191,7 +192,7 @@ void Followers::confirmed(const std::string &key, const Step &step) {
             return change.cancels_all() || is_of_it(change.message);
         };
         if (auto *list = std::get_if<ListFeed>(&feed); list && step.rows) {
-            list->confirmed(*step.rows, each->second.table);
+            list->confirmed(*step.rows, each->second.table, commit);
             if (step.has_deleted()) {
                 each->second.need.reset();
             }
@@ -281,11 +282,11 @@ void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Nee
     auto *list = std::get_if<ListFeed>(&entry.feed);
     auto *progress = std::get_if<ProgressFeed>(&entry.feed);
     const size_t others = needs.size();
-    std::optional<std::tuple<int64_t, uint64_t, bool, std::string>> last;
+    std::optional<std::tuple<int64_t, uint64_t, bool, int64_t>> last;
     News news;
     ByteVector page;
-    const auto is_served = [&](const Waiter &waiter) {
-        const auto &[question, cursor, until] = waiter;
+    const auto is_served = [&](Waiter &waiter) {
+        auto &[question, cursor, until] = waiter;
         if (question->read) {
             const bool is_known = progress->is_known() || now >= complete_at_;
             if (is_known) {
@@ -293,7 +294,10 @@ void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Nee
             }
             return is_known;
         }
-        if (const auto own = std::tie(cursor.after, cursor.mark, cursor.continues, cursor.cursor);
+        if (list) {
+            list->accept(cursor);
+        }
+        if (const auto own = std::tie(cursor.after, cursor.mark, cursor.continues, cursor.writer);
             !last || *last != own) {
             last = own;
             news = list       ? list->news(cursor)
@@ -355,13 +359,13 @@ void Followers::take_rows(const Need &need, const store::FoundRows &found) {
             refuse(*waiter.question, Code::FAILED, found.error);
             return true;
         }
-        if (ListFeed::needs_comparison(waiter.cursor)) {
-            const bool is_read = need.range->first == store::RowId(waiter.cursor.after);
-            const News gap = is_read ? ListFeed::compare(waiter.cursor, found) : News();
-            if (gap.kind == News::Kind::gap) {
-                report_gap(*waiter.question, need.feed, gap);
+        if (waiter.cursor.writer != 0) {  // one that has come after the read can name a later commit than that has seen
+            const bool is_lost = waiter.cursor.writer == need.range->writer &&
+                                 !ListFeed::accept(waiter.cursor, found) && waiter.question == need.question;
+            if (is_lost) {
+                report_gap(*waiter.question, need.feed, ListFeed::gap_of_lost_commit());
             }
-            return gap.kind == News::Kind::gap;
+            return is_lost;
         }
         const bool is_its = news.kind == News::Kind::page &&
                             (waiter.question == need.question || list.range(waiter.cursor).first == need.range->first);

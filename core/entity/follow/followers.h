@@ -39,7 +39,7 @@ class Followers {
     void take(std::shared_ptr<Question> question, Nanos now) MOTET_OUTWARD;
 
     void claimed(Nanos now) { complete_at_ = now + 3 * kProgressPause; }
-    void confirmed(const std::string &key, const Step &step);
+    void confirmed(const std::string &key, const Step &step, store::LastCommit commit);
 
     // Makes the callers ask again, and forgets all that the store has. key: nullptr stands for all.
     void fail_all(const std::string &why, const std::string *key = nullptr) MOTET_OUTWARD;

@@ -125,6 +125,15 @@ std::shared_ptr<Step> reject(Cell &actor, HeldStep &held, const Status &failure,
     return held.step;
 }
 
+// No step may follow a long clear before its rows are gone. And a unique index refuses steps in everyday use, which
+// must not take later ones with them: those have run already, and a plain call cannot run again.
+bool holds_next_step(const StepRows &rows, const Layout &layout) {
+    return rows.has_long_clear || std::ranges::any_of(rows.changes, [&layout](const auto &change) {
+               return change.second &&
+                      std::ranges::any_of(layout.tables[change.first.first]->indexes, &store::Index::is_unique);
+           });
+}
+
 CallRecord::Kind kind_of_call(const Envelope *message, const store::Message *stored) {
     using Kind = CallRecord::Kind;
     if (stored) {
@@ -217,7 +226,7 @@ bool DurableActor::is_ready() {
         }
         return false;
     }
-    return has_stream_ || has_cleared_ ? open_.output.await_empty() : open_.output.await_capacity();
+    return has_stream_ || awaits_commit_ ? open_.output.await_empty() : open_.output.await_capacity();
 }
 
 // The actor has a turn, so the method of its overdue step waits for a future. It ends as if it had failed there.
@@ -405,7 +414,7 @@ void DurableActor::conclude(HeldStep &held, const Status &failure) {
         }
     }
     held.bytes += step.bytes;
-    has_cleared_ = step.rows && step.rows->has_long_clear;
+    awaits_commit_ = step.rows && holds_next_step(*step.rows, *partition->layout);
     if (!step.changes_store()) {
         held.step = nullptr;
     }

@@ -128,9 +128,6 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
     if (!json.ok()) {
         return invalid("a row is the MessagePack map {\"value\": X}, but " + json.status().message());
     }
-    if (!id && actor_.partition->layout->can_be_followed(table().collection)) {
-        add_stamp(made.value().data, static_cast<uint32_t>(step_.system().secret_number()));
-    }
     auto row = std::make_shared<const store::Row>(store::Row{std::move(made.value().data), std::move(json.value())});
 
     const OpenStep::Access open(actor_.open_step(), step_.number());

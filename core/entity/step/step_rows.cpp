@@ -121,27 +121,6 @@ std::shared_ptr<const store::Row> published_row(System &system, const store::Sta
         store::Row{"", published_json(Contracts::of(system).reader_of(state.type), state)});
 }
 
-// It is the second entry of the map, and has four bytes.
-constexpr std::string_view kStampHead = "\xa6$stamp\xce";
-constexpr size_t kStampEntrySize = kStampHead.size() + sizeof(uint32_t);
-
-void add_stamp(std::string &row, uint32_t stamp) {
-    if (row.starts_with('\x81')) {
-        row[0] = '\x82';
-        row.append(kStampHead).append(reinterpret_cast<const char *>(&stamp), sizeof stamp);
-    }
-}
-
-std::string_view stamp_of(std::string_view row) {
-    const std::string_view entry = row.substr(row.size() - std::min(row.size(), kStampEntrySize));
-    return row.starts_with('\x82') && entry.starts_with(kStampHead) ? entry.substr(kStampHead.size()) : "";
-}
-
-std::string without_stamp(std::string_view row) {
-    return stamp_of(row).empty() ? std::string(row)
-                                 : '\x81' + std::string(row.substr(1, row.size() - 1 - kStampEntrySize));
-}
-
 std::string make_item(const store::RowId &id, std::string_view payload) {
     const std::vector<MapEntry> entries = entries_of_map(view_of(payload)).value_or(std::vector<MapEntry>());
     const auto value =

@@ -30,12 +30,6 @@ Result<std::vector<store::TableRef>> tables_of(const std::string &path, const Du
 std::shared_ptr<const store::Row> published_row(System &system, const store::State &state);
 std::string published_json(const contract::Schema *schema, const store::State &state);
 
-// A row of a followed list is stored with a random stamp, which tells it from a row that gets its number after a
-// restore. Only a payload with just its value takes one, and stamp_of() returns nothing for a row without one.
-void add_stamp(std::string &row, uint32_t stamp);
-std::string_view stamp_of(std::string_view row);
-std::string without_stamp(std::string_view row);
-
 // Return the item {"id": ID, "value": X} of a payload {"value": X}, and the page {"value": [ITEM, ...]}.
 std::string make_item(const store::RowId &id, std::string_view payload);
 ByteVector make_page(const std::vector<std::string> &items);

@@ -82,8 +82,8 @@ void TaskRunner::advance(const StoreReport &report) {
     }
 }
 
-// A listing passes over ended tasks, so it is rare unless there was trouble. It is repeated then, because a request
-// that had no answer can still take effect.
+// Only a listing shows a task whose end a failover has lost, and that need not cause any error. After one, it is
+// repeated sooner, because a request that had no answer can still take effect.
 void TaskRunner::doubt_own_tasks() {
     listing_.at = 0;
     listing_.pause = 5 * kSecond;

@@ -57,7 +57,7 @@ class TaskRunner {
         bool is_probe = false;
     };
 
-    static constexpr Nanos kLongestListPause = 600 * kSecond;
+    static constexpr Nanos kLongestListPause = 30 * kSecond;
 
     bool is_serving() const { return poll_at_ != INT64_MAX; }
     Nanos exchange_time() const;

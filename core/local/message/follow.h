@@ -22,11 +22,14 @@ struct FollowFields {
     uint64_t mark = 0;
     bool continues = false;   // `after` and `mark` are from a page, so the answer can wait until there is news
     int64_t followers = 1;    // that share this ask
-    std::string cursor = {};  // of the row `after`, until the host has compared it with that row
+    std::string cursor = {};  // as a program gives it. Its node turns that into the other fields
+    int64_t writer = 0;       // this and the next name a commit that the store must have; 0: none
+    int64_t number = 0;
 
-    static constexpr std::string_view names[] = {"what", "after", "task", "mark", "continues", "followers", "cursor"};
+    static constexpr std::string_view names[] = {"what",      "after",  "task",   "mark",  "continues",
+                                                 "followers", "cursor", "writer", "number"};
     static constexpr size_t kRequired = 1;
-    auto fields(auto use) { return use(what, after, task, mark, continues, followers, cursor); }
+    auto fields(auto use) { return use(what, after, task, mark, continues, followers, cursor, writer, number); }
 
     // Returns the call that a host must open to clients for this.
     std::string as_call_of(std::string_view entities) const {
@@ -38,15 +41,18 @@ struct FollowPage {
     std::string_view type;  // of the items
     std::vector<Bytes> items = {};
     int64_t after = 0;
-    uint64_t mark = 0;  // stands for a state, one incarnation of a list, or one run of a task
+    uint64_t mark = 0;   // stands for a state, one incarnation of a list, or one run of a task
+    int64_t writer = 0;  // this and the next name a commit after which the store had these rows
+    int64_t number = 0;
 
     // A follower need not have declared the class, so the host tells it which unknown fields are not renamed ones.
     std::vector<std::string> retired = {};
     std::vector<std::string> state = {};  // the keys of its fields, if the items are states
 
-    static constexpr std::string_view names[] = {"type", "items", "after", "mark", "retired", "state"};
+    static constexpr std::string_view names[] = {"type",   "items",  "after",   "mark",
+                                                 "writer", "number", "retired", "state"};
     static constexpr size_t kRequired = 4;
-    auto fields(auto use) { return use(type, items, after, mark, retired, state); }
+    auto fields(auto use) { return use(type, items, after, mark, writer, number, retired, state); }
 };
 
 }  // namespace motet

@@ -149,10 +149,10 @@ struct PgBatch {
 
     void add_changes_of_messages(const Batch &batch, const PgFloors &floors) {
         for (const MessageId &row : batch.handled) {
-            handled.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id, row.line);
+            handled.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id, row.line, row.nonce);
         }
         for (const auto &[row, then, number, error, starts, is_alone, due] : batch.attempts) {
-            attempts.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id, row.line,
+            attempts.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id, row.line, row.nonce,
                              PgText{name_of(then)}, number, unless_empty(error), starts, is_alone, due);
         }
         for (const auto &[actor, partition, due, line] : batch.backlogs) {
@@ -258,6 +258,7 @@ class PostgresCommits final : public StoreCommits {
                 }
             }
             stored.number = result.number("last_number");
+            stored.made = result.number("last_made");
         };
         Status status =
             connection_.run(postgres_sql::check, {pg_held(claims), last.writer, last.number, new_writer}, on_row);
@@ -392,7 +393,8 @@ PgRowChanges::PgRowChanges(const RowChanges &changes) {
         }
     }
     for (const auto &[table, key, counter] : changes.counters) {
-        counters.add_row(PgText{table->name}, sql_key(key), counter.last, counter.trimmed, counter.incarnation);
+        counters.add_row(PgText{table->name}, sql_key(key), counter.last, counter.trimmed, counter.incarnation,
+                         counter.writer, counter.number);
     }
 }
 

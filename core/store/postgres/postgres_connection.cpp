@@ -443,6 +443,8 @@ Status PostgresConnection::receive(const OnRow &on_row) {
             }
         } else if (const std::string_view state = pg_error_field(result.get(), PG_DIAG_SQLSTATE); state == "MT001") {
             rejection = Status(Code::PEER_REFUSED);
+        } else if (state == "MT007") {
+            rejection = {Code::NOT_FOUND, std::string(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY))};
         } else if (state == "MT002" || state == "MT003" || state == "MT004" || state == "MT006") {
             rejection = {state == "MT002"   ? Code::REFUSAL
                          : state == "MT003" ? Code::INVALID
@@ -473,7 +475,8 @@ Status PostgresConnection::begin_request(std::string statement, size_t bytes) {
 
 Status PostgresConnection::end_request(bool is_sent, const OnRow &on_row) {
     Status status = is_sent ? receive(on_row) : last_error();
-    if (!status.ok() && status.code() != Code::PEER_REFUSED && !is_rejection(status)) {
+    if (!status.ok() && status.code() != Code::PEER_REFUSED && status.code() != Code::NOT_FOUND &&
+        !is_rejection(status)) {
         close();
     }
     return status;

@@ -102,17 +102,19 @@ class PostgresQueries final : public StoreQueries {
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {
         PgArray ranges;
-        for (const auto &[table, key, first, last, is_reversed, most, most_bytes] : scan.ranges) {
+        for (const auto &[table, key, first, last, is_reversed, most, most_bytes, writer] : scan.ranges) {
             const std::string first_id = first ? sql_id(*first) : "", last_id = last ? sql_id(*last) : "";
             ranges.add_row(PgText{table->name}, PgText{name_of(table->kind)}, sql_key(key),
                            first ? PgBytes{first_id} : PgBytes{}, last ? PgBytes{last_id} : PgBytes{}, is_reversed,
-                           most, most_bytes);
+                           most, most_bytes, writer);
         }
         std::vector<FoundRows> all;
         const auto on_row = [&](const PgRow &row) {
             const std::string_view what = row.view("what");
             if (what == "counter") {
-                all.push_back({.counter = {row.number("last"), row.number("trimmed"), row.number("incarnation")}});
+                all.push_back({.counter = {row.number("last"), row.number("trimmed"), row.number("incarnation"),
+                                           row.number("writer"), row.number("number")},
+                               .reached = row.number("reached")});
             } else if (all.empty() || all.size() > scan.ranges.size()) {
                 return;
             } else if (what == "row") {
@@ -266,22 +268,24 @@ class PostgresQueries final : public StoreQueries {
 
     Result<TableIndexes> list_indexes(const Table &table) override {
         return connection_.one(postgres_sql::list_indexes, {table.name}, [](const PgRow &row) {
-            const std::vector<std::string_view> valid = row.list("valid");
+            const std::vector<std::string_view> valid = row.list("valid"), enforced = row.list("enforced");
             return TableIndexes{{valid.begin(), valid.end()},
                                 printable(row.view("unique_one")),
                                 row.flag("is_busy"),
-                                printable(row.view("blocker"))};
+                                printable(row.view("blocker")),
+                                {enforced.begin(), enforced.end()}};
         });
     }
 
-    // After a failure it drops the invalid index, which would slow down each write, and could even refuse some.
+    // After a failure it drops the invalid index, which would slow down each write; see motet.next_of_build().
     Status build_index(const Table &table, const Index &index) override {
         PgArray wanted;
         pg_add_index(wanted, table, index);
         const uint64_t builder = random_number();
         for (Status failure;;) {
-            Result<std::string> next = connection_.one(postgres_sql::continue_build, {wanted, builder, !failure.ok()},
-                                                       [](const PgRow &row) { return row.bytes("statement"); });
+            Result<std::string> next = connection_.one(
+                postgres_sql::continue_build, {wanted, builder, !failure.ok(), failure.code() == Code::REFUSAL},
+                [](const PgRow &row) { return row.bytes("statement"); });
             if (!next.ok() || next.value().empty()) {
                 return std::move(failure.ok() ? next.status() : failure);
             }

@@ -41,7 +41,9 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
         file_.begin_write();
         file_.run(sqlite_sql::touch_store);
         file_.run(sqlite_sql::rename_writer, last.writer, last.number, new_writer);
-        Checked stored{{}, std::max(number_of(last.writer), number_of(new_writer))};
+        Checked stored{{},
+                       std::max(number_of(last.writer), number_of(new_writer)),
+                       file_.number(sqlite_sql::time_of_commit, last.writer, new_writer)};
         for (const Claim &own : claims) {
             auto row = file_.query(sqlite_sql::find_claim, own.path, own.partition);
             stored.claims.push_back(row.next() ? claim_in(row, own) : Claim{own.path, own.partition, own.count});
@@ -67,8 +69,12 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
             return file_.reject(std::move(rejection));
         }
         tasks_.write(batch.tasks, batch.now);
-        if (const bool repeats = messages_.write(batch); has_repeats) {
-            *has_repeats = repeats;
+        Result<bool> repeats = messages_.write(batch);
+        if (!repeats.ok()) {
+            return file_.reject(std::move(repeats.status()));
+        }
+        if (has_repeats) {
+            *has_repeats = repeats.value();
         }
         return file_.finish(true);
     }

@@ -154,12 +154,24 @@ void SqliteMessages::erase_named(const ActorId &actor) {
     }
 }
 
-bool SqliteMessages::write(const Batch &batch) {
+Result<bool> SqliteMessages::write(const Batch &batch) {
     using Blob = SqliteFile::Blob;
+    const auto is_missing = [this](const MessageId &row) {
+        return file_.number(sqlite_sql::has_message, row.id, row.nonce, row.due) == 0 && file_.is_ok();
+    };
     for (const MessageId &row : batch.handled) {
+        if (is_missing(row)) {
+            return Status(Code::NOT_FOUND, std::to_string(row.id));
+        }
         erase(row.id, row.due);
     }
     for (const auto &[row, then, attempts, error, starts, is_alone, due] : batch.attempts) {
+        if (is_missing(row)) {
+            if (then == Attempt::Then::parks) {
+                return Status(Code::NOT_FOUND, std::to_string(row.id));
+            }
+            continue;
+        }
         if (then == Attempt::Then::yields) {
             file_.run(sqlite_sql::open_line, row.id, row.due, row.line, row.backlog, due);
         }

@@ -28,7 +28,7 @@ class SqliteMessages {
         int64_t of_backlogs = 0;
     };
     Due read(const Read::Partition &partition, Millis now, Budget &budget);
-    bool write(const Batch &batch);                            // returns whether it has left out a post
+    Result<bool> write(const Batch &batch);                    // returns whether it has left out a post
     ListedIds list_ids(const ActorId &actor, int64_t &bytes);  // adds their size
     std::vector<Recalled> recall(const Recall &recall);
     bool is_idle(Millis now);  // returns whether no message is due, and no backlog exists

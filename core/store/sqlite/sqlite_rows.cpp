@@ -161,7 +161,7 @@ Status SqliteRows::create_index(const Table &table, const Index &index) {
 }
 
 // It deletes a limited number of rows, and remembers or forgets the clear. A later commit could not undo the first
-// part, so it also deletes the rest if the table can refuse that.
+// part, so it also deletes the rest if the table can refuse that, or could refuse a new row for an old one.
 Status SqliteRows::clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared) {
     file_.run(sqlite_sql::forget_clear, table.name, key);
     if (!exists(table.name)) {
@@ -182,7 +182,7 @@ Status SqliteRows::clear_table(const Table &table, const std::string &key, int64
             return skipped_by_trigger(table, "deletion");
         }
     } else if (erase(file_.thresholds.cleared_rows)) {
-        if (file_.number(sqlite_sql::is_referenced, table.name) != 0) {
+        if (file_.number(sqlite_sql::is_referenced, table.name) != 0 || !list_indexes(table).unique_one.empty()) {
             erase(-1);
         } else {
             file_.run(sqlite_sql::note_clear, table.name, key, through, spared);
@@ -272,7 +272,7 @@ Status SqliteRows::write(const RowChanges &changes, Millis now) {
             file_.run(sqlite_sql::delete_counter, table->name, sql_key(key));
         } else {
             file_.run(sqlite_sql::save_counter, table->name, sql_key(key), counter.last, counter.trimmed,
-                      counter.incarnation, now);
+                      counter.incarnation, counter.writer, counter.number, now);
         }
     }
     for (const auto &[path, partition, form] : changes.published) {
@@ -288,7 +288,9 @@ Status SqliteRows::write(const RowChanges &changes, Millis now) {
 Counter SqliteRows::find_counter(const Table &list, const std::string &key) {
     const std::string in_sql = sql_key(key);
     auto row = file_.query(sqlite_sql::find_counter, list.name, in_sql);
-    return row.next() ? Counter{row.number("last"), row.number("trimmed"), row.number("incarnation")} : Counter();
+    return row.next() ? Counter{row.number("last"), row.number("trimmed"), row.number("incarnation"),
+                                row.number("writer"), row.number("number")}
+                      : Counter();
 }
 
 FoundRows SqliteRows::read(const RowRange &range, int64_t &bytes) {
@@ -298,6 +300,7 @@ FoundRows SqliteRows::read(const RowRange &range, int64_t &bytes) {
     if (table.kind == Table::Kind::list) {
         found.counter = find_counter(table, range.key);
     }
+    found.reached = range.writer == 0 ? -1 : file_.number(sqlite_sql::reached_by, range.writer);
     if (range.most <= 0 || !file_.is_ok()) {
         return found;
     }

@@ -260,7 +260,19 @@ class Sequence {
         add_messages(batch);
         add_tasks(batch);
         bool has_repeats = false;
-        const bool is_stored = must(store_.commits().commit(batch, &has_repeats));
+        for (CounterChange &each : batch.rows.counters) {
+            each.counter.writer = last_.writer;
+            each.counter.number = last_.number + 1;
+        }
+        if (one_in(10) && !batch.handled.empty()) {  // another message has got its id after a failover
+            ++batch.handled.back().nonce;
+        }
+        Result<bool> stored = store_.commits().commit(batch, &has_repeats);
+        if (stored.status().code() == Code::NOT_FOUND) {
+            EXPECT_EQ(stored.status().message(), std::to_string(batch.handled.back().id));
+            return note("commit", "lacks a message");
+        }
+        const bool is_stored = must(std::move(stored));
         note("commit", is_stored, has_repeats);
         is_stored ? void(++last_.number) : recover();
     }
@@ -340,14 +352,16 @@ class Sequence {
                  list(all, [](uint32_t id) { return words(id); }));
         }
         const auto bound = [&](RowId id) { return one_in(2) ? std::optional(id) : std::nullopt; };
-        const Scan scan{claims_,
-                        {{table(actor.path, Table::Kind::list), actor.key, bound(below(3)), bound(below(9)), one_in(2),
-                          below(4), 1 + below(12)},
-                         {table(actor.path, Table::Kind::map), actor.key, bound("B"), bound("a"), one_in(2), 9, 99}},
-                        1 + below(20),
-                        last_};
+        const Scan scan{
+            claims_,
+            {{table(actor.path, Table::Kind::list), actor.key, bound(below(3)), bound(below(9)), one_in(2), below(4),
+              1 + below(12), one_in(2) ? last_.writer : 1 + below(static_cast<int>(last_number_))},
+             {table(actor.path, Table::Kind::map), actor.key, bound("B"), bound("a"), one_in(2), 9, 99}},
+            1 + below(20),
+            last_};
         for (const FoundRows &found : must(queries.scan(scan))) {
-            note("scan", found.counter.last, found.counter.trimmed, found.counter.incarnation, found.error,
+            note("scan", found.counter.last, found.counter.trimmed, found.counter.incarnation, found.counter.writer,
+                 found.counter.number, found.reached, found.error,
                  list(found.rows, [](auto &each) { return words(sql_id(each.id), each.data); }));
         }
         note("keys", joined(must(queries.list_keys(actor, 3))),
@@ -368,6 +382,7 @@ class Sequence {
             schemas.push_back(words(each.of_class, each.fingerprint, each.is_hosted, each.json));
         }
         note("schemas", sorted(schemas));
+        note("release", must(queries.number_release({actor.path, below(20), one_in(5) ? below(30) : 0})));
         const std::vector<std::string> paths(std::begin(kPaths), std::end(kPaths));
         note("inspect",
              list(must(queries.inspect(paths, now_)).paths, [](auto &each) { return words(each.count, each.since); }));

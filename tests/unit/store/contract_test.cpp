@@ -152,7 +152,7 @@ TEST_P(StoreContract, OneLostClaimRefusesTheWholeBatch) {
     EXPECT_EQ(load("a"), "none");
     EXPECT_EQ(message_pages({.key = "a"}), "");
 
-    const auto [stored, number] =
+    const auto [stored, number, made] =
         must(store->commits().check(std::vector<Claim>{claims[1], {"/x", 0, 1, 5}, claims[0]}, last.writer));
     EXPECT_TRUE(stored.at(0).owner == 77 && stored[0].node == "successor" && stored[0].count == 2);
     EXPECT_TRUE(stored.at(1).owner == 0 && stored[1].path == "/x");
@@ -188,10 +188,27 @@ TEST_P(StoreContract, IdsRiseAndAreNotUsedAgain) {
     }
     commit(batch);
     reopen();
-    batch.posts = {post("a", "1")};
-    commit(batch);
+    commit({.posts = {post("a", "1")}});
     EXPECT_EQ(data_of(due()), "1");
     EXPECT_GT(due().at(0).id, batch.handled.at(999).id);
+}
+
+TEST_P(StoreContract, CommitFailsIfItEndsAMessageThatTheStoreLacks) {
+    start();
+    commit({.posts = {post("a", "1")}});
+    Message lost = due().at(0);
+    ++lost.nonce;  // the stored one has got its id after a failover
+    for (Batch batch : {Batch{.handled = {row_of(lost)}}, Batch{.attempts = {parking(lost, "no")}}}) {
+        batch.posts = {post("b", "2")};
+        batch.claims = claims;
+        batch.last = last;
+        const Status refusal = std::move(store->commits().commit(batch, nullptr).status());
+        EXPECT_EQ(refusal.code(), Code::NOT_FOUND);
+        EXPECT_EQ(refusal.message(), std::to_string(lost.id));
+    }
+    commit({.attempts = {failure(lost, "no")}});
+    EXPECT_EQ(data_of(due()), "1");
+    EXPECT_EQ(due().at(0).attempts, 0);
 }
 
 TEST_P(StoreContract, ReadKeepsItsOrderAndLimits) {
@@ -230,7 +247,7 @@ TEST_P(StoreContract, RemindersAreRenewedReplacedAndCanceled) {
     now = due().at(0);
     EXPECT_EQ(now.due, 40);
     commit({.reminders = {reminder("r", 40, "5", Change::replace, "hourly"), reminder("s", 50, "6")}});
-    commit({.handled = {row_of(now)}, .attempts = {parking(now, "no")}});
+    commit({.attempts = {failure(now, "no")}});
     EXPECT_EQ(data_of(due()), "56");
     commit({.reminders = {reminder("r", 0, "", Change::cancel), reminder("t", 0, "", Change::cancel)}});
     EXPECT_EQ(message_pages({}), "6|");

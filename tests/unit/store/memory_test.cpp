@@ -12,7 +12,7 @@ class MemoryFaults : public StoreFixture {
     }
 
     bool is_unchanged() {
-        const auto [stored, number] = check();
+        const auto [stored, number, made] = check();
         return stored.at(0).owner == claims[0].owner && number == last.number;
     }
 

@@ -4,18 +4,29 @@
 
 #include "core/base/assertion.h"
 #include "core/base/hash.h"
+#include "core/base/text.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
 
 namespace motet::durable {
 
-// Returns the tables of a step that an error of the store is about. It begins with the name of the table, unless a
-// deferred constraint has failed.
+// An error of the store begins with the name of its table, unless a deferred constraint has failed.
+static bool names_table(const Status &why, const store::Table &table) {
+    return why.message().starts_with(table.name + ":");
+}
+
+// Returns the tables of a step that such an error is about.
 static std::set<const store::Table *> tables_to_blame(const Request &step, const Status &why) {
     const std::set<const store::Table *> tables = tables_written_by(step);
-    const auto is_named = [&why](const store::Table *table) { return why.message().starts_with(table->name + ":"); };
+    const auto is_named = [&why](const store::Table *table) { return names_table(why, *table); };
     const auto named = std::ranges::find_if(tables, is_named);
     return named == tables.end() ? tables : std::set{*named};
+}
+
+// Returns the class whose doubt concerns a step. The step that replaces a refused one has no rows, and is the only one
+// of its actor.
+static const Layout *class_in_doubt(const Request &step) {
+    return step.step->is_rejection ? nullptr : DurableActor::of(step.cell.get())->partition->layout.get();
 }
 
 // Returns whether a failed step is a refusal that ends its message, which is not a fault.
@@ -43,11 +54,18 @@ Status Committer::send(Nanos now) {
     const bool has_rows = !batch.rows.rows.empty() || !batch.rows.clears.empty();
     batch.patience = has_rows ? batch.patience + kPatienceWithRows + 2 * time_with_rows_ : 0;
     batch.nonce = static_cast<int64_t>(system_.secret_number());  // an earlier request may have used the same ids
+    for (store::CounterChange &change : batch.rows.counters) {
+        change.counter.writer = batch.last.writer;
+        change.counter.number = batch.last.number + 1;
+    }
     open_->sent_at = now;
     bool has_repeats = false;
     Result<bool> stored = store_.commit(batch, &has_repeats);
     if (const Status &error = stored.status(); store::is_rejection(error)) {
         return reject(error, now);
+    } else if (error.code() == Code::NOT_FOUND) {
+        lose_message(error.message(), now);
+        return {};
     } else if (!error.ok()) {
         open_->error = {error.code(), error.message()};
         open_->new_writer = static_cast<int64_t>(system_.secret_number() | 1);
@@ -116,6 +134,36 @@ static bool repeats_id(const store::Batch &batch, const store::Message &failed) 
         batch.posts, [&](const store::Post &each) { return each.once == once && each.message.actor == failed.actor; });
 }
 
+// Moves the steps for the next batch to the front, and returns their number.
+//
+// A refusal names a table, but no step. So a class that has had one is tried in batches of its own, which halve after
+// a refusal and double after a success. A step that fails alone is to blame. These trials take turns with the batches
+// of all other classes, which therefore wait for at most one trial, however many steps are refused. The steps of one
+// class keep their order, so the first of two rivals wins.
+size_t Committer::choose_steps(bool has_changes) {
+    doubts_.remove_if([this](const Doubt &doubt) {
+        return std::ranges::find(steps_, doubt.of_class, class_in_doubt) == steps_.end();
+    });
+    const bool was_trial = std::exchange(is_trial_, false);
+    if (doubts_.empty()) {
+        return steps_.size();
+    }
+    const auto move_to_front = [this](const auto &is_chosen) {
+        return static_cast<size_t>(std::stable_partition(steps_.begin(), steps_.end(), is_chosen) - steps_.begin());
+    };
+    const auto is_trusted = [this](const Request &step) {
+        return std::ranges::find(doubts_, class_in_doubt(step), &Doubt::of_class) == doubts_.end();
+    };
+    if (const size_t trusted = was_trial ? move_to_front(is_trusted) : 0; trusted > 0 || (was_trial && has_changes)) {
+        return trusted;
+    }
+    is_trial_ = true;
+    doubts_.splice(doubts_.end(), doubts_, doubts_.begin());
+    const Doubt &doubt = doubts_.back();
+    return std::min(doubt.steps,
+                    move_to_front([&doubt](const Request &step) { return class_in_doubt(step) == doubt.of_class; }));
+}
+
 // A batch is what has gathered while the last one ran. The changes of the partitions come first, because a step that
 // fails must replace what they say about its key.
 void Committer::build_batch(Nanos now) {
@@ -129,8 +177,8 @@ void Committer::build_batch(Nanos now) {
     size_t steps = 0;
     size_t bytes = 0;
     suspects_ = std::min(suspects_, steps_.size());
-    const size_t most =
-        suspects_ > 0 ? (suspects_ + 1) / 2 : std::min<size_t>(steps_.size(), queue_.thresholds.batch_steps);
+    const size_t most = std::min<size_t>(choose_steps(!touched.empty()),
+                                         suspects_ > 0 ? (suspects_ + 1) / 2 : queue_.thresholds.batch_steps);
     for (; steps < most && bytes < kMaxBytesOfBatch; ++steps) {
         const Request &next = steps_[steps];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
@@ -176,10 +224,9 @@ void Committer::undo_changes(std::span<const store::Claim> claims) {
 
 // The open batch is not stored, and never will be. Its error names no step.
 //
-// If a value or a table is wrong, the store says so at once. So the next batches have half of the suspects each, until
-// one step fails alone. That keeps the order of all steps, and the first of two rivals wins. Any other failure can be
-// slow, so the steps with rows are set aside instead. Nothing that a user has added concerns the remaining ones, but
-// their batch can have been too large.
+// If a value or a table is wrong, the store says so at once, and trials find the step. Any other failure can be slow,
+// so the steps with rows are set aside instead. Nothing that a user has added concerns the remaining ones, but their
+// batch can have been too large.
 Status Committer::reject(const Status &why, Nanos now) {
     const OpenBatch rejected = *std::exchange(open_, std::nullopt);
     const bool is_wrong = why.code() == Code::REFUSAL || why.code() == Code::INVALID;
@@ -191,17 +238,54 @@ Status Committer::reject(const Status &why, Nanos now) {
         }
     } else if (!is_wrong && aside_.take_failed(rejected.steps, why)) {
         suspects_ = 0;
-    } else if (was_in_doubt || (is_wrong && rejected.steps > 1)) {
+    } else if (was_in_doubt) {
         suspects_ = rejected.steps;
+    } else if (is_wrong && rejected.steps > 1) {
+        doubt_classes(rejected.steps, why);
     } else if (!is_wrong || rejected.steps == 0 || steps_.front().step->is_rejection) {
         return {Code::IO, why.message()};  // no table of a user is to blame
     } else {
         Request first = std::move(steps_.front());
         steps_.pop_front();
         suspects_ = 0;
+        if (is_trial_) {
+            doubts_.back().steps = 1;  // a refused step seldom comes alone
+        }
         give_up(std::move(first), why);
     }
     return {};
+}
+
+// The first steps have been refused. It doubts the class of the table that the error names, or else all of theirs.
+void Committer::doubt_classes(size_t count, const Status &why) {
+    std::vector<Doubt> all;
+    const Layout *named = nullptr;
+    for (size_t at = 0; at < count; ++at) {
+        const Layout *own = class_in_doubt(steps_[at]);
+        const auto known = std::ranges::find(all, own, &Doubt::of_class);
+        known == all.end() ? all.push_back({own}) : void(++known->steps);
+        const auto is_named = [&why](const store::TableRef &table) { return names_table(why, *table); };
+        named = own && std::ranges::any_of(own->tables, is_named) ? own : named;
+    }
+    for (const auto &[of_class, steps] : all) {
+        if (!named || of_class == named) {
+            doubts_.remove_if([own = of_class](const Doubt &each) { return each.of_class == own; });
+            doubts_.push_back({of_class, (steps + 1) / 2});
+        }
+    }
+}
+
+// The store has gone back, and has lost a message that this node had read before.
+void Committer::lose_message(const std::string &id, Nanos now) {
+    const auto step = std::ranges::find_if(steps_, [&id](const Request &each) {
+        return each.step->handled && std::to_string(each.step->handled->id) == id;
+    });
+    const store::Message *message = step == steps_.end() ? nullptr : step->step->handled.get();
+    open_.reset();
+    parts_.fence.lose_all(message ? "the stored call " + printable(message->type) + " for " +
+                                        name_in_text(message->actor) + ", whose step is therefore dropped too"
+                                  : "a stored call that this node had read",
+                          Code::NOT_STORED, now);
 }
 
 // Replaces the oldest unconfirmed step of an actor by one that has failed. So its caller learns of that only through a
@@ -238,7 +322,8 @@ Status Committer::settle(Nanos now) {
         confirm(true, now);  // the answer that would have told is lost
     } else if (checked.value().number != last.number) {
         open_.reset();
-        fence.lose_all(error.ok() ? Code::NOT_STORED : Code::OUTCOME_UNKNOWN, now);
+        fence.lose_all(fence.describe_lost_commits(checked.value(), now),
+                       error.ok() ? Code::NOT_STORED : Code::OUTCOME_UNKNOWN, now);
         return {};
     } else if (!error.ok()) {
         fence.rename(open_->new_writer);
@@ -285,6 +370,9 @@ void Committer::confirm(bool has_repeats, Nanos begin) {
 
 void Committer::confirm_steps(size_t count, Now now) {
     suspects_ -= std::min(suspects_, count);
+    if (is_trial_) {
+        doubts_.back().steps = std::max(doubts_.back().steps, 2 * count);
+    }
     for (; count > 0; --count, steps_.pop_front()) {
         Cell &cell = *steps_.front().cell;
         const Step &step = *steps_.front().step;
@@ -300,7 +388,7 @@ void Committer::confirm_steps(size_t count, Now now) {
         const bool clears = step.rows && step.rows->has_long_clear;
         if (PartitionWriter *hosted =
                 clears || parts_.partitions.has_followers() ? parts_.partitions.find(cell) : nullptr) {
-            parts_.readers.confirmed(*hosted, DurableActor::of(&cell)->id.key, step);
+            parts_.readers.confirmed(*hosted, DurableActor::of(&cell)->id.key, step, parts_.fence.last());
             if (clears) {
                 parts_.upkeep.await_clear(steps_.front().cell, *hosted);
             }

@@ -51,6 +51,12 @@ class Committer {
     void begin_anew(const std::string &why);
 
   private:
+    // A table has refused a step of this class, so its steps get batches of their own; see choose_steps().
+    struct Doubt {
+        const Layout *of_class = nullptr;  // it is only compared
+        size_t steps = 1;                  // for its next batch
+    };
+
     struct OpenBatch {
         store::Batch batch;
         size_t steps = 0;  // it has the first ones
@@ -61,11 +67,14 @@ class Committer {
     };
 
     void build_batch(Nanos now);
+    size_t choose_steps(bool has_changes);
     std::set<const PartitionWriter *> add_changes(store::Batch &batch, int64_t bytes, Nanos now);
     bool gathers(bool has_changes, Nanos now);
     void undo_changes(std::span<const store::Claim> claims);
     Status send(Nanos now);
     Status reject(const Status &why, Nanos now);
+    void doubt_classes(size_t count, const Status &why);
+    void lose_message(const std::string &id, Nanos now);
     void give_up(Request step, const Status &why);
     void confirm(bool has_repeats, Nanos begin);
     void confirm_steps(size_t count, Now now);
@@ -80,7 +89,9 @@ class Committer {
     std::deque<Request> steps_;  // that are not confirmed, except those that are set aside
     SetAside aside_;
     std::optional<OpenBatch> open_;
-    size_t suspects_ = 0;  // one of so many first steps has failed a batch
+    size_t suspects_ = 0;      // a batch of so many steps has had no answer, so the next ones are smaller
+    std::list<Doubt> doubts_;  // in the order of their turns
+    bool is_trial_ = false;    // the last batch was that of the last doubt
     Nanos last_duration_ = 0;
     Nanos time_with_rows_ = 0;   // of the last such batch that was stored
     int32_t awaited_steps_ = 0;  // of the posts that have gone straight to their actors since the last batch

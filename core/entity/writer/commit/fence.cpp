@@ -4,6 +4,7 @@
 
 #include "core/base/text.h"
 #include "core/entity/step/stored_message.h"
+#include "core/local/message/timestamp.h"
 #include "core/store/keys.h"
 
 namespace motet::durable {
@@ -48,7 +49,7 @@ Status Fence::recheck(std::span<const store::Claim> claims, Nanos now) {
         return std::move(found.status());
     }
     if (found.value().number != last_.number) {
-        lose_all(Code::NOT_STORED, now);
+        lose_all(describe_lost_commits(found.value(), now), Code::NOT_STORED, now);
         return {};
     }
     if (std::ranges::equal(found.value().claims, claims, &store::Claim::admits)) {
@@ -72,7 +73,7 @@ Status Fence::meet_owners(std::span<const store::Claim> own, std::span<const sto
             return std::move(resumed.status());
         }
         if (!resumed.value()) {
-            lose(*hosted, &stored[i], Code::NOT_STORED, now);
+            lose(*hosted, stored[i], now);
         }
     }
     return {};
@@ -107,11 +108,27 @@ Result<bool> Fence::resume(PartitionWriter &hosted, Nanos now) {
     }
 }
 
-// The store has lost commits of this node, and nothing tells of which partitions.
-void Fence::lose_all(Code code, Nanos now) {
+// A seal renames the writer. If the store has lost that too, it cannot tell how many commits it still has.
+std::string Fence::describe_lost_commits(const store::Checked &found, Nanos now) const {
+    const auto text_of = [](store::Millis time) { return timestamp_text({time / 1000, 0}).value_or("?"); };
+    const std::string until = text_of(wall_time(system_) - (now - last_at_) / kMillisecond + 999);
+    const int64_t count = last_.number - found.number;
+    if (found.number < 0 || count <= 0) {
+        return "the last commits of this node, up to " + until + ", and perhaps all " + std::to_string(last_.number);
+    }
+    return "the last " + (count == 1 ? "commit" : std::to_string(count) + " commits") + " of this node, made between " +
+           text_of(found.made) + " and " + until;
+}
+
+// Nothing tells which partitions the loss concerns.
+void Fence::lose_all(const std::string &lost, Code code, Nanos now) {
+    report_.lost_claim = "the store has gone back, as after a restore or a failover. It has lost " + lost;
+    report_.lost_claim_at = now;
+    system_.log().error(report_.lost_claim + ". All entities of this node load their states again");
     for (auto &[id, hosted] : partitions_.change_all()) {
         if (hosted.claim) {
-            lose(hosted, nullptr, code, now);
+            ++report_.lost_claims;
+            hosted.lose(code, "the store has lost confirmed steps, as after a restore or a failover", false);
         }
     }
     last_ = {};
@@ -124,30 +141,27 @@ void Fence::begin_anew(const std::string &why) {
     }
 }
 
-// found: nullptr if the store has lost commits.
 // Nothing decides between two nodes that run one plain actor, so the later one keeps it.
-void Fence::lose(PartitionWriter &hosted, const store::Claim *found, Code code, Nanos now) {
+void Fence::lose(PartitionWriter &hosted, const store::Claim &found, Nanos now) {
     if (hosted.is_over()) {  // it has moved on, and its last changes came too late
-        return hosted.lose(code, {}, false);
+        return hosted.lose(Code::NOT_STORED, {}, false);
     }
     const Layout &layout = *hosted.partition->layout;
-    const bool went_back = found == nullptr;
-    const bool has_rival = found && found->owner != 0 && found->node != node_;
+    const bool has_rival = found.owner != 0 && found.node != node_;
     const bool ends = has_rival && layout.is_plain();
-    const std::string why = went_back   ? "the store has lost confirmed steps, as after a restore or a failover"
-                            : ends      ? found->node + " runs it too; in a cluster, make it a singleton"
-                            : has_rival ? found->node + " has claimed it in the store"
+    const std::string why = ends        ? found.node + " runs it too; in a cluster, make it a singleton"
+                            : has_rival ? found.node + " has claimed it in the store"
                                         : "its claim in the store was revoked";
     ++report_.lost_claims;
     report_.lost_claim = "the node has lost a claim of " + layout.path + ": " + why;
     report_.lost_claim_at = now;
-    if (const std::optional<std::string> more = system_.log().admit(went_back ? "lost steps" : "lost claims", now)) {
-        system_.log().write(went_back || ends ? LogLevel::error : LogLevel::warning, [&] {
+    if (const std::optional<std::string> more = system_.log().admit("lost claims", now)) {
+        system_.log().write(ends ? LogLevel::error : LogLevel::warning, [&] {
             return layout.path + (layout.count > 1 ? "/" + std::to_string(hosted.partition->id.second) : "") +
                    (ends ? " is stopped: " : " must load its states again: ") + why + *more;
         });
     }
-    hosted.lose(code, why, ends);
+    hosted.lose(Code::NOT_STORED, why, ends);
     if (ends) {
         hosted.claim_at = INT64_MAX;
     }

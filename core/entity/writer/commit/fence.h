@@ -36,8 +36,12 @@ class Fence {
     // Resumes or loses each claim for which a check has found another owner. REQUIRES: no batch is open.
     Status meet_owners(std::span<const store::Claim> own, std::span<const store::Claim> stored, Nanos now);
 
-    // Follows a check that has found another last commit. code: for the callers of the unconfirmed steps.
-    void lose_all(Code code, Nanos now);
+    // Gives up all claims, because the store has gone back. lost: what it lacks, for the operator. code: for the
+    // callers of the unconfirmed steps.
+    void lose_all(const std::string &lost, Code code, Nanos now);
+
+    // Returns that text after a check that has found another last commit.
+    std::string describe_lost_commits(const store::Checked &found, Nanos now) const;
 
     // Gives up all claims and the last commit, because the outcome of a request cannot be found out. The new claims
     // fence that request, if it is still on its way.
@@ -45,7 +49,7 @@ class Fence {
 
   private:
     Result<bool> resume(PartitionWriter &hosted, Nanos now);
-    void lose(PartitionWriter &hosted, const store::Claim *found, Code code, Nanos now);
+    void lose(PartitionWriter &hosted, const store::Claim &found, Nanos now);
 
     System &system_;
     store::StoreCommits &store_;

@@ -109,7 +109,7 @@ void PartitionWriter::edited(const std::string &key, bool is_erased, Nanos now) 
     if (is_erased) {
         Step deletion;
         deletion.reminders.push_back({store::Reminder::Change::cancel, {}});
-        followers.confirmed(key, deletion);        // ends the progress of its tasks
+        followers.confirmed(key, deletion, {});    // ends the progress of its tasks
         replies.end_all(Code::FAILED, why, &key);  // a repetition would bring the data back
     }
     followers.fail_all(why, &key);

@@ -71,9 +71,7 @@ void answer_read(const Question &question, const store::FoundRows &found) {
     std::vector<std::string> items;
     for (const auto &[id, data] : rows) {
         items.push_back(make_item(id, data));
-        const std::string bare = stamp_of(data).empty() ? "" : without_stamp(data);  // other rows need no copy
-        const std::string_view row = bare.empty() ? data : std::string_view(bare);
-        if (const std::string why = schema ? check_row(question, *schema, row) : ""; !why.empty()) {
+        if (const std::string why = schema ? check_row(question, *schema, data) : ""; !why.empty()) {
             const std::string error = name + " cannot be read: " + why;
             if (read.unknown) {
                 read.unknown->note_unreadable(error);
@@ -130,8 +128,8 @@ void Readers::take(Request &request, Hosted &all, Nanos now) {
     found->second.followers.take(std::move(request.question), now);
 }
 
-void Readers::confirmed(PartitionWriter &hosted, const std::string &key, const Step &step) {
-    hosted.followers.confirmed(key, step);
+void Readers::confirmed(PartitionWriter &hosted, const std::string &key, const Step &step, store::LastCommit commit) {
+    hosted.followers.confirmed(key, step, commit);
     if (hosted.followers.has_work()) {
         followed_.insert(hosted.partition->id);
     }

@@ -12,7 +12,7 @@ class Readers {
     explicit Readers(DataFaults &faults) : faults_(faults) {}
 
     void take(Request &request, Hosted &hosted, Nanos now);
-    void confirmed(PartitionWriter &hosted, const std::string &key, const Step &step);
+    void confirmed(PartitionWriter &hosted, const std::string &key, const Step &step, store::LastCommit commit);
     void tick(PartitionWriter &hosted, Nanos now);
 
     // Answers what needs no request, and adds jobs for the rest.

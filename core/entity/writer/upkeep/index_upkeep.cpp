@@ -138,6 +138,7 @@ void IndexUpkeep::note_found(const store::TableRef &table, const store::TableInd
         if (!is_missing) {
             *each = {table, each->index, each->form};
         }
+        each->holds_back = each->holds_back && !found.enforces(*each->index);
         each->is_checked = true;
         each->is_missing = is_missing;
         each->is_busy = found.is_busy;

@@ -100,6 +100,7 @@ BEGIN
         message.data := CASE WHEN data_size <= most_bytes THEN message.data END;
         RETURN NEXT;
     END LOOP;
+    PERFORM motet.check_snapshot('{motet.messages, motet.backlogs}');
 END $$;
 
 -- For each collection it returns a row without an id, and then its rows. If its table is locked, a row that says so
@@ -129,7 +130,9 @@ BEGIN
             is_locked := true;
             RETURN NEXT;
         END;
+        PERFORM motet.check_snapshot(motet.with_partitions(table_name)::regclass[]);
     END LOOP;
+    PERFORM motet.check_snapshot('{motet.row_tables, motet.row_counters}');
 EXCEPTION WHEN insufficient_privilege THEN
     RAISE '%: %', table_name, SQLERRM USING ERRCODE = 'MT003';
 END $$;
@@ -203,8 +206,8 @@ END $$;
 CREATE FUNCTION motet.all_sent(its_path text, its_key bytea) RETURNS motet.handled[]
 LANGUAGE plpgsql STABLE SET enable_seqscan = on AS $$
 BEGIN
-    RETURN ARRAY(SELECT (path, part, motet.backlog_of(hash), due, id, line)::motet.handled FROM motet.messages
-        WHERE (sender_path, sender_key) = (its_path, its_key));
+    RETURN ARRAY(SELECT (path, part, motet.backlog_of(hash), due, id, line, nonce)::motet.handled FROM motet.messages
+        WHERE (sender_path, sender_key) = (its_path, its_key) AND motet.check_snapshot('{motet.messages}'));
 END $$;
 
 -- One round of an Erasure. To find the sent posts it reads all messages, so it does that before it takes the lock, for
@@ -258,7 +261,8 @@ CREATE FUNCTION motet.clears_of(its_path text, row_key bytea) RETURNS motet.row_
 BEGIN
     RETURN ARRAY(SELECT ('clear', name, NULL, its_path, row_key, through,
             convert_to(jsonb_build_object(name, spared)::text, 'UTF8'), NULL, NULL, NULL, NULL)::motet.row_write
-        FROM motet.row_clears JOIN motet.row_tables USING (name) WHERE path = its_path AND key = motet.text_of(row_key));
+        FROM motet.row_clears JOIN motet.row_tables USING (name) WHERE path = its_path AND key = motet.text_of(row_key)
+            AND motet.check_snapshot('{motet.row_clears, motet.row_tables}'));
 END $$;
 
 CREATE PROCEDURE motet.finish_edit(its_path text, its_hash bigint, row_key bytea, OUT has_rows bool,
@@ -306,7 +310,8 @@ CREATE FUNCTION motet.select_parked_tasks(its_path text, its_key bytea) RETURNS 
 LANGUAGE plpgsql STABLE SET enable_seqscan = on AS $$
 BEGIN
     RETURN ARRAY(SELECT serial FROM motet.tasks
-        WHERE state = 'parked' AND (its_path IS NULL OR path = its_path) AND (its_key IS NULL OR key = its_key));
+        WHERE state = 'parked' AND (its_path IS NULL OR path = its_path) AND (its_key IS NULL OR key = its_key)
+            AND motet.check_snapshot('{motet.tasks}'));
 END $$;
 
 CREATE PROCEDURE motet.retry(its_id bigint, its_nonce bigint, its_path text, its_key bytea, OUT changed bigint)
@@ -441,4 +446,5 @@ BEGIN
         most := most - 1;
         RETURN NEXT;
     END LOOP;
+    PERFORM motet.check_snapshot('{motet.claims, motet.nodes, motet.states, motet.messages}');
 END $$;

@@ -9,9 +9,12 @@ CREATE TYPE motet.edited_key AS (key bytea, is_erased bool);
 CREATE FUNCTION motet.is_current(held motet.held[], its_writer bigint, its_number bigint) RETURNS bool
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (its_writer = 0 OR EXISTS (SELECT FROM motet.commits WHERE writer = its_writer AND number >= its_number))
+    IF (its_writer = 0 OR EXISTS (SELECT FROM motet.commits WHERE writer = its_writer AND number >= its_number))
         AND NOT EXISTS (SELECT FROM unnest(held) h WHERE (SELECT owner = h.owner AND NOT is_suspended
-            FROM motet.claims WHERE (path, part) = (h.path, h.part)) IS NOT TRUE);
+            FROM motet.claims WHERE (path, part) = (h.path, h.part)) IS NOT TRUE) THEN
+        RETURN true;
+    END IF;
+    RETURN NOT motet.check_snapshot('{motet.commits, motet.claims}');
 END $$;
 
 -- It lets an idle node see that no claim has changed, without a look at each; see motet.poll().
@@ -65,10 +68,11 @@ BEGIN
     LOCK motet_private.write_lock IN ROW SHARE MODE;
     SELECT * INTO era, last_id, xid FROM motet.horizon();
     IF new_writer <> 0 THEN
-        DELETE FROM motet.commits WHERE ctid = ANY (ARRAY(SELECT ctid FROM motet.commits
-            WHERE made < now() - interval '1 day' AND (node IN (SELECT node FROM motet.claims
-                UNION SELECT node FROM motet.nodes)) IS NOT TRUE
-            FOR UPDATE SKIP LOCKED));
+        WITH gone AS (DELETE FROM motet.commits WHERE ctid = ANY (ARRAY(SELECT ctid FROM motet.commits
+                WHERE made < now() - interval '1 day' AND (node IN (SELECT node FROM motet.claims
+                    UNION SELECT node FROM motet.nodes)) IS NOT TRUE
+                FOR UPDATE SKIP LOCKED)) RETURNING writer, number)
+            INSERT INTO motet.past_writers SELECT * FROM gone ON CONFLICT DO NOTHING;
         INSERT INTO motet.commits (writer, number, node, made) VALUES (new_writer, 0, wanted[1].node, now());
         DELETE FROM motet.fences WHERE ctid = ANY (ARRAY(SELECT ctid FROM motet.fences
             WHERE (node IN (SELECT node COLLATE "C" FROM motet.commits UNION SELECT node FROM motet.claims)) IS NOT TRUE
@@ -98,7 +102,8 @@ END $$;
 
 -- A session that writes to public tables marks itself with an advisory lock, since a pooler hides which session a node
 -- has. This cancels its statement, and returns whether there was one. Nothing waits for such a lock.
-CREATE FUNCTION motet.abandon(mark bigint) RETURNS bool LANGUAGE plpgsql AS $$
+-- After SET ROLE, a login may not cancel even its own sessions.
+CREATE FUNCTION motet.abandon(mark bigint) RETURNS bool LANGUAGE plpgsql SET role = none AS $$
 BEGIN
     PERFORM pg_cancel_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 1 AND granted
         AND (classid::bigint, objid::bigint) = ((mark >> 32) & 4294967295, mark & 4294967295);
@@ -110,7 +115,7 @@ END $$;
 -- It locks the claims and their fences, so that it waits for running commits and for the standby. The fields of a missing one are NULL.
 -- With a new writer, it is a seal.
 CREATE PROCEDURE motet.check(wanted motet.held[], its_writer bigint, its_number bigint, new_writer bigint,
-    OUT claims motet.found_claim[], OUT last_number bigint) LANGUAGE plpgsql AS $$
+    OUT claims motet.found_claim[], OUT last_number bigint, OUT last_made bigint) LANGUAGE plpgsql AS $$
 DECLARE
     w record;
     c motet.found_claim;
@@ -125,10 +130,13 @@ BEGIN
     END LOOP;
     UPDATE motet.commits SET writer = new_writer WHERE (writer, number) = (its_writer, its_number) AND new_writer <> 0;
     IF FOUND THEN
+        INSERT INTO motet.past_writers VALUES (its_writer, its_number) ON CONFLICT DO NOTHING;
         PERFORM motet.abandon(its_writer);
     END IF;
-    last_number := coalesce((SELECT number FROM motet.commits WHERE writer = new_writer),
-        (SELECT number FROM motet.commits WHERE writer = its_writer ORDER BY number DESC LIMIT 1), -1);
+    SELECT number, extract(epoch FROM made) * 1000 INTO last_number, last_made FROM (
+        (SELECT * FROM motet.commits WHERE writer = new_writer)
+        UNION ALL (SELECT * FROM motet.commits WHERE writer = its_writer ORDER BY number DESC LIMIT 1)) either LIMIT 1;
+    last_number := coalesce(last_number, -1);
     COMMIT;
 END $$;
 
@@ -190,7 +198,7 @@ SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cach
 BEGIN
     RETURN (SELECT c.node FROM motet.claims c WHERE c.path = wanted
         AND (SELECT true FROM motet.nodes WHERE node = c.node AND expires > now() ORDER BY expires DESC LIMIT 1)
-        LIMIT 1);
+        AND motet.check_snapshot('{motet.claims, motet.nodes}') LIMIT 1);
 END $$;
 
 CREATE FUNCTION motet.rivals(wanted text, own_cluster bigint) RETURNS TABLE (node text, time_left bigint)
@@ -201,6 +209,7 @@ BEGIN
         WHERE n.expires > now() AND n.node = ANY (ARRAY(SELECT DISTINCT c.node FROM motet.claims c
             WHERE c.path = wanted AND c.owner <> 0 AND c.cluster NOT IN (0, own_cluster)))
         ORDER BY n.expires DESC;
+    PERFORM motet.check_snapshot('{motet.claims, motet.nodes}');
 END $$;
 
 CREATE PROCEDURE motet.change_cluster(held motet.held[], new_cluster bigint) LANGUAGE plpgsql AS $$

@@ -1,6 +1,9 @@
 -- How `motet state copy` fills each private table. Each statement reads the table `copied`, whose columns
 -- core/store/copy.cpp lists.
 
+-- name: copy_past_writers()
+INSERT INTO motet.past_writers (writer, number) SELECT writer, number FROM copied ON CONFLICT DO NOTHING;
+
 -- name: copy_claims()
 INSERT INTO motet.claims (path, part, count) SELECT path, part, count FROM copied;
 
@@ -47,8 +50,8 @@ FROM copied;
 INSERT INTO motet.row_tables (name, path, collection, kind) SELECT name, path, collection, kind FROM copied;
 
 -- name: copy_row_counters()
-INSERT INTO motet.row_counters (name, key, last, trimmed, incarnation, saved)
-SELECT name, key, last, trimmed, incarnation, to_timestamp(saved / 1000.0) FROM copied;
+INSERT INTO motet.row_counters (name, key, last, trimmed, incarnation, writer, number, saved)
+SELECT name, key, last, trimmed, incarnation, writer, number, to_timestamp(saved / 1000.0) FROM copied;
 
 -- name: copy_row_clears()
 INSERT INTO motet.row_clears (name, key, through, spared)

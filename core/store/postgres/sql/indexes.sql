@@ -32,8 +32,8 @@ EXCEPTION WHEN insufficient_privilege THEN
 END $$;
 
 -- See TableIndexes in rows.h. It waits for no lock.
-CREATE FUNCTION motet.list_indexes(its_name text, OUT valid text[], OUT unique_one text, OUT is_busy bool, OUT blocker text)
-LANGUAGE plpgsql AS $$
+CREATE FUNCTION motet.list_indexes(its_name text, OUT valid text[], OUT unique_one text, OUT is_busy bool, OUT blocker text,
+    OUT enforced text[]) LANGUAGE plpgsql AS $$
 DECLARE
     tree oid[] := motet.with_partitions(its_name);
     builders int[];
@@ -44,6 +44,8 @@ BEGIN
         WHERE indrelid = tree[1] AND (indisunique OR indisexclusion) AND NOT indisprimary);
     builders := motet.builders_of(tree);
     is_busy := builders <> '{}';
+    enforced := ARRAY(SELECT relname FROM pg_stat_progress_create_index JOIN pg_class c ON c.oid = index_relid
+        WHERE datname = current_database() AND relid = tree[1] AND phase = 'waiting for old snapshots');
     blocker := (SELECT CASE other WHEN 0 THEN 'a prepared transaction'
             ELSE format('session %s (user %s, application %s)', other, usename, application_name) END
         FROM unnest(builders) builder, unnest(pg_blocking_pids(builder)) other LEFT JOIN pg_stat_activity ON pid = other
@@ -86,14 +88,16 @@ EXCEPTION WHEN OTHERS THEN
 END $$;
 
 -- Returns what a builder must run next, because no routine can run a statement with CONCURRENTLY. NULL: nothing for now.
-CREATE FUNCTION motet.next_of_build(i motet.row_index, only_cleans bool) RETURNS text LANGUAGE plpgsql
+-- A class can already rely on a unique index whose build was interrupted, so that stays until another one is valid.
+CREATE FUNCTION motet.next_of_build(i motet.row_index, only_cleans bool, has_duplicates bool) RETURNS text LANGUAGE plpgsql
 SET lock_timeout = '50ms' AS $$
 DECLARE
     tree oid[] := motet.with_partitions(i.table_name);
     target regclass;
 BEGIN
     SELECT indexrelid INTO target FROM pg_index JOIN pg_class c ON c.oid = indexrelid
-        WHERE indrelid = ANY (tree) AND NOT indisvalid AND right(relname, length(i.tag)) = i.tag;
+        WHERE indrelid = ANY (tree) AND NOT indisvalid AND right(relname, length(i.tag)) = i.tag
+            AND (NOT (indisunique AND indisready) OR has_duplicates OR motet.has_index(tree[1], i.tag));
     IF FOUND THEN  -- under a name of their own, so that a DROP that arrives late cannot hit the next build
         IF target::text !~ '(^|\.)remains_' THEN
             EXECUTE format('ALTER INDEX %s RENAME TO %I', target, 'remains_' || target::oid || i.tag);
@@ -124,8 +128,8 @@ END $$;
 
 -- Two concurrent builds on one table deadlock, so builders take turns. While a statement runs, its lock shows that the
 -- table is taken, also after its node has died. The row covers the time until the statement has reached the server.
-CREATE PROCEDURE motet.continue_build(wanted motet.row_index[], its_builder bigint, only_cleans bool, OUT statement text)
-LANGUAGE plpgsql AS $$
+CREATE PROCEDURE motet.continue_build(wanted motet.row_index[], its_builder bigint, only_cleans bool, has_duplicates bool,
+    OUT statement text) LANGUAGE plpgsql AS $$
 DECLARE
     i motet.row_index := wanted[1];
 BEGIN
@@ -134,7 +138,7 @@ BEGIN
     PERFORM FROM motet.row_tables WHERE name = i.table_name
         AND (builder = its_builder OR builder_expires IS NULL OR builder_expires < now()) FOR UPDATE;
     IF FOUND AND motet.builders_of(motet.with_partitions(i.table_name)) = '{}' THEN
-        statement := motet.next_of_build(i, only_cleans);
+        statement := motet.next_of_build(i, only_cleans, has_duplicates);
         UPDATE motet.row_tables SET builder = its_builder,
             builder_expires = CASE WHEN statement IS NOT NULL THEN clock_timestamp() + interval '10 s' END WHERE name = i.table_name;
     END IF;

@@ -1,8 +1,8 @@
 -- Posts, reminders, backlogs and receipts: first the parts of motet.commit(), and then the reads.
 
-CREATE TYPE motet.handled AS (path text, part int, backlog bigint, due bigint, id bigint, line bigint);
-CREATE TYPE motet.attempt AS (path text, part int, backlog bigint, due bigint, id bigint, line bigint, next text,
-    attempts int, error bytea, starts int, is_alone bool, line_due bigint);
+CREATE TYPE motet.handled AS (path text, part int, backlog bigint, due bigint, id bigint, line bigint, nonce bigint);
+CREATE TYPE motet.attempt AS (path text, part int, backlog bigint, due bigint, id bigint, line bigint, nonce bigint,
+    next text, attempts int, error bytea, starts int, is_alone bool, line_due bigint);
 CREATE TYPE motet.backlog AS (id bigint, key_backlog bigint, path text, part int, due bigint, key bytea);
 CREATE TYPE motet.reminder AS (path text, key bytea, hash bigint, count int, due bigint, type bytea, data bytea,
     trace bytea, origin bytea, name bytea, is_of_task bool, schedule bytea, change text);
@@ -89,16 +89,25 @@ END $$;
 CREATE FUNCTION motet.remove(handled motet.handled[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     b record;
+    ids bigint[] := '{}';
 BEGIN
     FOR b IN WITH gone AS (DELETE FROM motet.messages WHERE ctid = ANY (ARRAY(SELECT coalesce(
-                (SELECT ctid FROM motet.messages WHERE (path, part, backlog, due, id) = (h.path, h.part, 0, h.due, h.id)),
                 (SELECT ctid FROM motet.messages
-                    WHERE (path, part, backlog, due, id) = (h.path, h.part, h.backlog, h.due, h.id)),
-                (SELECT ctid FROM motet.messages WHERE (path, part, backlog, due, id) = (h.path, h.part, h.line, h.due, h.id)))
-            FROM unnest(handled) h)) RETURNING path, backlog, size)
-        SELECT path, backlog, count(*), sum(size) FROM gone WHERE backlog <> 0 GROUP BY 1, 2 LOOP
-        PERFORM motet.resize(b.path, b.backlog, -b.count, -b.sum);
+                    WHERE (path, part, backlog, due, id, nonce) = (h.path, h.part, 0, h.due, h.id, h.nonce)),
+                (SELECT ctid FROM motet.messages
+                    WHERE (path, part, backlog, due, id, nonce) = (h.path, h.part, h.backlog, h.due, h.id, h.nonce)),
+                (SELECT ctid FROM motet.messages
+                    WHERE (path, part, backlog, due, id, nonce) = (h.path, h.part, h.line, h.due, h.id, h.nonce)))
+            FROM unnest(handled) h)) RETURNING path, backlog, size, id)
+        SELECT path, backlog, count(*), sum(size), array_agg(id) FROM gone GROUP BY 1, 2 LOOP
+        ids := ids || b.array_agg;
+        IF b.backlog <> 0 THEN
+            PERFORM motet.resize(b.path, b.backlog, -b.count, -b.sum);
+        END IF;
     END LOOP;
+    IF cardinality(ids) < cardinality(handled) THEN
+        RAISE '%', coalesce((SELECT id FROM unnest(handled) WHERE id <> ALL (ids) LIMIT 1), handled[1].id) USING ERRCODE = 'MT007';
+    END IF;
 END $$;
 
 -- An overdue reminder that yields gets a time, so that a survey can tell how long it has waited.
@@ -111,7 +120,10 @@ BEGIN
     FOREACH a IN ARRAY all_attempts LOOP
         SELECT one.* INTO m FROM unnest(ARRAY[0, a.backlog, a.line]) wanted, LATERAL (
             SELECT ctid AS place, backlog, size, key FROM motet.messages
-            WHERE (path, part, backlog, due, id) = (a.path, a.part, wanted, a.due, a.id) OFFSET 0) one LIMIT 1;
+            WHERE (path, part, backlog, due, id, nonce) = (a.path, a.part, wanted, a.due, a.id, a.nonce) OFFSET 0) one LIMIT 1;
+        IF NOT FOUND AND a.next = 'parks' THEN
+            RAISE '%', a.id USING ERRCODE = 'MT007';
+        END IF;
         CONTINUE WHEN NOT FOUND;
         a.line_due := CASE a.next WHEN 'yields' THEN a.line_due END;
         next_backlog := CASE a.next WHEN 'stays' THEN m.backlog WHEN 'waits' THEN coalesce(nullif(m.backlog, 0), a.backlog)
@@ -394,6 +406,7 @@ BEGIN
     IF true = ANY (with_backlogs) THEN
         RETURN QUERY SELECT * FROM motet.read_backlogs(readers, with_backlogs, last_due, most_bytes, most_of_backlog);
     END IF;
+    PERFORM motet.check_snapshot('{motet.claims, motet.messages, motet.backlogs}');
 END $$;
 
 -- Returns what changes with each new message and each claim, and how far all transactions have ended.
@@ -421,6 +434,7 @@ BEGIN
         min(first.due) INTO places, next_due
     FROM unnest(wanted) WITH ORDINALITY w LEFT JOIN LATERAL (SELECT due FROM motet.messages
         WHERE (path, part, backlog) = (w.path, w.part, 0) AND due BETWEEN w.due_floor AND through ORDER BY due LIMIT 1) first ON true;
+    PERFORM motet.check_snapshot('{motet.messages, motet.backlogs}');
     xid := pg_current_xact_id()::text;
 END $$;
 
@@ -444,6 +458,7 @@ BEGIN
         bytes := bytes - coalesce(length(data), 0) - coalesce(pg_column_size(listed), 0);
         EXIT WHEN bytes <= 0;
     END LOOP;
+    PERFORM motet.check_snapshot('{motet.receipts}');
 END $$;
 
 -- Returns one row for each partition, and then one that has only the number of parked messages.
@@ -476,5 +491,6 @@ BEGIN
             ORDER BY d.time LIMIT 1) oldest ON true
         ORDER BY w.ordinality;
     parked := (SELECT count(*) FROM (SELECT FROM motet.messages WHERE due = motet.parked() LIMIT most_parked) first);
+    PERFORM motet.check_snapshot('{motet.messages, motet.backlogs}');
     RETURN NEXT;
 END $$;

@@ -11,7 +11,7 @@ FROM motet.store;
 CALL motet.claim(:claims, :new_writer, NULL, NULL, NULL);
 
 -- name: check(claims, writer, number, new_writer)
-CALL motet.check(:claims, :writer, :number, :new_writer, NULL, NULL);
+CALL motet.check(:claims, :writer, :number, :new_writer, NULL, NULL, NULL);
 
 -- name: commit(held, writer, number, now, nonce, saves, deletions, uploads, row_writes, counters, marks, task_changes, handled, attempts, backlogs, reminders, freed, receipts, posts, paths, gathers, purge_limit, purged)
 CALL motet.commit(:held, :writer, :number, :now, :nonce, :saves, :deletions, :uploads, :row_writes, :counters, :marks,
@@ -31,7 +31,8 @@ SELECT * FROM motet.rivals(:path, :cluster);
 CALL motet.change_cluster(:held, :cluster);
 
 -- name: list_clears()
-SELECT path, key, name, kind, through, spared FROM motet.row_clears JOIN motet.row_tables USING (name) ORDER BY name, key;
+SELECT path, key, name, kind, through, spared FROM motet.row_clears JOIN motet.row_tables USING (name)
+WHERE motet.check_snapshot('{motet.row_clears, motet.row_tables}') ORDER BY name, key;
 
 -- StoreQueries
 
@@ -88,8 +89,8 @@ CALL motet.create_tables(:tables, :indexes);
 -- name: list_indexes(table)
 SELECT * FROM motet.list_indexes(:table);
 
--- name: continue_build(index, builder, only_cleans)
-CALL motet.continue_build(:index, :builder, :only_cleans, NULL);
+-- name: continue_build(index, builder, only_cleans, has_duplicates)
+CALL motet.continue_build(:index, :builder, :only_cleans, :has_duplicates, NULL);
 
 -- name: lift_limits(process)
 -- It changes no session of a pooler, whose greeting has another process id.
@@ -98,7 +99,7 @@ SELECT set_config(name, '0', false) FROM pg_settings WHERE pg_backend_pid() = :p
 
 -- name: list_tables(path)
 SELECT collection, name, kind, motet.has_table(name) AS exists FROM motet.row_tables WHERE path = :path
-ORDER BY collection COLLATE "C";
+    AND motet.check_snapshot('{motet.row_tables}') ORDER BY collection COLLATE "C";
 
 -- name: list_published(path)
 SELECT part, form FROM motet.row_marks WHERE path = :path ORDER BY part;
@@ -111,13 +112,13 @@ SELECT key FROM motet.row_keys(:table, :after, :most) key;
 SELECT path, coalesce(long_key, key) AS key, type, version, data FROM (
     SELECT *, sum(length(data)) OVER (ORDER BY path, key ROWS UNBOUNDED PRECEDING) - length(data) AS bytes
     FROM motet.states WHERE path > '' AND (:path::text IS NULL OR path = :path)
-        AND (path, key) > (:after_path, motet.short(:after_key))
+        AND (path, key) > (:after_path, motet.short(:after_key)) AND motet.check_snapshot('{motet.states}')
     ORDER BY path, key LIMIT :most) page
 WHERE bytes < :most_bytes ORDER BY page.path, page.key;
 
 -- name: list_keys(path, first, most)
 SELECT coalesce(long_key, key) AS key FROM motet.states s WHERE path = :path AND key >= motet.short(:first)
-ORDER BY s.key LIMIT :most;
+    AND motet.check_snapshot('{motet.states}') ORDER BY s.key LIMIT :most;
 
 -- name: survey(parts, last_due, most_counted, most_searched, most_parked)
 SELECT * FROM motet.survey(:parts, :last_due, :most_counted, :most_searched, :most_parked);

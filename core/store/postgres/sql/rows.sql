@@ -13,10 +13,11 @@ CREATE TYPE motet.row_index AS (table_name text, stem text, tag text, is_unique 
 -- A clear has a path, a key, `through` and `spared`, and no name if it concerns all tables. The other actions have arrays.
 CREATE TYPE motet.row_write AS (action text, name text, kind text, path text, key bytea, through bigint, spared bytea,
     keys bytea[], ids bytea[], jsons bytea[], all_data bytea[]);
-CREATE TYPE motet.row_counter AS (name text, key bytea, last bigint, trimmed bigint, incarnation bigint);
+CREATE TYPE motet.row_counter AS (name text, key bytea, last bigint, trimmed bigint, incarnation bigint, writer bigint,
+    number bigint);
 CREATE TYPE motet.row_mark AS (path text, part int, form bytea);
 CREATE TYPE motet.row_range AS (name text, kind text, key bytea, first bytea, last bytea, is_reversed bool, most int,
-    most_bytes bigint);
+    most_bytes bigint, writer bigint);
 
 CREATE FUNCTION motet.text_of(bytes bytea) RETURNS text LANGUAGE sql STABLE AS $$SELECT convert_from(bytes, 'UTF8')$$;
 
@@ -173,9 +174,9 @@ BEGIN
         OR EXISTS (SELECT FROM pg_rewrite WHERE ev_class = tree[1]);
 END $$;
 
--- It deletes at most `most` rows. A later commit could not undo the first part, so it also deletes all
--- if the table can refuse that. The deleted rows stay in the index until a vacuum, so a list that is trimmed again and
--- again begins where it has ended the last time.
+-- It deletes at most `most` rows. A later commit could not undo the first part, so it deletes all if the table can refuse
+-- that, or could refuse a new row because of one that is left. The deleted rows stay in the index until a vacuum, so a
+-- list that is trimmed again and again begins where it has ended the last time.
 CREATE FUNCTION motet.clear_table(t motet.row_tables, its_key text, its_through bigint, its_spared text[], most bigint)
 RETURNS void LANGUAGE plpgsql SET enable_sort = off AS $$
 DECLARE
@@ -195,7 +196,8 @@ BEGIN
     END IF;
     PERFORM motet.check_policies(t.name);
     is_guarded := motet.guards_deletions(t.name);
-    most := CASE WHEN NOT is_guarded THEN most END;
+    most := CASE WHEN NOT is_guarded AND NOT EXISTS (SELECT FROM unnest(motet.with_partitions(t.name)) part, pg_index
+        WHERE indrelid = part AND (indisunique OR indisexclusion) AND NOT indisprimary) THEN most END;
     EXECUTE format('DELETE FROM motet.%1$I WHERE %2$s' || CASE t.kind WHEN 'state' THEN '' ELSE
             ' AND id <= (SELECT max(id) FROM (SELECT id FROM motet.%1$I WHERE %2$s%3$s ORDER BY id LIMIT $5) chunk)' END,
             t.name, cleared, through)
@@ -299,10 +301,11 @@ BEGIN
         IF c.last = 0 THEN
             DELETE FROM motet.row_counters WHERE (name, key) = (c.name, motet.text_of(c.key));
         ELSE
-            INSERT INTO motet.row_counters (name, key, last, trimmed, incarnation)
-                VALUES (c.name, motet.text_of(c.key), c.last, c.trimmed, c.incarnation)
+            INSERT INTO motet.row_counters (name, key, last, trimmed, incarnation, writer, number)
+                VALUES (c.name, motet.text_of(c.key), c.last, c.trimmed, c.incarnation, c.writer, c.number)
                 ON CONFLICT (name, key) DO UPDATE SET last = excluded.last, trimmed = excluded.trimmed,
-                    incarnation = excluded.incarnation, saved = excluded.saved;
+                    incarnation = excluded.incarnation, writer = excluded.writer, number = excluded.number,
+                    saved = excluded.saved;
         END IF;
     END LOOP;
     its_name := NULL;
@@ -370,7 +373,8 @@ END $$;
 
 -- For each of the first ranges, it returns a 'counter', then each 'row', and perhaps 'locked' or an 'error'.
 CREATE FUNCTION motet.scan(held motet.held[], its_writer bigint, its_number bigint, ranges motet.row_range[],
-    bytes bigint) RETURNS TABLE (what text, last bigint, trimmed bigint, incarnation bigint, id text, data bytea, error text)
+    bytes bigint) RETURNS TABLE (what text, last bigint, trimmed bigint, incarnation bigint, writer bigint, number bigint,
+    reached bigint, id text, data bytea, error text)
 LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan
 SET enable_sort = off SET lock_timeout = '50ms' AS $$
@@ -383,8 +387,14 @@ BEGIN
     FOREACH r IN ARRAY ranges LOOP
         what := 'counter';
         data := NULL;
-        SELECT c.last, c.trimmed, c.incarnation INTO last, trimmed, incarnation FROM motet.row_counters c
-            WHERE r.kind = 'list' AND (name, key) = (r.name, motet.text_of(r.key));
+        SELECT c.last, c.trimmed, c.incarnation, c.writer, c.number INTO last, trimmed, incarnation, writer, number
+            FROM motet.row_counters c WHERE r.kind = 'list' AND (name, key) = (r.name, motet.text_of(r.key));
+        reached := -1;
+        IF r.writer <> 0 THEN
+            reached := coalesce((SELECT max(c.number) FROM motet.commits c WHERE c.writer = r.writer),
+                (SELECT p.number FROM motet.past_writers p WHERE p.writer = r.writer), -1);
+            PERFORM motet.check_snapshot('{motet.commits, motet.past_writers}');
+        END IF;
         RETURN NEXT;
         CONTINUE WHEN r.most <= 0;
         what := 'row';
@@ -407,7 +417,7 @@ BEGIN
             ELSIF motet.blame(SQLSTATE) = 'MT004' THEN
                 what := 'locked';
                 RETURN NEXT;
-                RETURN;
+                EXIT;
             END IF;
             what := 'error';
             error := r.name || ': ' || SQLERRM;
@@ -415,6 +425,8 @@ BEGIN
         END;
         EXIT WHEN bytes <= 0;
     END LOOP;
+    PERFORM motet.check_snapshot('motet.row_counters'::regclass || ARRAY(
+        SELECT unnest(motet.with_partitions(name))::regclass FROM (SELECT DISTINCT name FROM unnest(ranges)) tables));
 END $$;
 
 CREATE FUNCTION motet.row_keys(its_name text, after bytea, most bigint) RETURNS SETOF text
@@ -425,6 +437,7 @@ BEGIN
     PERFORM motet.check_policies(its_name);
     RETURN QUERY EXECUTE format('SELECT key FROM motet.%I %s ORDER BY key LIMIT $2', its_name,
         CASE WHEN after IS NOT NULL THEN 'WHERE key > $1' END) USING motet.text_of(after), most;
+    PERFORM motet.check_snapshot(motet.with_partitions(its_name)::regclass[]);
 EXCEPTION WHEN OTHERS THEN
     IF motet.blame(SQLSTATE) IS NULL THEN
         RAISE;

@@ -47,6 +47,9 @@ CREATE TABLE motet.edits (
 CREATE TABLE motet.commits (writer bigint, number bigint, node text, made timestamptz NOT NULL, PRIMARY KEY (writer, number))
     WITH (vacuum_truncate = off);
 
+-- The last commit under each name that a seal has replaced, or that was forgotten. The cursors of followers name these.
+CREATE TABLE motet.past_writers (writer bigint PRIMARY KEY, number bigint NOT NULL);
+
 -- A row for each node that has made a claim. Its commits lock that row, and so does whatever ends one of its claims.
 CREATE TABLE motet.fences (node text COLLATE "C" PRIMARY KEY) WITH (vacuum_truncate = off);
 
@@ -259,6 +262,8 @@ CREATE TABLE motet.row_counters (
     last bigint NOT NULL,
     trimmed bigint NOT NULL,
     incarnation bigint NOT NULL DEFAULT 0,
+    writer bigint NOT NULL DEFAULT 0,
+    number bigint NOT NULL DEFAULT 0,
     saved timestamptz DEFAULT now(),
     PRIMARY KEY (name, key)
 ) WITH (fillfactor = 50);
@@ -289,10 +294,31 @@ CREATE FUNCTION motet.last_label(path text, key bytea) RETURNS bytea STABLE
 CREATE FUNCTION motet.label_of(path text, key bytea, name bytea, is_of_task bool) RETURNS bytea STABLE
     RETURN motet.first_label(path, key) || sha256(boolsend(is_of_task) || name);
 
+-- Some commands rewrite a table, such as REPACK and an ALTER TABLE that adds a generated column. To each older snapshot,
+-- the table is then empty. A STABLE function keeps the snapshot of its caller while it waits for the table's lock, and so
+-- does any statement above READ COMMITTED. So such a reader calls this when it holds its locks. It raises an error if
+-- the snapshot sees another file of a table than the server now uses, and the request is then repeated.
+CREATE FUNCTION motet.check_snapshot(tables regclass[]) RETURNS bool LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    rewritten regclass;
+BEGIN
+    SELECT one INTO rewritten FROM unnest(tables) one WHERE one IS NOT NULL
+        AND (SELECT relfilenode IN (0, pg_relation_filenode(oid)) FROM pg_class WHERE oid = one) IS NOT TRUE;
+    IF FOUND THEN
+        RAISE '% was rewritten during a read', rewritten USING ERRCODE = 'MT004';
+    END IF;
+    RETURN true;
+END $$;
+
 -- Returns the number of partitions of a path, or NULL if it has no claims.
 CREATE FUNCTION motet.count_of(wanted text) RETURNS int LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    its_count int := (SELECT count FROM motet.claims WHERE path = wanted LIMIT 1);
 BEGIN
-    RETURN (SELECT count FROM motet.claims WHERE path = wanted LIMIT 1);
+    IF its_count IS NULL THEN
+        PERFORM motet.check_snapshot('{motet.claims}');
+    END IF;
+    RETURN its_count;
 END $$;
 
 -- Returns the tables that Citus keeps on other servers, where a row can become visible later than its commit is

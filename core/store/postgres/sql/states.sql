@@ -29,6 +29,7 @@ BEGIN
         bytes := bytes - coalesce(length(data), 0) - coalesce(pg_column_size(listed), 0);
         EXIT WHEN bytes <= 0;
     END LOOP;
+    PERFORM motet.check_snapshot('{motet.states, motet.row_counters, motet.receipts}');
 END $$;
 
 CREATE FUNCTION motet.forget_uploads() RETURNS void LANGUAGE plpgsql AS $$

@@ -158,4 +158,5 @@ BEGIN
                 ORDER BY started, serial LIMIT 100) oldest ORDER BY failures < 2, started, serial LIMIT 1;
         RETURN NEXT;
     END LOOP;
+    PERFORM motet.check_snapshot('{motet.task_kinds, motet.task_queues, motet.task_notes, motet.task_groups, motet.tasks}');
 END $$;

@@ -40,6 +40,12 @@ INSERT INTO commits (writer, number, node, made) VALUES (:writer, 0, :node, strf
 -- name: last_commit(writer)
 SELECT number FROM commits WHERE writer = :writer;
 
+-- name: time_of_commit(writer, new_writer)
+SELECT made * 1000 FROM commits WHERE writer IN (:writer, :new_writer);
+
+-- name: reached_by(writer)
+SELECT coalesce((SELECT number FROM commits WHERE writer = :writer), (SELECT number FROM past_writers WHERE writer = :writer), -1);
+
 -- name: count_commit(writer)
 UPDATE commits SET number = number + 1, made = strftime('%s') WHERE writer = :writer;
 

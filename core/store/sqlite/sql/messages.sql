@@ -64,6 +64,9 @@ VALUES (:id, :path, :key, :count, :part, :due, :size, :nonce, :now, nullif(:name
     :attempts, nullif(:error, ''), :type, :data, :trace, nullif(:origin, x''), nullif(:sender_path, ''),
     iif(:sender_path = '', NULL, :sender_key), nullif(:line, 0));
 
+-- name: has_message(id, nonce, due)
+SELECT 1 FROM messages WHERE id = :id AND nonce = :nonce AND due = :due;
+
 -- name: delete_message(id, due)
 DELETE FROM messages WHERE id = :id AND due = :due AND backlog = 0;
 

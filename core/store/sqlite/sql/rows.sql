@@ -54,11 +54,13 @@ INSERT INTO row_tables (name, path, collection, kind) VALUES (:name, :path, :col
 DELETE FROM row_tables WHERE name = :name;
 
 -- name: find_counter(name, key)
-SELECT last, trimmed, incarnation, saved FROM row_counters WHERE name = :name AND key = :key;
+SELECT last, trimmed, incarnation, writer, number, saved FROM row_counters WHERE name = :name AND key = :key;
 
--- name: save_counter(name, key, last, trimmed, incarnation, now)
-INSERT INTO row_counters (name, key, last, trimmed, incarnation, saved) VALUES (:name, :key, :last, :trimmed, :incarnation, :now)
-ON CONFLICT DO UPDATE SET last = :last, trimmed = :trimmed, incarnation = :incarnation, saved = :now;
+-- name: save_counter(name, key, last, trimmed, incarnation, writer, number, now)
+INSERT INTO row_counters (name, key, last, trimmed, incarnation, writer, number, saved)
+VALUES (:name, :key, :last, :trimmed, :incarnation, :writer, :number, :now)
+ON CONFLICT DO UPDATE SET last = :last, trimmed = :trimmed, incarnation = :incarnation, writer = :writer, number = :number,
+    saved = :now;
 
 -- name: delete_counter(name, key)
 DELETE FROM row_counters WHERE name = :name AND key = :key;

@@ -27,6 +27,12 @@ CREATE TABLE edits (number INTEGER PRIMARY KEY, path TEXT, part INTEGER, owner I
 
 -- The last commit of each writer. `made` is in seconds.
 CREATE TABLE commits (writer INTEGER PRIMARY KEY, number INTEGER NOT NULL, node TEXT, made INTEGER NOT NULL);
+
+-- The last commit under each name that a seal has replaced, or that was forgotten. The cursors of followers name these.
+CREATE TABLE past_writers (writer INTEGER PRIMARY KEY, number INTEGER NOT NULL);
+CREATE TRIGGER seals AFTER UPDATE OF writer ON commits BEGIN REPLACE INTO past_writers VALUES (old.writer, old.number); END;
+CREATE TRIGGER forgets AFTER DELETE ON commits BEGIN REPLACE INTO past_writers VALUES (old.writer, old.number); END;
+
 CREATE TABLE nodes (node TEXT PRIMARY KEY, expires INTEGER NOT NULL) WITHOUT ROWID;
 
 CREATE TABLE states (path TEXT, key BLOB, type TEXT, version INTEGER, saved INTEGER, data BLOB, PRIMARY KEY (path, key));
@@ -207,7 +213,7 @@ CREATE TABLE row_tables (
     kind TEXT NOT NULL CHECK (kind IN ('state', 'list', 'map')),
     UNIQUE (path, collection)
 ) WITHOUT ROWID;
-CREATE TABLE row_counters (name TEXT, key TEXT, last INTEGER, trimmed INTEGER, incarnation INTEGER DEFAULT 0, saved INTEGER,
-    PRIMARY KEY (name, key)) WITHOUT ROWID;
+CREATE TABLE row_counters (name TEXT, key TEXT, last INTEGER, trimmed INTEGER, incarnation INTEGER DEFAULT 0,
+    writer INTEGER DEFAULT 0, number INTEGER DEFAULT 0, saved INTEGER, PRIMARY KEY (name, key)) WITHOUT ROWID;
 CREATE TABLE row_clears (name TEXT, key TEXT, through INTEGER, spared TEXT, PRIMARY KEY (name, key));
 CREATE TABLE row_marks (path TEXT, part INTEGER, form BLOB, PRIMARY KEY (path, part)) WITHOUT ROWID;

@@ -18,7 +18,7 @@ FollowFields cursor_after(int64_t after, uint64_t mark = 0) { return {"lines", a
 std::vector<std::string> items_numbered(int64_t first, int64_t last) {
     std::vector<std::string> items;
     for (int64_t number = first; number <= last; ++number) {
-        const std::string cursor = std::to_string(number) + ".00000001";
+        const std::string cursor = std::to_string(number) + ".0000000100000000000000000";
         items.push_back("\x83" + make_item(number, kRowOfFeed).substr(1) + "\xa6" + "cursor" +
                         static_cast<char>(0xa0 + cursor.size()) + cursor);
     }
@@ -55,7 +55,7 @@ Progress progress_of_run(int64_t run, uint64_t first, size_t count) {
 
 TEST(ListFeed, ServesNewRowsFromMemoryAndOlderOnesFromTheStore) {
     ListFeed feed = list_with({2, 0});
-    feed.confirmed(rows_appended(3, 5), 0);
+    feed.confirmed(rows_appended(3, 5), 0, {});
     EXPECT_EQ(feed.news(cursor_after(2)).items, items_numbered(3, 5));
     EXPECT_EQ(feed.news(cursor_after(4)).items, items_numbered(5, 5));
     EXPECT_EQ(feed.news(cursor_after(5)).kind, News::Kind::none);
@@ -65,7 +65,7 @@ TEST(ListFeed, ServesNewRowsFromMemoryAndOlderOnesFromTheStore) {
 
 TEST(ListFeed, ContinuesBehindAFullPage) {
     ListFeed feed = list_with({});
-    feed.confirmed(rows_appended(1, kPageItems + 1), 0);
+    feed.confirmed(rows_appended(1, kPageItems + 1), 0, {});
     const News first = feed.news(cursor_after(0));
     EXPECT_EQ(first.items, items_numbered(1, kPageItems));
     EXPECT_EQ(feed.news(cursor_after(first.after)).items, items_numbered(kPageItems + 1, kPageItems + 1));
@@ -74,10 +74,10 @@ TEST(ListFeed, ContinuesBehindAFullPage) {
 TEST(ListFeed, NeedsTheStoreIfAStepErasesOneOfItsNewRows) {
     for (const int64_t erased : {3, 4, 5}) {
         ListFeed feed = list_with({});
-        feed.confirmed(rows_appended(1, 2), 0);
+        feed.confirmed(rows_appended(1, 2), 0, {});
         StepRows rows = rows_appended(3, 5);
         rows.changes[{0, erased}] = nullptr;
-        feed.confirmed(rows, 0);
+        feed.confirmed(rows, 0, {});
         EXPECT_EQ(feed.news(cursor_after(erased - 1)).kind, News::Kind::needs_store) << erased;
         EXPECT_EQ(feed.news(cursor_after(erased)).items, items_numbered(erased + 1, 5)) << erased;
     }
@@ -101,48 +101,49 @@ TEST(ListFeed, ReportsAGapForACursorFromAnErasedList) {
     }
 }
 
-TEST(ListFeed, ComparesTheLastRowOfAFollowerThatResumes) {
-    const auto stored = [](std::optional<uint32_t> stamp) {
-        store::FoundRows found{{{5, kRowOfFeed}}, {9, 0, 100}};
-        if (stamp) {
-            add_stamp(found.rows[0].data, *stamp);
-        }
-        EXPECT_EQ(without_stamp(found.rows[0].data), kRowOfFeed);
-        return found;
-    };
-    ListFeed feed = list_with({9, 0, 100});
-    const News page = feed.take(feed.range(cursor_after(4)), stored(7));
+TEST(ListFeed, ServesACursorOnlyIfTheStoreHasItsCommit) {
+    ListFeed feed = list_with({4, 0, 100});
+    StepRows rows = rows_appended(5, 5);
+    rows.counters[0].incarnation = 100;
+    feed.confirmed(rows, 0, {-7, 300});
+    const News page = feed.news(cursor_after(4));
     FollowFields resumed{.what = "lines",
                          .cursor = decode_field<std::string>(view_of(page.items[0]), "cursor").value()};
     ASSERT_TRUE(resolve_cursor(resumed).ok());
-    EXPECT_EQ(feed.news(resumed).kind, News::Kind::needs_store);
-    EXPECT_EQ(feed.range(resumed).first, store::RowId(5));
-    EXPECT_EQ(list_with({9, 0, 200}).news(resumed).kind, News::Kind::gap);
-    EXPECT_EQ(ListFeed::compare(resumed, stored(8)).kind, News::Kind::gap);
-    FollowFields of_replaced = resumed;
-    of_replaced.cursor.resize(resumed.cursor.size() - 8);
-    EXPECT_EQ(ListFeed::compare(of_replaced, stored(7)).kind, News::Kind::gap);
-    for (const store::FoundRows &found : {stored(7), stored(std::nullopt), store::FoundRows()}) {
+    EXPECT_EQ(std::tie(resumed.after, resumed.mark, resumed.writer, resumed.number),
+              std::tie(page.after, page.mark, page.commit.writer, page.commit.number));
+    const auto asks_the_store = [&resumed](store::Counter counter) {
         FollowFields cursor = resumed;
-        EXPECT_EQ(ListFeed::compare(cursor, found).kind, News::Kind::none);
-        EXPECT_EQ(feed.range(cursor).first, store::RowId(6));
-    }
+        const ListFeed list = list_with(counter);
+        list.accept(cursor);
+        return list.news(cursor).kind == News::Kind::needs_store && list.range(cursor).writer == -7;
+    };
+    EXPECT_FALSE(asks_the_store({5, 0, 100, -7, 300}));
+    EXPECT_TRUE(asks_the_store({5, 0, 100, -7, 299}));
+    EXPECT_TRUE(asks_the_store({5, 0, 100, 9, 301}));
+    EXPECT_EQ(list_with({9, 0, 200}).news(resumed).kind, News::Kind::gap);
+    EXPECT_FALSE(ListFeed::accept(resumed, {.reached = 299}));
+    EXPECT_TRUE(ListFeed::accept(resumed, {.reached = 300}));
+    EXPECT_EQ(feed.news(resumed).kind, News::Kind::none);
 }
 
 TEST(ListFeed, TakesACursorOrANumberAndNothingElse) {
     const auto resolved = [](const char *text) {
         FollowFields fields{.what = "lines", .after = 3, .cursor = text};
-        return resolve_cursor(fields).ok() ? std::to_string(fields.after) + " " + fields.cursor : "INVALID";
+        return resolve_cursor(fields).ok() ? std::to_string(fields.after) + " " + std::to_string(fields.number) + " "
+                                           : "INVALID";
     };
-    EXPECT_EQ(resolved("") + resolved("-20") + resolved("7.0000abcd"), "3 -20 7 7.0000abcd");
-    for (const char *text : {"x", "7.", ".0000abcd", "7.abcd", "7.0000abcx", "-7.0000abcd", "07.0000abcd", "1.5"}) {
+    EXPECT_EQ(resolved("") + resolved("-20") + resolved("7.0000abcd00000000000000031f"), "3 0 -20 0 7 31 ");
+    for (const char *text :
+         {"x", "7.", "7.0000abcd", "1.5", ".0000abcd00000000000000031f", "7.0000abcd00000000000000031x",
+          "-7.0000abcd00000000000000031f", "07.0000abcd00000000000000031f"}) {
         EXPECT_EQ(resolved(text), "INVALID") << text;
     }
 }
 
 TEST(ListFeed, ShrinksByDroppingItsOldestRows) {
     ListFeed feed = list_with({});
-    feed.confirmed(rows_appended(1, 3), 0);
+    feed.confirmed(rows_appended(1, 3), 0, {});
     feed.shrink(feed.shrink(INT64_MAX) - 1);
     EXPECT_EQ(feed.news(cursor_after(0)).kind, News::Kind::needs_store);
     EXPECT_EQ(feed.news(cursor_after(1)).items, items_numbered(2, 3));
