@@ -45,6 +45,10 @@ async def call(system, key, way, timeout, kind, value, expected, freezes, **_):
 async def answer(system, number, request):
     if request == "members":
         outcome = {"statuses": [member.status for member in system.cluster.state().members]}
+        try:
+            system.check_ready()
+        except motet.Error as error:
+            outcome["unready"] = str(error)
     else:
         outcome = await call(system, **request)
     print(json.dumps([number, outcome]), flush=True)

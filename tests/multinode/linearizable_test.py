@@ -112,7 +112,7 @@ class Cluster:
         await until(f"the members are {nodes}", all_agree)
 
     async def restore(self):
-        """Ends all faults. Only a member that the test has killed may need a new start."""
+        """Ends all faults, and waits until all are ready. Only a member that the test has killed may need a new start."""
         await asyncio.to_thread(self.network.heal)
         for node in self.frozen():
             self.processes[node].send_signal(signal.SIGCONT)
@@ -120,6 +120,11 @@ class Cluster:
             assert node not in self.processes or self.processes[node].returncode == -signal.SIGKILL, f"{node} has ended"
             await self.start(node)
         await self.consists_of(NODES)
+
+        async def all_are_ready():
+            return all([(await self.request(node, "members")).keys() == {"statuses"} for node in NODES])
+
+        await until("all members are ready", all_are_ready)
 
     async def restart(self):
         """Afterwards no state is left in memory, so reads show what the database has."""

@@ -316,6 +316,8 @@ class Driver:
     async def collect(self) -> History:
         history = self.history
         history.left = await self.stored_work()
+        history.unready = [life.node for host, life in self.lives.items() if not await self.world.is_ready(host)]
+        history.alarms = [line for line in self.world.errors() if "the store has gone back" in line]
         history.end, history.store_requests = self.now(), self.world.store_requests()
         for name in "left", "right":
             for key, value in await self.world.query(f"SELECT key, value FROM rows_{name}_journal ORDER BY key, id"):

@@ -131,6 +131,8 @@ class History:
     stops: dict[str, int] = field(default_factory=dict)  # the field that each `post_stop` increments, by key
     lists: dict[str, list[str]] = field(default_factory=dict)  # the names at the end, such as in "left/0 seats"
     left: list[str] = field(default_factory=list)  # the work that was still in the store at the end
+    unready: list[str] = field(default_factory=list)  # the hosts that were not ready at the end
+    alarms: list[str] = field(default_factory=list)  # the lines of the logs which say that the store has gone back
     store_requests: int = 0  # 0 if the world cannot count them
 
     def lines(self) -> list[str]:

@@ -18,11 +18,6 @@ class Fault(NamedTuple):
 
 
 KNOWN = {
-    # The store
-    "duplicates": Fault("a step that a unique index refuses fails others", "errors: a call ends with NOT_STORED"),
-    "large_refills": Fault("refilling a list violates its unique index", "safety: a post from outside is lost"),
-    "restore": Fault("a follower skips rows after a restore", "safety: a follower has other rows than the journal"),
-    # The console
     "console_names_tasks_that_are_put_off": Fault(
         "a task that is put off again and again is no problem", "console: is silent about a task that has put off"
     ),

@@ -25,6 +25,7 @@ MUST_OCCUR = [
     *(f"a healthy {way} runs twice" for way in ("keyed call", "post", "task")),
     *(f"the console shows {kind}" for kind in "backlog claims failures parked post store unreachable waits".split()),
     "a key goes back",
+    "a node notices that the store has gone back",
     "a last step is kept",
     "a method is canceled at its limit",
     "a group gets a place beside one that waits",

@@ -77,6 +77,19 @@ def console_is_quiet_when_all_is_well(facts: Facts):
                 yield f"shows {kind} when all is well", look
 
 
+def only_a_loss_raises_the_alarm(facts: Facts):
+    """All recovers from a false alarm, so no other check would notice one."""
+    for line in facts.history.alarms:
+        facts.seen.add("a node notices that the store has gone back")
+        if not facts.was_restored:
+            yield "says that the store has gone back, although it has not", line
+
+
+def hosts_are_ready_at_the_end(facts: Facts):
+    for node in facts.history.unready:
+        yield "shows a host as not ready at the end", node
+
+
 def troubles(facts: Facts) -> list[tuple[float, float]]:
     """Returns each time in which something was wrong or slow."""
     history = facts.history
@@ -99,4 +112,6 @@ CHECKS = [
     console_names_failing_tasks,
     console_names_tasks_that_are_put_off,
     console_is_quiet_when_all_is_well,
+    only_a_loss_raises_the_alarm,
+    hosts_are_ready_at_the_end,
 ]

@@ -26,7 +26,7 @@ class Facts:
         self.requests = grouped(history.requests, "item")
         self.journals, self.runs_at = grouped(history.journal, "key"), grouped(history.runs, "place")
         self.items_at = grouped(self.items.values(), "place")
-        self.dropped = {each.item: each.begin for each in self.commands("drop")}
+        self.dropped = {each.item: each.begin for each in self.commands("drop") if not self.may_be_lost(each)}
         self.was_restored = any(each.kind == "restore" for each in history.faults)
         self.seen: set[str] = set()
 
@@ -80,7 +80,7 @@ class Facts:
     def _faults_in(self, begin: float, end: float):
         return (each for each in self.history.faults if each.begin - 1 <= end and begin <= each.end + SETTLE)
 
-    def may_be_lost(self, span: Request | Run) -> bool:
+    def may_be_lost(self, span: Request | Run | Command) -> bool:
         """Returns whether the store has gone back over this time."""
         restores = (each for each in self.history.faults if each.kind == "restore")
         return any(each.begin <= span.end and span.begin <= each.end for each in restores)

@@ -74,6 +74,8 @@ def waits(facts: Facts, item: Item) -> Iterator[tuple[float, float]]:
     needless = needless_from(facts, item)
     ready, failures = issued + item.delay + item.every, 0
     for run in runs:
+        if run.end < issued and facts.may_be_lost(run):  # so was its cause, which has run again since
+            continue
         yield ready, min(run.begin, needless)
         failures += run.how in ("failed", "hung")
         if failures >= facts.attempts(item) or run.how == "refused" or facts.rivals(item):

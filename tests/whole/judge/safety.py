@@ -217,6 +217,7 @@ def last_steps_are_kept(facts: Facts):
             run
             for before, run in hooks
             if run.end < read.begin and not facts.is_harmed(run.begin, run.end + 1) and before.how == "returned"
+            if not (before.item and facts.is_taken(facts.items[before.item]))
         ]
         if safe:
             facts.seen.add("a last step is kept")

@@ -175,15 +175,18 @@ class Real(World):
         statement = f"SET search_path = motet; COPY ({sql}) TO STDOUT (FORMAT csv)"
         return list(csv.reader(io.StringIO(await asyncio.to_thread(self._database.primary.sql, statement))))
 
-    async def problems(self):
-        async def problems_of(host: Host):
-            with contextlib.suppress(motet.Error):  # it is frozen, begins or ends
-                return problems_in(await control("motet_control_call", host.socket, "metrics"))
-            return set()
+    async def metrics(self, host):
+        with contextlib.suppress(motet.Error):  # it is frozen, begins or ends
+            return await control("motet_control_call", self._hosts[host].socket, "metrics")
+        return ""
 
+    def errors(self):
+        return [line for log in self._logs.glob("*.log") for line in log.read_text(errors="replace").splitlines()]
+
+    async def problems(self):
         # A console shows only one long pause, but many short ones hold up the relay just as much.
         own, self._delay = {"paused"} if self._delay > 1 else set(), 0
-        return own.union(*await asyncio.gather(*map(problems_of, self._hosts.values())))
+        return own.union(*map(problems_in, await asyncio.gather(*map(self.metrics, list(self._hosts)))))
 
     def runs(self):
         return [Run(**json.loads(line)) for line in (self._folder / "runs").read_text().split("\n")[:-1]]

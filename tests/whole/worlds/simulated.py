@@ -3,9 +3,12 @@
 import asyncio
 import contextlib
 import datetime
+import io
+import logging
 import os
 import re
 import sqlite3
+import sys
 import tempfile
 
 from plan import Event, Plan
@@ -29,15 +32,20 @@ class Simulated(World):
         self._hosts, self._nodes, self._runs = {}, {}, []  # the kit numbers its nodes itself
         self.stage = Stage(plan, START.timestamp() + PRELUDE, self._clock, self._runs.append)
         self.releases = {name: Release(self.stage, name == "new") for name in ("old", "new")}
-        self.settings = {"cluster.url": "sqlite:whole.db", "log.level": os.environ.get("WHOLE_LOG", "off")}
+        self.settings = {"cluster.url": "sqlite:whole.db", "log.level": os.environ.get("WHOLE_LOG", "error")}
         for name, value in plan.options.thresholds.items():
             self._control(f"limit {name} {value}")
         self._control(f"commit-delay {round(1000 * plan.options.commit_takes)}")
 
     def __enter__(self):
+        self._log = logging.StreamHandler(sys.stderr if "WHOLE_LOG" in os.environ else io.StringIO())
+        self._errors: list[str] = []
+        self._log.addFilter(lambda record: self._errors.append(record.getMessage()) or True)
+        logging.getLogger("motet").addHandler(self._log)
         return self
 
     def __exit__(self, *_):
+        logging.getLogger("motet").removeHandler(self._log)
         self._folder.cleanup()
 
     def _clock(self) -> float:
@@ -125,6 +133,12 @@ class Simulated(World):
 
     async def problems(self):
         return set().union(*map(problems_of, self._hosts.values()))
+
+    async def metrics(self, host):
+        return "" if self._hosts[host].closed else self._hosts[host].metrics()
+
+    def errors(self):
+        return self._errors
 
     def runs(self):
         return self._runs

@@ -60,6 +60,17 @@ class World(abc.ABC):
         """Returns the kinds of the problems that the hosts show."""
 
     @abc.abstractmethod
+    async def metrics(self, host: int) -> str:
+        """Returns the metrics of a host, or nothing if it does not answer."""
+
+    async def is_ready(self, host: int) -> bool:
+        return "\nmotet_ready 1" in await self.metrics(host)
+
+    @abc.abstractmethod
+    def errors(self) -> list[str]:
+        """Returns at least the errors that any node has logged."""
+
+    @abc.abstractmethod
     def runs(self) -> list[Run]:
         """Returns all that was given to `Stage.note`, in any process."""
 
