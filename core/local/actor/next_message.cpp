@@ -178,9 +178,9 @@ Envelope *take_next_message(Cell &cell) {
     Inbox &inbox = cell.inbox();
     const ActorLifecycle &lifecycle = cell.state().lifecycle();
     InputGate *const gate = cell.input_gate();
-    for (;;) {
+    for (TraceContext creation;;) {
         if (inbox.has_system_messages()) {
-            process_system_messages(cell);
+            process_system_messages(cell, creation);
         }
         const Passage passage = passage_of(gate);
         if (passage != Passage::nothing && lifecycle.state() == ActorLifecycle::State::fresh) {
@@ -200,7 +200,7 @@ Envelope *take_next_message(Cell &cell) {
             return nullptr;
         }
         if (lifecycle.signal() != ActorLifecycle::Signal::none) {
-            return LifecycleDriver(cell).take_signal();
+            return LifecycleDriver(cell).take_signal(creation);
         }
         if (!takes_messages) {
             if (has_waiting_message(cell)) {

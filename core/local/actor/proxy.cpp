@@ -35,7 +35,7 @@ class BorrowedTurn {
         Inbox &inbox = proxy_.inbox();
         const bool has_work = inbox.has_system_messages() || !inbox.set_aside().empty() ||
                               (proxy_.locked_mailbox() && proxy_.locked_mailbox()->waiting() > 0);
-        const bool runs = proxy_.state().lifecycle().is_running() && !proxy_.system().cut_off();
+        const bool runs = proxy_.state().lifecycle().runs_without_signal() && !proxy_.system().cut_off();
         return !has_work && runs && proxy_.allows_handlers() ? proxy_.state().behavior() : nullptr;
     }
 

@@ -172,7 +172,7 @@ bool always_runs(const Cell &cell, const Envelope &message) {
 
 // The usual case: a message of a user is at the front of the mailbox, and nothing comes before it.
 inline Envelope *usual_message(Cell &cell) {
-    Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
+    Envelope *front = cell.state().lifecycle().runs_without_signal() ? cell.inbox().front() : nullptr;
     const bool is_usual = front && !is_builtin(front->type()) && can_run_handler(cell) &&
                           !exclusive_continuations(cell) && (!cell.state().is_entity() || entity_takes_message(cell)) &&
                           (cell.props().class_type == 0 || always_runs(cell, *front)) &&

@@ -6,12 +6,6 @@
 
 namespace motet {
 
-LifecycleEffects ActorLifecycle::replace_signal(Signal signal) {
-    const Signal before = signal_;
-    signal_ = signal;
-    return {.drop_signal = before != Signal::none, .queue_signal = signal != Signal::none};
-}
-
 LifecycleEffects ActorLifecycle::signal_handled(Signal signal, bool ok) {
     switch (signal) {
     case Signal::pre_start:
@@ -19,7 +13,7 @@ LifecycleEffects ActorLifecycle::signal_handled(Signal signal, bool ok) {
     case Signal::post_restart:
         return ok ? LifecycleEffects() : fail(FailedAt::restart);
     case Signal::pre_restart:
-        return {.stop_children = state_ == State::restarting};
+        return {.drop_failed_message = true, .stop_children = state_ == State::restarting};
     case Signal::post_stop:
         state_ = State::stopped;
         break;
@@ -37,10 +31,10 @@ LifecycleEffects ActorLifecycle::start() {
     return {.create_instance = true};
 }
 
-LifecycleEffects ActorLifecycle::created() {
+void ActorLifecycle::created() {
     has_instance_ = true;
     const bool is_first = std::exchange(state_, State::running) == State::starting;
-    return replace_signal(is_first ? Signal::pre_start : Signal::post_restart);
+    signal_ = is_first ? Signal::pre_start : Signal::post_restart;
 }
 
 LifecycleEffects ActorLifecycle::creation_failed() {
@@ -86,10 +80,8 @@ LifecycleEffects ActorLifecycle::restart() {
         return {};
     }
     state_ = State::restarting;
-    LifecycleEffects effects = replace_signal(Signal::pre_restart);
-    effects.drop_failed_message = true;
-    effects.refuse_children = true;
-    return effects;
+    signal_ = Signal::pre_restart;
+    return {.refuse_children = true};
 }
 
 LifecycleEffects ActorLifecycle::stop() {
@@ -98,11 +90,8 @@ LifecycleEffects ActorLifecycle::stop() {
     }
     state_ = State::stopping;
     has_instance_ = always_post_stop_ || (has_instance_ && signal_ != Signal::pre_start);
-    LifecycleEffects effects = replace_signal(Signal::none);
-    effects.drop_instance = !has_instance_;
-    effects.refuse_children = true;
-    effects.stop_children = true;
-    return effects;
+    signal_ = Signal::none;
+    return {.drop_instance = !has_instance_, .refuse_children = true, .stop_children = true};
 }
 
 LifecycleEffects ActorLifecycle::children_stopped() {
@@ -113,12 +102,16 @@ LifecycleEffects ActorLifecycle::children_stopped() {
         return recreate();
     }
     if (state_ == State::stopping && has_instance_) {
-        return replace_signal(Signal::post_stop);
-    }
-    if (state_ == State::stopping) {
+        signal_ = Signal::post_stop;
+    } else if (state_ == State::stopping) {
         state_ = State::stopped;
     }
     return {};
+}
+
+void ActorLifecycle::terminate() {
+    state_ = State::terminated;
+    signal_ = Signal::none;
 }
 
 // An actor that has never started gets pre-start again, instead of post-restart.

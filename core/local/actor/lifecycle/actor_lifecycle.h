@@ -22,8 +22,6 @@ namespace motet {
 struct LifecycleEffects {
     bool log_late_failure : 1 = false;  // the actor is stopping or restarting, so its supervisor is not asked
     bool drop_instance : 1 = false;
-    bool drop_signal : 1 = false;   // the one that was queued
-    bool queue_signal : 1 = false;  // ActorLifecycle::signal(), before all messages
     bool drop_failed_message : 1 = false;
     bool unstash_all : 1 = false;
     bool refuse_children : 1 = false;
@@ -62,9 +60,11 @@ class ActorLifecycle {
 
     // Returns whether the actor handles messages now. While it finishes, it handles only its continuations.
     bool is_running() const { return state_ == State::running && suspensions_ == 0; }
+    bool runs_without_signal() const { return is_running() && signal_ == Signal::none; }
     bool is_active() const { return (state_ == State::running || state_ == State::finishing) && suspensions_ == 0; }
 
-    // The signal that is queued for the instance. It is handled in every state.
+    // The signal that the instance gets next, before all messages and in every state. It is only noted here, and is
+    // never in the inbox, so nothing that empties or reorders the inbox can lose it.
     Signal signal() const { return signal_; }
     void signal_taken() { signal_ = Signal::none; }
     void signal_returned(Signal signal) { signal_ = signal; }
@@ -72,7 +72,7 @@ class ActorLifecycle {
 
     // Returns no effects unless the state is fresh.
     LifecycleEffects start();
-    LifecycleEffects created();
+    void created();
     LifecycleEffects creation_failed();
 
     // REQUIRES: the state is not fresh.
@@ -92,10 +92,9 @@ class ActorLifecycle {
 
     LifecycleEffects stop();
     LifecycleEffects children_stopped();
-    void terminate() { state_ = State::terminated; }
+    void terminate();
 
   private:
-    LifecycleEffects replace_signal(Signal signal);
     LifecycleEffects recreate();
 
     State state_ = State::fresh;

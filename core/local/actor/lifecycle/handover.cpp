@@ -102,8 +102,8 @@ void skip_to_stop(Cell &cell) {
     (void)inbox.set_aside_all();
     if (entities_below(cell)) {  // see return_messages_soon()
         (void)cell.stash().unstash_all();
-        inbox.set_aside() = take_waiting_messages(cell, [](const Envelope &) { return true; });
-        return_messages(cell);
+        EnvelopeList waiting = take_waiting_messages(cell, [](const Envelope &each) { return !is_owed(each.type()); });
+        return_messages(cell, waiting);
         inbox.set_returns_only_asks();
         return cell.parent()->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
     }
@@ -116,12 +116,12 @@ void skip_to_stop(Cell &cell) {
     cell.deliver_unbounded(Envelope::certain(types::stop_after_calls, {}, nullptr, {}));
 }
 
-void return_messages(Cell &cell) {
-    if (!cell.inbox().returns_messages() || cell.inbox().set_aside().empty()) {
+void return_messages(Cell &cell, EnvelopeList &unhandled) {
+    if (!cell.inbox().returns_messages() || unhandled.empty()) {
         return;
     }
     auto messages = std::make_unique<ReturnedMessages>();
-    while (Envelope *left = cell.inbox().set_aside().pop_front()) {
+    while (Envelope *left = unhandled.pop_front()) {
         if (is_poison(left->type())) {
             left->destroy();  // the actor has ended without it
         } else if (is_signal(left->type()) || !has_come_from_parent(cell, *left) ||

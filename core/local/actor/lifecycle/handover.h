@@ -8,6 +8,7 @@
 namespace motet {
 
 class Cell;
+class EnvelopeList;
 struct SystemMessage;
 
 enum class StopAfter {
@@ -41,8 +42,8 @@ void hand_over_itself(Cell &cell);
 // the messages that it has passed to them. It then gets a ChildrenCaughtUp. have_caught_up: the pill is that message.
 bool let_children_catch_up(Cell &cell, bool have_caught_up);
 
-// Gives the messages that are left at the end of the actor to its parent, if it is handed over.
-void return_messages(Cell &cell);
+// Gives messages that the actor will not handle to its parent, if it is handed over. Otherwise they stay in the list.
+void return_messages(Cell &cell, EnvelopeList &unhandled);
 
 // Takes these messages, in a turn of the parent.
 void take_returned_messages(Cell &parent, SystemMessage &returned);

@@ -103,14 +103,29 @@ void LifecycleDriver::poison(const TraceContext &cause) {
     }
 }
 
-Envelope *LifecycleDriver::take_signal() {
+Envelope *LifecycleDriver::take_signal(const TraceContext &creation) {
+    const auto make = [&](TypeId type, Bytes body) { return Envelope::certain(type, body, nullptr, cause()); };
+    const ActorLifecycle::Signal signal = lifecycle_.signal();
     lifecycle_.signal_taken();
-    return cell_.inbox().set_aside().pop_front();
+    switch (signal) {
+    case ActorLifecycle::Signal::pre_start:
+        creation_ = creation;
+        return make(types::pre_start, pre_start_body(cell_.props()));
+    case ActorLifecycle::Signal::pre_restart:
+        return make(types::pre_restart, pre_restart_body(state_.cold(), cell_.system().types()));
+    case ActorLifecycle::Signal::post_restart: {
+        const Status &reason = state_.cold().restart_reason;
+        return make(types::post_restart, encode_failure(reason.code(), reason.message()));
+    }
+    default:
+        return make(types::post_stop, {});
+    }
 }
 
 void LifecycleDriver::return_signal(Envelope *signal) {
     lifecycle_.signal_returned(signal_of(signal->type()));
-    cell_.inbox().set_aside().push_front(signal);
+    state_.set_cause(signal->trace());
+    signal->destroy();
 }
 
 void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::string_view text) {
@@ -137,12 +152,6 @@ void LifecycleDriver::apply(LifecycleEffects effects, const Failure *failure) {
     }
     if (effects.drop_instance) {
         drop_instance();
-    }
-    if (effects.drop_signal) {
-        cell_.inbox().set_aside().pop_front()->destroy();
-    }
-    if (effects.queue_signal) {
-        queue_signal();
     }
     if (effects.drop_failed_message) {
         state_.cold().drop_failed_message();
@@ -215,26 +224,7 @@ void LifecycleDriver::create_instance() {
     if (props.make_handler_observer) {
         state_.cold().handler_observer = props.make_handler_observer(cell_);
     }
-    apply(lifecycle_.created());
-}
-
-void LifecycleDriver::queue_signal() {
-    const auto make = [&](TypeId type, Bytes body) { return Envelope::certain(type, body, nullptr, cause()); };
-    const auto signal = [&] {
-        switch (lifecycle_.signal()) {
-        case ActorLifecycle::Signal::pre_start:
-            return make(types::pre_start, pre_start_body(cell_.props()));
-        case ActorLifecycle::Signal::pre_restart:
-            return make(types::pre_restart, pre_restart_body(state_.cold(), cell_.system().types()));
-        case ActorLifecycle::Signal::post_restart: {
-            const Status &reason = state_.cold().restart_reason;
-            return make(types::post_restart, encode_failure(reason.code(), reason.message()));
-        }
-        default:
-            return make(types::post_stop, {});
-        }
-    };
-    cell_.inbox().set_aside().push_front(signal());
+    lifecycle_.created();
 }
 
 void LifecycleDriver::send_to_children(SystemKind kind, const ActorRef *except) {

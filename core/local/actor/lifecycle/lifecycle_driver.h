@@ -31,8 +31,9 @@ class LifecycleDriver {
     // Stops the actor after its earlier messages, so also after the handlers that still wait for a future.
     void poison(const TraceContext &cause);
 
-    // Takes the queued signal. The caller reports its outcome, or gives it back unhandled.
-    Envelope *take_signal();
+    // Makes the message of ActorLifecycle::signal(). The caller reports its outcome, or gives it back unhandled.
+    // creation: what start() has got, if the signal follows it directly.
+    Envelope *take_signal(const TraceContext &creation);
     void signal_handled(const Envelope &signal, Code code, std::string_view text);
     void return_signal(Envelope *signal);
 
@@ -49,7 +50,6 @@ class LifecycleDriver {
     // failure: set if the input was a failure.
     void apply(LifecycleEffects effects, const Failure *failure = nullptr);
     void create_instance();
-    void queue_signal();
     void send_to_children(SystemKind kind, const ActorRef *except = nullptr);
     void send_to(const std::vector<Ptr<Cell>> &children, SystemKind kind, const ActorRef *except = nullptr);
     void notify_supervisor(const Failure &failure);

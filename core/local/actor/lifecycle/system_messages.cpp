@@ -29,13 +29,14 @@ bool is_followed_by_stop(const SystemMessage &message) {
     return next && next->kind == SystemKind::stop;
 }
 
-void process_system_message(Cell &cell, SystemMessage &message) {
+void process_system_message(Cell &cell, SystemMessage &message, TraceContext &creation) {
     LifecycleDriver driver(cell);
     switch (message.kind) {
     case SystemKind::start:
         if (cell.locked_mailbox() && cell.input_gate()) {  // take_next_message() starts it, when its gate allows that
             return cell.state().set_cause(message.trace);
         }
+        creation = message.trace;
         return is_followed_by_stop(message) ? void() : driver.start(message.trace);
     case SystemKind::stop:
         if (message.code != Code::OK) {
@@ -76,10 +77,10 @@ void process_system_message(Cell &cell, SystemMessage &message) {
 
 }  // namespace
 
-void process_system_messages(Cell &cell) {
+void process_system_messages(Cell &cell, TraceContext &creation) {
     while (SystemMessage *message = cell.inbox().take_system_messages()) {
         while (message) {
-            process_system_message(cell, *message);
+            process_system_message(cell, *message, creation);
             delete std::exchange(message, message->next);
         }
     }

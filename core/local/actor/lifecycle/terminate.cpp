@@ -29,9 +29,6 @@ void merge_direct_messages(EnvelopeList &direct, EnvelopeList &others) {
 // Closes the mailbox, and sets aside all messages that the actor has not handled.
 void close_mailbox(Cell &cell) {
     Inbox &inbox = cell.inbox();
-    if (cell.state().lifecycle().signal() != ActorLifecycle::Signal::none) {
-        LifecycleDriver(cell).take_signal()->destroy();
-    }
     if (ColdState *cold = cell.state().cold_if_any()) {
         cold->drop_failed_message();
         if (cold->stash) {
@@ -91,7 +88,7 @@ void terminate_actor(Cell &cell) {
     if (OutputGate *gate = cell.output_gate()) {
         gate->close();
     }
-    return_messages(cell);
+    return_messages(cell, cell.inbox().set_aside());
     while (Envelope *left = cell.inbox().set_aside().pop_front()) {
         discard_late_message(cell, left);
     }

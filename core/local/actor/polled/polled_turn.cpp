@@ -40,9 +40,8 @@ static void watch_again(Cell &cell, const Envelope &terminated) {
 
 // Before a move, they wait for the next instance.
 static bool may_run_direct_messages(Cell &cell) {
-    const ActorLifecycle &lifecycle = cell.state().lifecycle();
-    return cell.polled()->has_direct() && lifecycle.is_running() &&
-           lifecycle.signal() == ActorLifecycle::Signal::none && !cell.inbox().skips_messages();
+    return cell.polled()->has_direct() && cell.state().lifecycle().runs_without_signal() &&
+           !cell.inbox().skips_messages();
 }
 
 static void add_to_checkout(Cell &cell, Envelope *message) {

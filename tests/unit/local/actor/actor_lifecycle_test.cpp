@@ -10,7 +10,7 @@ using Signal = ActorLifecycle::Signal;
 using Effects = LifecycleEffects;
 
 constexpr Effects kFailure{.suspend_children = true, .notify_supervisor = true};
-constexpr Effects kRestart{.queue_signal = true, .drop_failed_message = true, .refuse_children = true};
+constexpr Effects kRestart{.refuse_children = true};
 constexpr Effects kRecreate{
     .drop_instance = true, .unstash_all = true, .accept_children = true, .create_instance = true};
 constexpr Effects kStop{.refuse_children = true, .stop_children = true};
@@ -25,7 +25,8 @@ Effects handle(ActorLifecycle &actor, Signal expected, bool ok = true) {
 ActorLifecycle created() {
     ActorLifecycle actor(false);
     EXPECT_EQ(actor.start(), Effects{.create_instance = true});
-    EXPECT_EQ(actor.created(), Effects{.queue_signal = true});
+    actor.created();
+    EXPECT_FALSE(actor.runs_without_signal());
     return actor;
 }
 
@@ -39,7 +40,7 @@ ActorLifecycle running() {
 // Restarts the actor until it needs its next instance.
 void restart(ActorLifecycle &actor) {
     EXPECT_EQ(actor.restart(), kRestart);
-    EXPECT_EQ(handle(actor, Signal::pre_restart), Effects{.stop_children = true});
+    EXPECT_EQ(handle(actor, Signal::pre_restart), (Effects{.drop_failed_message = true, .stop_children = true}));
     EXPECT_EQ(actor.children_stopped(), kRecreate);
 }
 
@@ -48,7 +49,7 @@ TEST(ActorLifecycle, PostStopComesAfterTheChildren) {
     EXPECT_EQ(actor.stop(), kStop);
     EXPECT_FALSE(actor.is_active());
     EXPECT_EQ(actor.signal(), Signal::none);
-    EXPECT_EQ(actor.children_stopped(), Effects{.queue_signal = true});
+    EXPECT_EQ(actor.children_stopped(), Effects());
     EXPECT_EQ(actor.children_stopped(), Effects());
     EXPECT_EQ(handle(actor, Signal::post_stop), Effects());
     EXPECT_EQ(actor.state(), State::stopped);
@@ -67,8 +68,7 @@ TEST(ActorLifecycle, StoppingActorIgnoresOtherInputs) {
 
 TEST(ActorLifecycle, StopBeforePreStartSkipsPostStop) {
     ActorLifecycle actor = created();
-    EXPECT_EQ(actor.stop(),
-              (Effects{.drop_instance = true, .drop_signal = true, .refuse_children = true, .stop_children = true}));
+    EXPECT_EQ(actor.stop(), (Effects{.drop_instance = true, .refuse_children = true, .stop_children = true}));
     EXPECT_EQ(actor.children_stopped(), Effects());
     EXPECT_EQ(actor.state(), State::stopped);
 }
@@ -106,7 +106,7 @@ TEST(ActorLifecycle, RestartEndsAllSuspensions) {
     ActorLifecycle actor = running();
     (void)actor.suspend();
     restart(actor);
-    (void)actor.created();
+    actor.created();
     EXPECT_EQ(handle(actor, Signal::post_restart), Effects());
     EXPECT_TRUE(actor.is_running());
 }
@@ -130,7 +130,7 @@ TEST(ActorLifecycle, RestartAfterAFailedStartSendsPreStart) {
     EXPECT_EQ(handle(actor, Signal::pre_start, false), kFailure);
     EXPECT_EQ(actor.failed_at(), FailedAt::start);
     restart(actor);
-    (void)actor.created();
+    actor.created();
     EXPECT_EQ(actor.signal(), Signal::pre_start);
 }
 
@@ -154,7 +154,7 @@ TEST(ActorLifecycle, StopAfterFailedCreationSkipsPostStop) {
 TEST(ActorLifecycle, StopReplacesPreRestart) {
     ActorLifecycle actor = running();
     (void)actor.restart();
-    EXPECT_EQ(actor.stop(), (Effects{.drop_signal = true, .refuse_children = true, .stop_children = true}));
+    EXPECT_EQ(actor.stop(), kStop);
     (void)actor.children_stopped();
     EXPECT_EQ(actor.signal(), Signal::post_stop);
 }
