@@ -58,10 +58,21 @@ class Hands {
         }
     }
 
+    // Between these two calls, each actor that stops stays in its handler of PostStop.
+    void hold_stops() { held_stops_.emplace(); }
+    void release_stops() {
+        const std::vector<uint64_t> actors = std::exchange(held_stops_, std::nullopt).value();
+        for (const uint64_t actor : actors) {
+            (void)dispatcher_->complete(actor, 1, Code::OK, {});
+        }
+    }
+
   private:
     void take(const Delivery &delivery, const Batch &batch) {
         if (delivery.kind == DeliveryKind::cancel) {
             finish(delivery.correlation, Code::FAILED);
+        } else if (delivery.type == types::post_stop && held_stops_) {
+            held_stops_->push_back(delivery.actor);
         } else if (delivery.type < types::first_user) {
             (void)dispatcher_->complete(delivery.actor, 1, Code::OK, {});
         } else {
@@ -95,6 +106,7 @@ class Hands {
     const Ptr<Node> node_;
     const Ptr<PolledDispatcher> dispatcher_;
     std::map<uint64_t, Work> running_;  // by the number of the actor
+    std::optional<std::vector<uint64_t>> held_stops_;
     const std::shared_ptr<bool> lives_ = std::make_shared<bool>();
 };
 
@@ -141,6 +153,18 @@ class Workshop final : public TroubledCluster, public Hands::Watcher {
                                : Ref(shops_[node]);
         (void)target->deliver(Envelope::make(work_, payload, nullptr, {}));
     }
+
+    void set_isolated(uint8_t node, bool is_isolated) {
+        simulation.table.set_blocked(node, is_isolated);
+        simulation.network.mend_all();
+        for (uint8_t other = 1; is_isolated && other <= kNodes; ++other) {
+            simulation.network.cut(node, other);
+            simulation.network.cut(other, node);
+        }
+    }
+
+    Hands &hands(uint8_t node) { return *hands_.at(node); }
+    Cell &shop(uint8_t node) { return *shops_.at(node); }
 
     bool orders = true;
     uint32_t told = 0;
@@ -236,14 +260,9 @@ TEST_P(LongHandlers, AreNeverTwoForOneKeyWhileNodesJoinAgain) {
         shop.order(400 * kMillisecond);
         for (int i = 0; i < 4; ++i) {
             const uint8_t one = shop.any();
-            shop.simulation.table.set_blocked(one, true);
-            for (uint8_t other = 1; other <= Workshop::kNodes; ++other) {
-                shop.simulation.network.cut(one, other);
-                shop.simulation.network.cut(other, one);
-            }
+            shop.set_isolated(one, true);
             shop.run_for(shop.some(12 * kSecond));
-            shop.simulation.table.set_blocked(one, false);
-            shop.simulation.network.mend_all();
+            shop.set_isolated(one, false);
             shop.run_for(shop.some(15 * kSecond));
         }
         EXPECT_FALSE(shop.restart_the_closed());
@@ -289,6 +308,50 @@ TEST_P(LongHandlers, LoseNothingWhenNodesClose) {
 
 INSTANTIATE_TEST_SUITE_P(Kinds, LongHandlers, testing::Values(0, 1),
                          [](const auto &kind) { return kind.param == 0 ? "Singleton" : "Partitions"; });
+
+// Node 1 has learned that it was removed, and its entities have not ended yet.
+class RemovedNode : public testing::Test {
+  protected:
+    void SetUp() override {
+        for (uint8_t key = 0; key < Workshop::kKeys; ++key) {
+            shop.tell(1, key);
+        }
+        shop.run_for(10 * kSecond);
+        shop.hands(1).hold_stops();
+        shop.set_isolated(1, true);
+        shop.run_for(10 * kSecond);
+        shop.set_isolated(1, false);
+        shop.run_for(10 * kSecond);
+        ASSERT_TRUE(shop.nodes[1]->cluster()->term.is_recovering());
+    }
+
+    Health &health() { return shop.nodes[1]->health(); }
+
+    Workshop shop{1, kMillisecond, kKinds[1], {{"cluster.url", "sqlite:members.db"}, {"health.stalled-after", "1m"}}};
+};
+
+// The timer of return_messages_soon() empties the inbox of a partition, in the turn in which its PostStop becomes due.
+TEST_F(RemovedNode, IsReadyAgainIfItsLastEntityEndsJustAsThePartitionReturnsItsMessages) {
+    shop.hands(1).release_stops();
+    for (const Ptr<Cell> &proxy : shop.shop(1).children().all()) {
+        for (const Ptr<Cell> &partition : proxy->children().all()) {
+            ASSERT_TRUE(partition->children().empty());
+            partition->deliver_system(SystemMessage::certain({SystemKind::hand_over, {}}));
+        }
+    }
+    shop.run_for(10 * kSecond);
+    EXPECT_TRUE(health().ready().ok()) << health().ready().message();
+}
+
+TEST_F(RemovedNode, FailsItsLivenessCheckUntilItsEntitiesHaveEnded) {
+    EXPECT_TRUE(health().alive().ok()) << health().alive().message();
+    shop.run_for(60 * kSecond);
+    EXPECT_NE(health().alive().message().find("removed from its cluster"), std::string::npos)
+        << health().alive().message();
+    shop.hands(1).release_stops();
+    shop.run_for(10 * kSecond);
+    EXPECT_TRUE(health().alive().ok() && health().ready().ok());
+}
 
 }  // namespace
 }  // namespace motet

@@ -9,6 +9,7 @@
 #include "core/base/overloaded.h"
 #include "core/base/version.h"
 #include "core/cluster/state/event_body.h"
+#include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 #include "core/remote/transport/name_lookup.h"
@@ -152,6 +153,13 @@ template <typename Input> void Cluster::feed(Input input) {
     take_effects(now);
     if (term.follow(machine_->state())) {
         work_.emplace_back(Effect(NotifyModules{}));
+        if (Overruns &overruns = system_->monitor().overruns(); term.is_recovering()) {
+            overruns.note_blocked(&term, now.mono,
+                                  "the node could not act: it was removed from its cluster, and entities or singletons "
+                                  "that ran here before have not ended");
+        } else {
+            overruns.note_free(&term);
+        }
     }
     if (term.is_recovering()) {
         quorum_lease_.close();
