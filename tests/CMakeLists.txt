@@ -81,6 +81,7 @@ target_link_options(test_capi PRIVATE -Wl,--wrap=_ZN5motet14allocate_blockEm -Wl
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/store/*.cpp)
 add_unit_tests(test_store ${sources})
 target_link_libraries(test_store PRIVATE PkgConfig::sqlite3 motet_libpq pq)
+target_include_directories(test_store PRIVATE ${PROJECT_BINARY_DIR}/core/generated)  # for single statements of the SQL files
 add_test(NAME unit/store COMMAND test_store --gtest_filter=-*Postgres*)
 set(on_postgres ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py $<TARGET_FILE:test_store>)
 add_test(NAME unit/store/postgres COMMAND ${on_postgres} --gtest_filter=StoreContract.*Postgres*:PostgresMembers.*)

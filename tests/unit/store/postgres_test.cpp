@@ -4,6 +4,8 @@
 #include <future>
 
 #include "core/base/text.h"
+#include "core/store/postgres/postgres_connection.h"
+#include "core/store/postgres/sql.h"
 #include "tests/soon.h"
 #include "tests/unit/store/fixture.h"
 
@@ -168,6 +170,28 @@ TEST_F(PostgresFaults, PausedServerCausesTimeouts) {
     EXPECT_TRUE(fails(impatient->open("shop"), "store.timeout"));
     server("resume");
     EXPECT_TRUE(soon([&] { return check().number == 1; }));
+}
+
+// The chore here is to drop a temporary table, for which the session needs a lock.
+TEST_F(PostgresFaults, StatementMayBeRunningWhileASessionHasChoresOrHidesItsState) {
+    PostgresConnection look(url, 300 * kSecond);
+    must(look.open());
+    const auto may_be_running = [&look] {
+        return must(look.one(postgres_sql::is_running, {std::string("SELECT 'never sent'")},
+                             [](const PgRow &row) { return row.flag("is_running"); }));
+    };
+    Session busy = session("CREATE TEMPORARY TABLE chore ()");
+    const std::string table = psql("SELECT oid::regclass FROM pg_class WHERE relname = 'chore'");
+    Session blocker = session(("BEGIN; LOCK " + table).c_str());
+    EXPECT_TRUE(soon([&] { return !may_be_running(); }));
+    busy.reset();
+    EXPECT_TRUE(soon_waiting(1, "Lock"));
+    EXPECT_TRUE(soon(may_be_running));
+    blocker.reset();
+    EXPECT_TRUE(soon([&] { return !may_be_running(); }));
+
+    const Session hidden = session("SET track_activities = off; SELECT 1");
+    EXPECT_TRUE(soon(may_be_running));
 }
 
 // The server would end the commit within a second, when it notices that its client has gone. The trigger prevents that.

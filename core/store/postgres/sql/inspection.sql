@@ -64,11 +64,14 @@ WHERE held IS NOT NULL ORDER BY changes DESC LIMIT 1;
 -- Returns whether a session of this login has worked on a statement for a while, or may have. The server keeps only the
 -- beginning of a long one. An idle session that does not wait for its client has chores, which a slow disk can prolong.
 -- The statement may be waiting for that one.
-SELECT NOT current_setting('track_activities')::bool OR EXISTS (SELECT FROM pg_stat_activity
-    WHERE datname = current_database() AND query_start < now() - interval '300 ms'
-        AND wait_event IS DISTINCT FROM 'ClientWrite'
-        AND (state = 'active' AND starts_with(:statement, query)
-            OR state = 'idle' AND wait_event IS DISTINCT FROM 'ClientRead')) AS is_running;
+--
+-- A session whose state is unknown may be working too. After SET ROLE, the server hides the state of even the login's own
+-- sessions. So this returns to the login for its transaction, which CASE does before it looks.
+SELECT CASE WHEN set_config('role', 'none', true) IS NOT NULL THEN EXISTS (SELECT FROM pg_stat_activity
+    WHERE datname = current_database() AND usename = session_user AND (coalesce(state, 'disabled') = 'disabled'
+        OR query_start < now() - interval '300 ms' AND wait_event IS DISTINCT FROM 'ClientWrite'
+            AND (state = 'active' AND starts_with(:statement, query)
+                OR state = 'idle' AND wait_event IS DISTINCT FROM 'ClientRead'))) END AS is_running;
 
 -- name: blockers()
 -- A pooler hides which session the writer has. So this begins with all that have its user and application, and follows
