@@ -10,7 +10,7 @@ import unittest
 sys.dont_write_bytecode = True
 sys.path.insert(1, str(pathlib.Path(sys.argv.pop(1)).resolve() / "python"))
 
-from postgres import PATIENCE, Postgres, url_of  # noqa: E402
+from postgres import PATIENCE, PgBouncer, Postgres, change_routine, url_of  # noqa: E402
 
 import motet  # noqa: E402
 from motet.testkit import await_until  # noqa: E402
@@ -99,6 +99,43 @@ class Failover(unittest.IsolatedAsyncioTestCase):
             self.assertEqual([await busy, await room.ask(Count(0), PATIENCE)], [Count(1), Count(2)])
         finally:
             primary.resume()
+
+    async def test_no_node_starts_beside_two_primaries_and_those_that_run_stay(self):
+        former = self.enterContext(Postgres())
+        promoted = self.enterContext(Postgres(standby_of=former))
+        former.stop()
+        promoted.promote()
+        url = url_of(former, promoted)
+        ada, _ = await self.start(url)
+        self.assertEqual(await motet.call(ada.deposit(), timeout=PATIENCE), 1)
+        await asyncio.to_thread(former.start)
+
+        late = await self.enterAsyncContext(motet.System({"log.level": "off", "cluster.url": url}))
+        late.host(Account)
+
+        def names_both():
+            with self.assertRaises(motet.Error) as refusal:
+                late.check_ready()
+            return f"accept writes, 127.0.0.1:{former.port} and 127.0.0.1:{promoted.port}" in str(refusal.exception)
+
+        await await_until(names_both, within=PATIENCE)
+
+        # The running node looks for another server while this load is silent.
+        await asyncio.to_thread(change_routine, promoted, "motet.load", r"\nBEGIN\n", "\nBEGIN PERFORM pg_sleep(3);\n")
+        await motet.call(self.till.read(), timeout=PATIENCE)
+        self.assertEqual(await motet.call(ada.deposit(), timeout=PATIENCE), 2)
+        self.assertEqual(former.sql("SELECT to_regnamespace('motet')"), "")
+
+        await asyncio.to_thread(former.stop)
+        await late.cluster.wait_up(PATIENCE)
+        self.assertEqual(await motet.call(late.entity(Account, "ada").deposit(), timeout=PATIENCE), 3)
+
+    async def test_a_node_starts_beside_other_ways_to_its_server_and_a_host_that_hangs(self):
+        server = self.enterContext(Postgres())
+        hanging = self.enterContext(Postgres())
+        hanging.pause()
+        ada, _ = await self.start(url_of(self.enterContext(PgBouncer(server)), hanging, server, server))
+        self.assertEqual(await motet.call(ada.deposit(), timeout=PATIENCE), 1)
 
     async def charge(self, *customers):
         """Posts a charge for each customer, and returns all charges so far with their ids."""

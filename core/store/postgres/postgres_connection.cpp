@@ -167,6 +167,11 @@ std::vector<std::map<std::string, std::string>> pg_options_by_host(PGconn *conne
     return hosts;
 }
 
+std::string pg_name_of_host(std::map<std::string, std::string> options) {
+    const std::string &port = options["port"];
+    return printable(options[options["host"].empty() ? "hostaddr" : "host"] + (port.empty() ? "" : ":") + port);
+}
+
 }  // namespace
 
 Result<std::string> postgres_name_of(const std::string &setting, const std::string &url) {
@@ -304,23 +309,54 @@ Status PostgresConnection::connect() {
         if (hosts.size() > 1 || !address.empty()) {
             start_connecting(hosts[host]);
         }
-        status = finish_connecting();
-        if (status.ok()) {
-            const std::string query = pg_on_primary("SELECT extract(epoch FROM pg_postmaster_start_time()) AS start, " +
-                                                    pg_watch_of_client(libpq().backendPID(connection_)));
-            status = end_request(libpq().sendQuery(connection_, query.c_str()) == 1,
-                                 [this](const PgRow &row) { server_ = row.view("start"); });
-        }
+        status = identify_server();
         if (has_successor_) {
             return status;
         }
         if (status.ok() || hosts.size() == 1) {
             host_ = host;
+            if (status.ok() && !has_chosen_) {
+                status = check_rivals(hosts);
+                has_chosen_ = status.ok();
+            }
             return status;
         }
         reasons += (tried > 0 ? "; host " : "host ") + std::to_string(host + 1) + ": " + status.message();
     }
     return is_interrupted_ ? store_is_interrupted() : Status(status.code(), reasons);
+}
+
+// Finishes connecting. It fails unless the server accepts writes.
+Status PostgresConnection::identify_server() {
+    if (Status status = finish_connecting(); !status.ok()) {
+        return status;
+    }
+    const std::string query = pg_on_primary("SELECT extract(epoch FROM pg_postmaster_start_time()) AS start, " +
+                                            pg_watch_of_client(libpq().backendPID(connection_)));
+    return end_request(libpq().sendQuery(connection_, query.c_str()) == 1,
+                       [this](const PgRow &row) { server_ = row.view("start"); });
+}
+
+// A former primary can come back, for example when its machine boots. Neither its timeline nor anything else proves
+// which server is the right one, since a standby can be promoted by mistake. Two names or poolers of one server lead to
+// the same time of its start.
+Status PostgresConnection::check_rivals(const std::vector<Options> &hosts) const {
+    for (size_t host = 0; host < hosts.size(); ++host) {
+        if (host == host_) {
+            continue;
+        }
+        PostgresConnection other(url_, kPgSearchTime);
+        other.first_ = this;
+        other.deadline_ = SystemClock().mono() + kPgSearchTime;
+        other.start_connecting(hosts[host]);
+        if (other.identify_server().ok() && other.server_ != server_) {
+            return {Code::IO, "two different servers of the URL accept writes, " +
+                                  pg_name_of_host(hosts[std::min(host, host_)]) + " and " +
+                                  pg_name_of_host(hosts[std::max(host, host_)]) +
+                                  ", but only one may: stop the former primary, or remove it from the URL"};
+        }
+    }
+    return {};
 }
 
 Status PostgresConnection::finish_connecting() {
@@ -372,12 +408,13 @@ Status PostgresConnection::await_socket(short events) {
 }
 
 // Fails if there is one, and lets the next open() begin with it. A server that is only slow gets a further connection
-// for this, so the pause is longer after it has answered one.
+// for this, so the pause is longer after it has answered one. That server is asked first, because a former primary that
+// has come back accepts writes too.
 Status PostgresConnection::look_for_successor(short events) {
     PostgresConnection other(url_, std::clamp<Nanos>(deadline_ - SystemClock().mono(), kMillisecond, kPgSearchTime));
     other.first_ = this;
     other.first_events_ = events;
-    other.host_ = host_ + 1;
+    other.prefer({.host = server_.empty() ? host_ + 1 : host_, .start = {}});
     const bool has_answered = other.connect().ok();
     const Nanos now = SystemClock().mono();
     look_at_ = now + (has_answered ? 2 * kPgSilence : kPgSilence / 2);

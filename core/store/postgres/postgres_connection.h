@@ -32,8 +32,9 @@ template <typename T> Result<T> result_of(Status status, T &value) {
 
 // A primary that hangs or has vanished gives no error until the timeout, although a standby may have taken over long
 // before. A short timeout would not do, because a request can be slow for good reasons. So while the server is silent,
-// the connection looks for another one that accepts writes, and gives up its request if it finds one. It also gives up
-// if it finds the same server, and that knows nothing of the request: a proxy or firewall has forgotten the connection.
+// the connection opens a second one. If its own server does not answer that either, and another one accepts writes, it
+// gives up its request. It also gives up if its own server answers, and knows nothing of the request: a proxy or
+// firewall has forgotten the connection.
 //
 // Each error closes the connection, except those that run() names. It never cancels a statement: the server would stop
 // waiting for its standby.
@@ -46,17 +47,22 @@ class PostgresConnection {
     PostgresConnection(std::string url, Nanos timeout);
     ~PostgresConnection() { close(); }
 
-    // Connects to a host of the URL that accepts writes. It begins with the one that did so last.
+    // Connects to a host of the URL that accepts writes. It begins with the one that did so last. Until it has once
+    // succeeded, it fails if two servers accept writes, because nothing tells which of them the other nodes use.
     Status open();
     void close();
 
-    // Returns the server that open() has found, and makes the next open() begin with one.
+    // Returns the server that open() has found. prefer() makes the next open() begin with one, and accept a rival of
+    // it.
     struct Server {
         size_t host = 0;    // its place in the list of the URL
         std::string start;  // which tells it from others
     };
     Server server() const { return {host_, server_}; }
-    void prefer(const Server &server) { host_ = server.host; }
+    void prefer(const Server &server) {
+        host_ = server.host;
+        has_chosen_ = true;
+    }
 
     // Gives the next request only this time, unless it is 0 or longer than the timeout.
     void limit_next(Nanos patience) { patience_ = patience; }
@@ -99,6 +105,8 @@ class PostgresConnection {
     void start_connecting(const Options &options);
     Status connect();
     Status finish_connecting();
+    Status identify_server();
+    Status check_rivals(const std::vector<Options> &hosts) const;
     Status begin_request(std::string statement, size_t bytes);
     Status end_request(bool is_sent, const OnRow &on_row);
     Status receive(const OnRow &on_row);
@@ -121,6 +129,7 @@ class PostgresConnection {
     Nanos patience_ = 0;
     Nanos look_at_ = 0;           // for another server
     bool has_successor_ = false;  // that has been found
+    bool has_chosen_ = false;     // a host, so that others no longer keep it from connecting
 
     struct {
         std::string statement;     // empty while it connects

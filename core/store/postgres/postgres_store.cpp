@@ -27,7 +27,9 @@ class PostgresStore final : public Store {
   public:
     PostgresStore(std::string name, const std::string &url, Nanos timeout, std::shared_ptr<PgShared> of_first = nullptr)
         : name_(std::move(name)), url_(url), timeout_(timeout), is_first_(!of_first),
-          shared_(of_first ? std::move(of_first) : std::make_shared<PgShared>()), connection_(url, timeout) {}
+          shared_(of_first ? std::move(of_first) : std::make_shared<PgShared>()), connection_(url, timeout) {
+        follow_first();  // find_blockers() opens the connection by itself
+    }
 
     std::string name() const override { return name_; }
 
@@ -62,17 +64,21 @@ class PostgresStore final : public Store {
     void interrupt() override { connection_.interrupt(); }
 
   private:
+    // Returns the server of the first connection, with which a further one begins.
+    PostgresConnection::Server follow_first() {
+        const std::lock_guard lock(shared_->mutex);
+        if (!is_first_) {
+            connection_.prefer(shared_->server);
+        }
+        return shared_->server;
+    }
+
     // Tasks and heartbeats present no commit, so nothing else would keep them from running on a former primary.
     Status connect() {
-        std::unique_lock lock(shared_->mutex);
-        const PostgresConnection::Server first = shared_->server;
-        lock.unlock();
-        if (!is_first_) {
-            connection_.prefer(first);
-        }
+        const PostgresConnection::Server first = follow_first();
         Status status = connection_.open();
         if (status.ok() && is_first_) {
-            lock.lock();
+            const std::lock_guard lock(shared_->mutex);
             shared_->server = connection_.server();
         } else if (status.ok() && !first.start.empty() && first.start != connection_.server().start) {
             connection_.close();
