@@ -67,7 +67,7 @@ async def cold_store():
         library.chmod(0o755)
         server.environment["LD_PRELOAD"] = str(library)
         server.restart()
-        async with motet.System({"log.level": "off", "cluster.url": server.url}) as system:
+        async with motet.System({"log.level": "off", "cluster.url": server.url, "store.pool-size": 7}) as system:
             system.host(Account)
             await motet.call(system.entity(Account, "first").visit(), timeout=PATIENCE)
             server.sql(

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import copy
 import dataclasses
 import os
 import pathlib
@@ -81,7 +82,7 @@ class Proxy:
         return self
 
     async def serve(self, reader, writer):
-        async def copy(source, target, generation=self.generation):
+        async def pass_on(source, target, generation=self.generation):
             with contextlib.closing(target):
                 while data := await source.read(65536):
                     if generation != self.generation:
@@ -90,7 +91,7 @@ class Proxy:
 
         with contextlib.suppress(OSError, asyncio.CancelledError):
             answers, requests = await asyncio.open_connection(self.server.host, self.server.port)
-            await asyncio.gather(copy(reader, requests), copy(answers, writer))
+            await asyncio.gather(pass_on(reader, requests), pass_on(answers, writer))
 
 
 class Neighbors(unittest.IsolatedAsyncioTestCase):
@@ -101,13 +102,31 @@ class Neighbors(unittest.IsolatedAsyncioTestCase):
         self.server = self.enterContext(Postgres(fsync="off"))
         self.deposits = 0
 
-    async def start(self, through=None):
-        settings = {"log.level": "off", "cluster.url": self.server.url, "store.timeout": "1h"}
+    async def start(self, through=None, **settings):
+        settings |= {"log.level": "off", "cluster.url": self.server.url, "store.timeout": "1h"}
         settings["store.url"] = (through or self.server).url
         self.system = await self.enterAsyncContext(motet.System(settings))
         self.system.host(Chat)
         self.system.host(Account)
         await self.say("first", "hello")
+
+    async def add_login(self, name, options=""):
+        """Returns a way to the server with a login that is not a superuser, and that owns the schemas of the store."""
+        await self.sql(f"CREATE ROLE {name} LOGIN PASSWORD '{self.server.password}' {options}")
+        for schema in "motet", "motet_private":
+            await self.sql(
+                f"SET client_min_messages = error; CREATE SCHEMA IF NOT EXISTS {schema} AUTHORIZATION {name}"
+            )
+        way = copy.copy(self.server)
+        way.url = self.server.url.replace("//motet:", f"//{name}:")
+        return way
+
+    async def add_second_login(self):
+        """Does what docs/maintenance.md advises for a new password."""
+        await self.add_login("shop")
+        second = await self.add_login("shop_2", "IN ROLE shop")
+        await self.sql("ALTER ROLE shop_2 SET role = shop")
+        return second
 
     async def sql(self, statement):
         return await asyncio.to_thread(self.server.sql, statement)
@@ -239,18 +258,22 @@ class Neighbors(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.say("slow", "x"), 1)
         self.assertEqual(await self.sql("SELECT count(*) FROM motet.rows_chats_lines WHERE key = 'slow'"), "1")
 
+    async def test_a_slow_step_is_stored_with_a_login_that_acts_as_another(self):
+        await self.start(await self.add_second_login())
+        await self.add_trigger("PERFORM pg_sleep(5)")
+        self.assertEqual(await self.say("slow", "x"), 1)
+
     async def test_a_connection_that_a_proxy_has_forgotten_is_replaced(self):
-        proxy = await Proxy(self.server).start(self)
+        proxy = await Proxy(await self.add_second_login()).start(self)  # which the server shows the least
         await self.start(proxy)
         await self.deposit()
         for work in self.deposit, lambda: self.deposit("cold"), lambda: self.say("first", "again"):
             proxy.generation += 1
             await work()
 
-    async def test_no_commit_waits_behind_other_work_and_the_connections_are_few(self):
-        await self.start()
-        await self.deposit()
-        for routine in "load", "scan", "survey", "marks":
+    async def block_routines(self, *routines):
+        """Makes them wait while a session holds the advisory lock 1."""
+        for routine in routines:
             await asyncio.to_thread(
                 change_routine,
                 self.server,
@@ -258,24 +281,47 @@ class Neighbors(unittest.IsolatedAsyncioTestCase):
                 r"\nBEGIN\n",
                 "\nBEGIN PERFORM pg_advisory_xact_lock_shared(1);\n",
             )
+
+    async def check_pool(self, size, **settings):
+        """Callers can use all connections but that of the routine, and no commit waits behind them."""
+        await self.start(**settings)
+        await self.deposit()
+        await self.block_routines("load", "scan", "marks")
         async with self.holding("SELECT pg_advisory_lock(1)"):
             read = asyncio.ensure_future(motet.call(self.system.entity(Chat, "first").read(), timeout=PATIENCE))
             cold = asyncio.gather(*(self.deposit(str(number)) for number in range(500)))
-            waiting = f"{OWN} AND wait_event = 'advisory'"
-            await self.until(f"SELECT count(*) FILTER (WHERE query ~ 'motet.(load|scan)'), count(*) {waiting}", "6|8")
+            counts = (
+                "count(*) FILTER (WHERE query ~ 'motet.(load|scan)'), count(*) FILTER (WHERE wait_event = 'advisory')"
+            )
+            await self.until(f"SELECT {counts}, count(*) {OWN}", f"{size - 1}|{size}|{size + 2}")
             await self.deposit()
             self.assertFalse(read.done() or cold.done())
-            self.assertLessEqual(int(await self.sql(f"SELECT count(*) {OWN}")), 11)
         self.assertEqual(await read, ["hello"])
         await cold
 
+    async def test_no_commit_waits_behind_other_work_and_the_connections_are_few(self):
+        await self.check_pool(4)
+
+    async def test_the_size_of_the_pool_can_be_set(self):
+        await self.check_pool(7, **{"store.pool-size": 7})
+
+    async def test_a_pool_that_is_refused_a_connection_leaves_room_for_other_nodes(self):
+        await self.start(await self.add_login("shop", "CONNECTION LIMIT 7"), **{"store.pool-size": 16})
+        await self.block_routines("load")
+        async with self.holding("SELECT pg_advisory_lock(1)"):
+            cold = asyncio.gather(*(self.deposit(str(number)) for number in range(500)))
+            await await_until(lambda: "too many connections" in self.server.log(), PATIENCE)
+        await cold
+        keys = iter(range(500, 10**9))
+
+        async def has_made_room():  # under a load that would keep all connections in use
+            await asyncio.gather(*(self.deposit(str(next(keys))) for _ in range(200)))
+            return int(await self.sql(f"SELECT count(*) {OWN} AND usename = 'shop'")) <= 4
+
+        await await_until(has_made_room, PATIENCE)
+
     async def test_a_node_works_if_the_server_has_no_connection_for_its_pool(self):
-        await self.sql(f"CREATE ROLE few LOGIN PASSWORD '{self.server.password}' CONNECTION LIMIT 1")
-        await self.sql("CREATE DATABASE few OWNER few")
-        few = dataclasses.make_dataclass("Few", ["url"])(
-            self.server.url.replace("//motet:", "//few:").rpartition("/")[0] + "/few"
-        )
-        await self.start(few)
+        await self.start(await self.add_login("shop", "CONNECTION LIMIT 1"))
         await asyncio.gather(*(self.deposit(str(number)) for number in range(100)))
         self.assertEqual(await self.system.entity(Chat, "first").read(), ["hello"])
 

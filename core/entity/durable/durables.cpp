@@ -80,6 +80,7 @@ Durables::~Durables() = default;
 Status Durables::start(System &system) {
     system_ = &system;
     pool_ = std::make_shared<Pool>([this] { return store_->connect_again(); },
+                                   static_cast<size_t>(system.config().integer("store.pool-size")),
                                    system.driver() ? &system.timers() : nullptr);
     const bool is_in_memory = system.driver() || store_->name() == "memory";
     onlooker_ = std::make_unique<Onlooker>(system, queue_, is_in_memory ? nullptr : pool_.get());

@@ -1,7 +1,6 @@
 #include "core/entity/job/pool.h"
 
 #include <algorithm>
-#include <numeric>
 
 #include "core/base/thread.h"
 
@@ -9,14 +8,14 @@ namespace motet::durable {
 
 namespace {
 
-constexpr size_t kMostOfLane[] = {Pool::kOfCallers, 2, 2, 2, 1, 1, 1};
-constexpr size_t kMostShared = 7;  // by the lanes before Lane::routine, so the callers always get one
-constexpr size_t kMostThreads = kMostShared + 3;
 constexpr Nanos kWaitBeforeOpening = 10 * kMillisecond;
 constexpr Nanos kIdleTime = 60 * kSecond;
 constexpr Nanos kPauseAfterError = 200 * kMillisecond;
 
 size_t place_of(Lane lane) { return static_cast<size_t>(lane); }
+
+// The other lanes are rarely used, and can then keep a connection for so long that a small pool would stand still.
+bool counts_for_size(Lane lane) { return lane != Lane::retries && lane != Lane::watch && lane != Lane::builds; }
 
 }  // namespace
 
@@ -58,8 +57,9 @@ void Pool::add(Work work) {
     }
     {
         const std::lock_guard lock(mutex_);
-        if (!is_closed_ && idle_threads_ <= waiting_.size() && threads_.size() < kMostThreads) {
-            threads_.reserve(kMostThreads);
+        const size_t most_threads = full_size_ + 4;  // with the lanes that do not count for the size
+        if (!is_closed_ && idle_threads_ <= waiting_.size() && threads_.size() < most_threads) {
+            threads_.reserve(most_threads);
             if (Result<std::thread> thread = start_thread("motet-pool", [this] { serve(); }); thread.ok()) {
                 threads_.push_back(std::move(thread.value()));
                 ++idle_threads_;
@@ -78,7 +78,7 @@ void Pool::renew(const std::string &store_id) {
     const std::lock_guard lock(mutex_);
     store_id_ = store_id;
     ++renewals_;
-    refused_until_ = 0;
+    refused_at_.reset();
     idle_.clear();
 }
 
@@ -111,14 +111,49 @@ bool Pool::is_closed() {
     return is_closed_;
 }
 
-std::deque<Pool::Waiting>::iterator Pool::find_next() {
-    const size_t shared = std::accumulate(running_.begin(), running_.begin() + place_of(Lane::routine), size_t{0});
-    auto each = waiting_.begin();
-    for (; each != waiting_.end(); ++each) {
-        const Lane lane = each->work.lane;
-        if (running_[place_of(lane)] < kMostOfLane[place_of(lane)] && (lane >= Lane::routine || shared < kMostShared)) {
-            break;
+size_t Pool::size() const {
+    return refused_at_ && SystemClock().mono() - *refused_at_ < kIdleTime ? reduced_size_ : full_size_;
+}
+
+size_t Pool::count_connections() const {
+    const auto counts = [](const Connection &each) { return counts_for_size(each.lane); };
+    return idle_.size() + static_cast<size_t>(std::ranges::count_if(busy_, counts));
+}
+
+// If the size allows it, one connection is left for the routine, and one for the callers. There are two rehearsals, so
+// that the quick first tries of a table never wait for its slow ones.
+bool Pool::has_room(Lane lane, size_t size) const {
+    const auto leave_room = [this](std::initializer_list<Lane> lanes, size_t most) MOTET_REQUIRES(mutex_) {
+        size_t running = 0;
+        for (const Lane each : lanes) {
+            running += running_[place_of(each)];
         }
+        return running < std::max<size_t>(most, 1);
+    };
+    using enum Lane;
+    const size_t rest = size - std::min<size_t>(size, 2);
+    const bool is_one_free = leave_room({callers, rehearsals, operators, routine}, size);
+    const bool spares_routine = is_one_free && leave_room({callers, rehearsals, operators}, size - 1);
+    const bool spares_callers = spares_routine && leave_room({rehearsals, operators}, rest);
+    switch (lane) {
+    case callers:
+        return spares_routine;
+    case rehearsals:
+        return spares_callers && leave_room({lane}, 2);
+    case operators:
+        return spares_callers && leave_room({lane}, rest / 2);
+    case routine:
+        return is_one_free && leave_room({lane}, 1);
+    default:
+        return leave_room({lane}, lane == retries ? 2 : 1);
+    }
+}
+
+std::deque<Pool::Waiting>::iterator Pool::find_next() {
+    const size_t present = size();
+    auto each = waiting_.begin();
+    while (each != waiting_.end() && !has_room(each->work.lane, present)) {
+        ++each;
     }
     return each;
 }
@@ -169,6 +204,7 @@ Pool::Connections::iterator Pool::borrow(Lane lane) {
         const std::lock_guard lock(mutex_);
         if (lane != Lane::watch && !idle_.empty()) {
             busy_.splice(busy_.begin(), idle_, std::prev(idle_.end()));
+            busy_.front().lane = lane;
             return busy_.begin();
         }
     }
@@ -177,10 +213,11 @@ Pool::Connections::iterator Pool::borrow(Lane lane) {
     if (is_closed_) {
         store->interrupt();
     }
-    return busy_.insert(busy_.end(), {std::move(store), false, renewals_});
+    return busy_.insert(busy_.end(), {.store = std::move(store), .renewals = renewals_, .lane = lane});
 }
 
 // Returns false after an error. A server that has refused a connection is not asked for another one for a second.
+// If it is only away, the writer connects again too, and renew() then restores the size.
 bool Pool::run(const Work &work, Connections::iterator connection) {
     store::Store &store = *connection->store;
     if (work.lane == Lane::watch) {
@@ -190,13 +227,15 @@ bool Pool::run(const Work &work, Connections::iterator connection) {
     if (!connection->is_open) {
         std::unique_lock lock(mutex_);
         const std::string wanted = store_id_;
-        const bool may_open = simulated_ || SystemClock().mono() >= refused_until_;
+        const bool may_open = !refused_at_ || SystemClock().mono() - *refused_at_ >= kSecond;
         lock.unlock();
         const Result<std::string> id = may_open ? store.open("") : Status(Code::IO);
         connection->is_open = id.ok() && id.value() == wanted;
         lock.lock();
-        if (may_open && !connection->is_open && connection->renewals == renewals_) {
-            refused_until_ = SystemClock().mono() + kSecond;
+        if (may_open && !connection->is_open && connection->renewals == renewals_ && !simulated_) {
+            const size_t others = count_connections() - (counts_for_size(work.lane) ? 1 : 0);
+            reduced_size_ = std::clamp<size_t>(others / 2, 1, size());
+            refused_at_ = SystemClock().mono();
         }
     }
     if (!connection->is_open) {
@@ -219,6 +258,9 @@ void Pool::give_back(Connections::iterator connection, bool has_failed) {
         idle_.splice(idle_.end(), busy_, connection);
     } else {
         busy_.erase(connection);
+    }
+    while (!simulated_ && !idle_.empty() && count_connections() > size()) {
+        idle_.pop_front();
     }
 }
 

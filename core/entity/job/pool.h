@@ -1,6 +1,9 @@
 // Pool has the further connections of a node to its store, so that no commit waits behind other work. Each request
 // blocks a thread. Threads and connections begin when they are needed, and a connection ends after an idle minute.
 //
+// A node can do without these connections, but another node cannot start without its first two. So if the server
+// refuses one, the pool keeps only half of those that it has, for a minute.
+//
 // A simulation has no threads. There each request has one seeded delay before it and another after it, so commits fall
 // into both gaps.
 // Knows: how many requests of each kind may run at once. Must never know: what they request.
@@ -13,6 +16,7 @@
 #include <list>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <thread>
 #include <vector>
 
@@ -37,7 +41,7 @@ enum class Lane : uint8_t {
 // Any thread can use it.
 class Pool : public std::enable_shared_from_this<Pool> {
   public:
-    static constexpr size_t kOfCallers = 6;
+    static constexpr size_t kOfCallers = 6;  // how many jobs the work of callers is worth dividing into
 
     struct Work {
         Lane lane;
@@ -46,9 +50,10 @@ class Pool : public std::enable_shared_from_this<Pool> {
         std::function<void()> then = {};  // after an error it comes a moment later, which spaces out the attempts
     };
 
-    // connect: see Store::connect_again(). simulated: the timers of a simulation, or nullptr.
-    Pool(std::function<std::unique_ptr<store::Store>()> connect, Timers *simulated)
-        : connect_(std::move(connect)), simulated_(simulated) {}
+    // connect: see Store::connect_again(). size: the most connections, apart from those for retries, the watch and
+    // builds; at least 1. simulated: the timers of a simulation, or nullptr.
+    Pool(std::function<std::unique_ptr<store::Store>()> connect, size_t size, Timers *simulated)
+        : connect_(std::move(connect)), full_size_(size), simulated_(simulated) {}
     ~Pool() { close(); }
 
     // Calls both functions once, also after close(), unless a simulation ends.
@@ -70,12 +75,16 @@ class Pool : public std::enable_shared_from_this<Pool> {
         bool is_open = false;
         uint64_t renewals = 0;  // before it was made
         Nanos idle_since = 0;
+        Lane lane = Lane::callers;  // while it is busy
     };
     using Connections = std::list<Connection>;
     struct Simulated;
 
     bool is_closed();
     void serve();
+    size_t size() const MOTET_REQUIRES(mutex_);
+    size_t count_connections() const MOTET_REQUIRES(mutex_);
+    bool has_room(Lane lane, size_t size) const MOTET_REQUIRES(mutex_);
     std::deque<Waiting>::iterator find_next() MOTET_REQUIRES(mutex_);
     Nanos start_time(const Waiting &waiting) const MOTET_REQUIRES(mutex_);
     Connections::iterator borrow(Lane lane);
@@ -83,6 +92,7 @@ class Pool : public std::enable_shared_from_this<Pool> {
     void give_back(Connections::iterator connection, bool has_failed);
 
     const std::function<std::unique_ptr<store::Store>()> connect_;
+    const size_t full_size_;
     Timers *const simulated_;
 
     std::mutex mutex_;
@@ -97,7 +107,8 @@ class Pool : public std::enable_shared_from_this<Pool> {
     Connections busy_ MOTET_GUARDED_BY(mutex_);
     std::string store_id_ MOTET_GUARDED_BY(mutex_);
     uint64_t renewals_ MOTET_GUARDED_BY(mutex_) = 0;
-    Nanos refused_until_ MOTET_GUARDED_BY(mutex_) = 0;  // no connection is opened before
+    std::optional<Nanos> refused_at_ MOTET_GUARDED_BY(mutex_);  // when a connection last failed to open
+    size_t reduced_size_ MOTET_GUARDED_BY(mutex_) = 0;          // for a while after that
 };
 
 }  // namespace motet::durable
