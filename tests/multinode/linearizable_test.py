@@ -112,7 +112,7 @@ class Cluster:
         await until(f"the members are {nodes}", all_agree)
 
     async def restore(self):
-        """Ends all faults, and waits until all are ready. Only a member that the test has killed may need a new start."""
+        """Ends all faults, and waits until all are ready. Only a member that the test has killed may need a start."""
         await asyncio.to_thread(self.network.heal)
         for node in self.frozen():
             self.processes[node].send_signal(signal.SIGCONT)

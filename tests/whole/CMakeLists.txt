@@ -14,4 +14,6 @@ add_whole_test(planted planted.py)
 # These are files, because a new feature changes the faults of each seed.
 add_whole_test(real/crashes __main__.py ${CMAKE_CURRENT_SOURCE_DIR}/corpus/real/crashes.json --real)
 add_whole_test(real/failover __main__.py ${CMAKE_CURRENT_SOURCE_DIR}/corpus/real/failover.json --real)
-set_tests_properties(whole/seeds/more whole/planted whole/real/crashes whole/real/failover PROPERTIES LABELS whole TIMEOUT 1800)
+add_whole_test(real/lost_commits __main__.py ${CMAKE_CURRENT_SOURCE_DIR}/corpus/real/lost_commits.json --real)
+set_tests_properties(whole/seeds/more whole/planted whole/real/crashes whole/real/failover whole/real/lost_commits
+    PROPERTIES LABELS whole TIMEOUT 1800)
