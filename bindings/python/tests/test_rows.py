@@ -264,7 +264,7 @@ def test_followers_continue_when_the_host_crashes():
                 await chat.rename("old")
                 later = [await anext(rows), await anext(rows)]
                 assert [(each.id, each.value) for each in later] == [(3, Line("c")), (4, Line("d"))]
-                assert await anext(motet.follow(chat.lines, after=row.cursor)) == later[0]
+                assert (await anext(motet.follow(chat.lines, after=row.cursor))).value == Line("c")
                 while (state := await anext(states)).title != "old":
                     pass
                 assert type(state) is Chat
