@@ -45,7 +45,7 @@ std::string_view name_of_call(System &system, TypeId type) {
     return name ? name : "";
 }
 
-// A singleton passes its calls on to its child `instance`, on whichever node that runs.
+// A manager that has the same path on each node passes its calls on to its child `instance`, wherever that runs.
 bool is_receiver(const std::string &target, std::string_view receiver) {
     const size_t local = target.find("/user/");
     return target.ends_with(receiver) ||
