@@ -144,7 +144,8 @@ size_t Committer::choose_steps(bool has_changes) {
     doubts_.remove_if([this](const Doubt &doubt) {
         return std::ranges::find(steps_, doubt.of_class, class_in_doubt) == steps_.end();
     });
-    const bool was_trial = std::exchange(is_trial_, false);
+    const bool is_their_turn = std::exchange(is_turn_of_trusted_, false);
+    is_trial_ = false;
     if (doubts_.empty()) {
         return steps_.size();
     }
@@ -154,10 +155,11 @@ size_t Committer::choose_steps(bool has_changes) {
     const auto is_trusted = [this](const Request &step) {
         return std::ranges::find(doubts_, class_in_doubt(step), &Doubt::of_class) == doubts_.end();
     };
-    if (const size_t trusted = was_trial ? move_to_front(is_trusted) : 0; trusted > 0 || (was_trial && has_changes)) {
+    if (const size_t trusted = is_their_turn ? move_to_front(is_trusted) : 0;
+        trusted > 0 || (is_their_turn && has_changes)) {
         return trusted;
     }
-    is_trial_ = true;
+    is_trial_ = is_turn_of_trusted_ = true;
     doubts_.splice(doubts_.end(), doubts_, doubts_.begin());
     const Doubt &doubt = doubts_.back();
     return std::min(doubt.steps,
@@ -242,6 +244,7 @@ Status Committer::reject(const Status &why, Nanos now) {
         suspects_ = rejected.steps;
     } else if (is_wrong && rejected.steps > 1) {
         doubt_classes(rejected.steps, why);
+        is_turn_of_trusted_ = true;
     } else if (!is_wrong || rejected.steps == 0 || steps_.front().step->is_rejection) {
         return {Code::IO, why.message()};  // no table of a user is to blame
     } else {

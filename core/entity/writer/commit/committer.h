@@ -89,9 +89,10 @@ class Committer {
     std::deque<Request> steps_;  // that are not confirmed, except those that are set aside
     SetAside aside_;
     std::optional<OpenBatch> open_;
-    size_t suspects_ = 0;      // a batch of so many steps has had no answer, so the next ones are smaller
-    std::list<Doubt> doubts_;  // in the order of their turns
-    bool is_trial_ = false;    // the last batch was that of the last doubt
+    size_t suspects_ = 0;              // a batch of so many steps has had no answer, so the next ones are smaller
+    std::list<Doubt> doubts_;          // in the order of their turns
+    bool is_trial_ = false;            // the last batch was that of the last doubt
+    bool is_turn_of_trusted_ = false;  // it was a trial, or was refused with steps of other classes in it
     Nanos last_duration_ = 0;
     Nanos time_with_rows_ = 0;   // of the last such batch that was stored
     int32_t awaited_steps_ = 0;  // of the posts that have gone straight to their actors since the last batch
