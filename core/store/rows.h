@@ -35,7 +35,7 @@ struct TableIndexes {
     std::string unique_one = {};          // the first that refuses duplicates, declared or not, beside the primary key
     bool is_busy = false;                 // a session builds an index of the table, or does something that excludes it
     std::string blocker = {};             // for whose transaction that session waits, as in Holder::name
-    // The indexes that are complete, and so refuse duplicates, while their builds still wait for older transactions.
+    // The indexes that are complete, and so refuse duplicates, but that older transactions have kept from being valid.
     std::vector<std::string> enforced = {};
 
     bool has(const Index &index) const { return is_among(valid, index); }

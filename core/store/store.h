@@ -559,6 +559,9 @@ class StoreQueries {
 
     virtual Result<TableIndexes> list_indexes(const Table &table) = 0;
 
+    // Ends a build of a table that only waits for older transactions. Its index stays among TableIndexes::enforced.
+    virtual Status make_way(const Table &) { return {}; }
+
     // Builds an index that a table lacks, however long that takes. It does nothing while another node has its turn, so
     // only list_indexes() tells the result. If is_parallel(), commits go on, and the connection must not be used again.
     // Errors that leave the store open: REFUSAL for duplicates, and FAILED for any other reason of the database.

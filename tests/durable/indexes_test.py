@@ -36,7 +36,7 @@ class Ticket:
     seat: int
 
 
-class Show(motet.Entity, name="shows", indexes=["tickets: unique seat"]):
+class Concert(motet.Entity, name="shows", partitions=6):
     tickets: motet.RowList[Ticket]
 
     async def book(self, seat: int) -> None:
@@ -46,6 +46,9 @@ class Show(motet.Entity, name="shows", indexes=["tickets: unique seat"]):
         self.tickets.clear()
         for seat in reversed(range(count)):
             self.tickets.append(Ticket(seat))
+
+
+class Show(Concert, indexes=["tickets: unique seat"]): ...
 
 
 @contextlib.asynccontextmanager
@@ -200,6 +203,29 @@ class Direct(unittest.IsolatedAsyncioTestCase):
             self.assertEqual(await self.sql(VALIDITY), "false false")
             await self.expect_refusal(new)
         await self.until(VALIDITY, "true")
+
+    async def test_a_report_delays_no_unique_index_behind_another_build(self):
+        old = await self.start_filled()
+        old.host(Concert)
+        await old.entity(Concert, "a").book(1)
+        with self.snapshot("LOCK motet.rows_users IN ACCESS SHARE MODE"):
+            await self.start("lower(email)")
+            await self.until(f"SELECT count(*) {BLOCKED}", "1")
+            new = await self.start("lower(email)", "unique email", "unique visits, email")
+            new.host(Show)
+            await new.cluster.wait_up(PATIENCE)
+            await self.until_it_has_keys(new)
+            new.check_ready()
+            with self.assertRaises(motet.ConstraintViolation):
+                await new.entity(Show, "b").book(1)
+        await self.until(VALIDITY, "true true true true")
+
+    async def test_steps_wait_for_a_unique_index_that_was_lost(self):
+        show = await self.start_show()
+        await show.book(1)
+        await self.sql("DROP INDEX " + await self.sql(VALIDITY.replace("indisvalid", "indexrelid::regclass")))
+        with self.assertRaises(motet.ConstraintViolation):
+            await motet.call(show.book(1), timeout=2 * PATIENCE)
 
     async def start_show(self):
         system = await self.enterAsyncContext(motet.System({"log.level": "off", "cluster.url": self.url}))

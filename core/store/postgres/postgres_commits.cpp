@@ -385,11 +385,15 @@ PgRowChanges::PgRowChanges(const RowChanges &changes) {
         const PgText verb{kActions[static_cast<size_t>(action)]};
         if (clear) {
             writes.add_row(verb, PgText{null_if_empty(clear->table)}, PgText{}, PgText{clear->path},
-                           sql_key(clear->key), clear->through, spared_json(*clear), keys, ids, jsons, data);
+                           sql_key(clear->key), clear->through, spared_json(*clear), keys, ids, jsons, data, PgText{});
         } else {
             const Table &table = *rows[0]->table;
+            std::string unique_tags;
+            for (const Index &index : table.indexes) {
+                unique_tags += index.is_unique ? index.tag + ' ' : "";
+            }
             writes.add_row(verb, PgText{table.name}, PgText{name_of(table.kind)}, PgText{}, PgBytes{}, int64_t{0},
-                           PgBytes{}, keys, ids, jsons, data);
+                           PgBytes{}, keys, ids, jsons, data, PgText{unique_tags});
         }
     }
     for (const auto &[table, key, counter] : changes.counters) {

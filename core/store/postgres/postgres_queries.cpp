@@ -277,6 +277,8 @@ class PostgresQueries final : public StoreQueries {
         });
     }
 
+    Status make_way(const Table &table) override { return connection_.run(postgres_sql::make_way, {table.name}); }
+
     // After a failure it drops the invalid index, which would slow down each write; see motet.next_of_build().
     Status build_index(const Table &table, const Index &index) override {
         PgArray wanted;

@@ -138,7 +138,8 @@ void IndexUpkeep::note_found(const store::TableRef &table, const store::TableInd
         if (!is_missing) {
             *each = {table, each->index, each->form};
         }
-        each->holds_back = each->holds_back && !found.enforces(*each->index);
+        each->is_complete = found.enforces(*each->index);
+        each->holds_back = each->holds_back && !each->is_complete;
         each->is_checked = true;
         each->is_missing = is_missing;
         each->is_busy = found.is_busy;
@@ -158,6 +159,9 @@ void IndexUpkeep::build_next(Jobs &jobs) {
     const std::lock_guard lock(mutex_);
     const bool is_awaited = std::ranges::any_of(
         wanted_, [&](const auto &each) { return is_needed(each) && each->holds_back && !each->has_failed; });
+    if (is_awaited) {
+        make_way(jobs, now);
+    }
     const auto next = std::ranges::find_if(wanted_, [&](const auto &each) {
         return is_needed(each) && !each->is_busy && now >= each->build_at && (each->holds_back || !is_awaited);
     });
@@ -165,33 +169,49 @@ void IndexUpkeep::build_next(Jobs &jobs) {
         return;
     }
     const auto take = [this, wanted = *next, now](const IndexBuild &, Status status) {
-        note_built(*wanted, status, now);
+        status = note_built(*wanted, std::move(status), now);
         notify_();
-        return store::is_rejection(status) ? Status() : std::move(status);
+        return status;
     };
     jobs.add(Lane::builds, IndexBuild{(*next)->table, *(*next)->index, (*next)->form, wall_time(system_)},
              check_and_build, take, builds_.token());
 }
 
+// A reader's report can keep a build from ending for hours, and a node and a table each have one build at a time.
+void IndexUpkeep::make_way(Jobs &jobs, Nanos now) {
+    const auto ask = [](store::StoreQueries &store, const store::TableRef &table) { return store.make_way(*table); };
+    for (store::TableRef last; const auto &each : wanted_) {
+        const bool is_in_the_way = each->holds_back || builds_.any();
+        if (is_in_the_way && !each->blocker.empty() && now - each->since >= kSecond && each->table != last) {
+            jobs.add(Lane::in_turn, last = each->table, ask, [](const store::TableRef &, Status done) { return done; });
+        }
+    }
+}
+
 // A build that keeps failing reads the whole table each time, so the pauses grow with their number and their cost.
-void IndexUpkeep::note_built(Wanted &wanted, const Status &status, Nanos begin) {
+// Returns the error if it is one of the connection.
+Status IndexUpkeep::note_built(Wanted &wanted, Status status, Nanos begin) {
     const Nanos now = system_.clock().mono();
     std::unique_lock lock(mutex_);
     check_at_ = 0;
     if (status.ok()) {
         wanted.build_at = now + kSecond / 2;
-        return;
+        return {};
     }
     wanted.has_failed = store::is_rejection(status);
     wanted.failures = std::min(wanted.failures + 1, 12);
     const Nanos pause = std::max(kSecond << wanted.failures, wanted.has_failed ? 10 * (now - begin) : 0);
     wanted.build_at = now + std::min(pause, 3600 * kSecond);
     wanted.blocker.clear();
+    if (wanted.is_complete) {  // it has made way
+        return {};
+    }
     if (std::exchange(wanted.error, status.message()) != status.message()) {
         const std::string text = wanted.describe();
         lock.unlock();
         system_.log().error(text);
     }
+    return store::is_rejection(status) ? Status() : std::move(status);
 }
 
 IndexUpkeep::Hold IndexUpkeep::hold(std::string_view path) const {

@@ -44,7 +44,8 @@ class IndexUpkeep {
         bool holds_back = false;
         bool is_checked = false;
         bool is_missing = false;
-        bool is_busy = false;  // its table; see TableIndexes
+        bool is_complete = false;  // although it may be missing; see TableIndexes::enforced
+        bool is_busy = false;      // its table; see TableIndexes
         std::string blocker = {};
         Nanos since = 0;  // of its absence, or of the present blocker
         Nanos build_at = 0;
@@ -58,7 +59,8 @@ class IndexUpkeep {
 
     void note_found(const store::TableRef &table, const store::TableIndexes &found);
     void build_next(Jobs &jobs);
-    void note_built(Wanted &wanted, const Status &status, Nanos begin);
+    void make_way(Jobs &jobs, Nanos now) MOTET_REQUIRES(mutex_);
+    Status note_built(Wanted &wanted, Status status, Nanos begin);
 
     System &system_;
     WriterQueue &queue_;

@@ -152,7 +152,7 @@ BEGIN
         UPDATE motet.backlogs SET due = motet.overdue()
             WHERE key_backlog = motet.backlog_of(its_hash) AND id <> key_backlog AND path || '' = its_path;
         PERFORM motet.edit_rows(ARRAY(
-            SELECT ('put', name, kind, NULL, NULL, NULL, NULL, ARRAY[row_key], NULL, ARRAY[new_json], NULL)::motet.row_write
+            SELECT ('put', name, kind, NULL, NULL, NULL, NULL, ARRAY[row_key], NULL, ARRAY[new_json], NULL, NULL)::motet.row_write
             FROM motet.row_tables WHERE path = its_path AND kind = 'state' AND motet.has_table(name)));
         DELETE FROM motet.row_marks WHERE republishes
             AND (path, part) = (its_path, motet.part_of(its_hash, motet.count_of(its_path)));
@@ -219,7 +219,7 @@ DECLARE
     sent motet.handled[] := '{}';
     h motet.handled;
     replies record;
-    clear motet.row_write := ('clear', NULL, NULL, its_path, row_key, 9223372036854775807, '{}', NULL, NULL, NULL, NULL);
+    clear motet.row_write := ('clear', NULL, NULL, its_path, row_key, 9223372036854775807, '{}', NULL, NULL, NULL, NULL, NULL);
 BEGIN
     CALL motet.enter();
     IF anonymous IS NOT NULL THEN
@@ -260,7 +260,7 @@ END $$;
 CREATE FUNCTION motet.clears_of(its_path text, row_key bytea) RETURNS motet.row_write[] LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN ARRAY(SELECT ('clear', name, NULL, its_path, row_key, through,
-            convert_to(jsonb_build_object(name, spared)::text, 'UTF8'), NULL, NULL, NULL, NULL)::motet.row_write
+            convert_to(jsonb_build_object(name, spared)::text, 'UTF8'), NULL, NULL, NULL, NULL, NULL)::motet.row_write
         FROM motet.row_clears JOIN motet.row_tables USING (name) WHERE path = its_path AND key = motet.text_of(row_key)
             AND motet.check_snapshot('{motet.row_clears, motet.row_tables}'));
 END $$;

@@ -31,6 +31,32 @@ EXCEPTION WHEN insufficient_privilege THEN
     RETURN pids;
 END $$;
 
+-- Returns the declared indexes of a table that are complete, but whose builds still wait for older transactions. After
+-- SET ROLE, a login can neither see nor cancel even its own sessions.
+CREATE FUNCTION motet.waiting_builds(its_table oid, cancels bool) RETURNS SETOF oid LANGUAGE sql SET role = none AS $$
+    SELECT index_relid FROM pg_stat_progress_create_index JOIN pg_class c ON c.oid = index_relid
+    WHERE CASE WHEN datname = current_database() AND relid = its_table AND phase = 'waiting for old snapshots'
+        AND relname ~ '_motet_' THEN CASE WHEN cancels THEN pg_cancel_backend(pid) ELSE true END END $$;
+
+-- Ends such a build, so that another can begin. The new name of its index tells that it is complete, though not valid.
+CREATE PROCEDURE motet.make_way(its_name text) LANGUAGE plpgsql AS $$
+DECLARE
+    target regclass;
+BEGIN
+    CALL motet.enter();
+    LOCK motet_private.write_lock IN ROW SHARE MODE;
+    PERFORM FROM motet.row_tables WHERE name = its_name FOR UPDATE;
+    BEGIN
+        FOR target IN SELECT motet.waiting_builds((motet.with_partitions(its_name))[1], true) LOOP
+            EXECUTE format('ALTER INDEX %s RENAME TO %I', target, 'complete_' || target::oid
+                || (SELECT substring(relname, '_motet_[0-9a-f]+$') FROM pg_class WHERE oid = target));
+            UPDATE motet.row_tables SET builder_expires = NULL WHERE name = its_name;
+        END LOOP;
+    EXCEPTION WHEN insufficient_privilege THEN  -- the build is that of another login
+    END;
+    COMMIT;
+END $$;
+
 -- See TableIndexes in rows.h. It waits for no lock.
 CREATE FUNCTION motet.list_indexes(its_name text, OUT valid text[], OUT unique_one text, OUT is_busy bool, OUT blocker text,
     OUT enforced text[]) LANGUAGE plpgsql AS $$
@@ -44,8 +70,8 @@ BEGIN
         WHERE indrelid = tree[1] AND (indisunique OR indisexclusion) AND NOT indisprimary);
     builders := motet.builders_of(tree);
     is_busy := builders <> '{}';
-    enforced := ARRAY(SELECT relname FROM pg_stat_progress_create_index JOIN pg_class c ON c.oid = index_relid
-        WHERE datname = current_database() AND relid = tree[1] AND phase = 'waiting for old snapshots');
+    enforced := ARRAY(SELECT relname FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indrelid = tree[1]
+        AND (relname ~ '^complete_' OR indexrelid IN (SELECT motet.waiting_builds(tree[1], false))));
     blocker := (SELECT CASE other WHEN 0 THEN 'a prepared transaction'
             ELSE format('session %s (user %s, application %s)', other, usename, application_name) END
         FROM unnest(builders) builder, unnest(pg_blocking_pids(builder)) other LEFT JOIN pg_stat_activity ON pid = other
@@ -88,7 +114,8 @@ EXCEPTION WHEN OTHERS THEN
 END $$;
 
 -- Returns what a builder must run next, because no routine can run a statement with CONCURRENTLY. NULL: nothing for now.
--- A class can already rely on a unique index whose build was interrupted, so that stays until another one is valid.
+-- A class can already rely on a unique index whose build was interrupted, so that stays until another one is valid. So does
+-- one that has made way, because to drop it would wait for the same transactions.
 CREATE FUNCTION motet.next_of_build(i motet.row_index, only_cleans bool, has_duplicates bool) RETURNS text LANGUAGE plpgsql
 SET lock_timeout = '50ms' AS $$
 DECLARE
@@ -97,7 +124,7 @@ DECLARE
 BEGIN
     SELECT indexrelid INTO target FROM pg_index JOIN pg_class c ON c.oid = indexrelid
         WHERE indrelid = ANY (tree) AND NOT indisvalid AND right(relname, length(i.tag)) = i.tag
-            AND (NOT (indisunique AND indisready) OR has_duplicates OR motet.has_index(tree[1], i.tag));
+            AND (NOT (indisunique AND indisready OR relname ~ '^complete_') OR has_duplicates OR motet.has_index(tree[1], i.tag));
     IF FOUND THEN  -- under a name of their own, so that a DROP that arrives late cannot hit the next build
         IF target::text !~ '(^|\.)remains_' THEN
             EXECUTE format('ALTER INDEX %s RENAME TO %I', target, 'remains_' || target::oid || i.tag);

@@ -89,6 +89,9 @@ CALL motet.create_tables(:tables, :indexes);
 -- name: list_indexes(table)
 SELECT * FROM motet.list_indexes(:table);
 
+-- name: make_way(table)
+CALL motet.make_way(:table);
+
 -- name: continue_build(index, builder, only_cleans, has_duplicates)
 CALL motet.continue_build(:index, :builder, :only_cleans, :has_duplicates, NULL);
 

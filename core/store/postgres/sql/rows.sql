@@ -11,8 +11,9 @@
 CREATE TYPE motet.row_table AS (name text, path text, collection text, kind text);
 CREATE TYPE motet.row_index AS (table_name text, stem text, tag text, is_unique bool, columns text);
 -- A clear has a path, a key, `through` and `spared`, and no name if it concerns all tables. The other actions have arrays.
+-- A put also has the tags of the unique indexes on which its class relies, with a space after each.
 CREATE TYPE motet.row_write AS (action text, name text, kind text, path text, key bytea, through bigint, spared bytea,
-    keys bytea[], ids bytea[], jsons bytea[], all_data bytea[]);
+    keys bytea[], ids bytea[], jsons bytea[], all_data bytea[], unique_tags text);
 CREATE TYPE motet.row_counter AS (name text, key bytea, last bigint, trimmed bigint, incarnation bigint, writer bigint,
     number bigint);
 CREATE TYPE motet.row_mark AS (path text, part int, form bytea);
@@ -266,6 +267,12 @@ BEGIN
     GET DIAGNOSTICS changed = ROW_COUNT;
     IF changed < cardinality(keys) THEN
         RAISE 'a trigger has skipped the write of a row; let it raise an error instead';
+    END IF;
+    IF w.unique_tags <> '' AND EXISTS (SELECT FROM unnest(string_to_array(rtrim(w.unique_tags), ' ')) tag WHERE NOT EXISTS (
+            SELECT FROM pg_index JOIN pg_class c ON c.oid = indexrelid
+            WHERE indrelid = to_regclass('motet.' || quote_ident(w.name)) AND indisready AND right(relname, length(tag)) = tag)) THEN
+        -- A failover or an administrator has taken it away. As for a lock, the step waits, until it is built again.
+        RAISE 'a unique index that its class declares is missing' USING ERRCODE = '55P03';
     END IF;
     PERFORM motet.check_written(w);
 END $$;
