@@ -277,8 +277,8 @@ TEST_F(PostgresFaults, FloorHidesNeitherALateCommitNorARetriedPost) {
     commit({.posts = {post("b", "parked")}});
     commit({.attempts = {parking(due().at(0), "no")}});
     const Session late = session("BEGIN; SELECT pg_current_xact_id(); "
-                                 "INSERT INTO motet.messages (path, part, due, key, count, data, hash, size) "
-                                 "VALUES ('/user/accounts', 0, 0, 'b', 1, 'late', 2, 1)");
+                                 "INSERT INTO motet.messages (path, part, due, key, count, data, hash, size, nonce) "
+                                 "VALUES ('/user/accounts', 0, 0, 'b', 1, 'late', 2, 1, 7)");
     raise_floors();
     PQclear(PQexec(late.get(), "COMMIT"));
     raise_floors();
