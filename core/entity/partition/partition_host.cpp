@@ -352,7 +352,7 @@ std::vector<PartitionsReport> PartitionHost::reports(Nanos now) {
         for (const Spawned &each : spawned_) {
             if (!each.actor->stopped()) {
                 reports[each.allocator->path()] = {
-                    each.allocator->path(), each.count, {}, each.allocator->starts, each.allocator->release()};
+                    each.allocator->path(), each.count, {}, each.allocator->starts, each.allocator->release_number()};
             }
         }
         for (const Hold *held : running_) {

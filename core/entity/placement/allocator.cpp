@@ -105,7 +105,7 @@ void Allocator::begin(Logger &log) {
 // The store counts as open for a path only when its release has a number. So no candidate lacks one, with which it
 // would count as the oldest release.
 void Allocator::take_store(const std::string &id) {
-    const int32_t number = release();
+    const int32_t number = release_number();
     const std::lock_guard lock(mutex_);
     release_.number = static_cast<uint32_t>(number);
     agreement_.on_store(id);
@@ -253,7 +253,7 @@ void Allocator::log_moves(Logger &log) {
                     (of_singleton_ ? "the singleton goes"
                                    : "the keys of " + std::to_string(returned) +
                                          (returned == 1 ? " partition go" : " partitions go")) +
-                    " back from a newer release to this node, which has release " + std::to_string(release()) +
+                    " back from a newer release to this node, which has release " + std::to_string(release_number()) +
                     " and ignores newer fields. The newer one has lost more than half of its share of the hosts, as "
                     "in a rollback (docs/changes.md)");
     }

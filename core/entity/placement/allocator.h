@@ -66,7 +66,9 @@ class Allocator final : public RefCounted {
     std::string mismatch();
 
     // Returns the number of this node's release; 0 if it has none. It takes no lock of its own.
-    int32_t release() const { return durables_ ? durables_->queue().number_of_release(path_, release_names_) : 0; }
+    int32_t release_number() const {
+        return durables_ ? durables_->queue().number_of_release(path_, release_names_) : 0;
+    }
 
     std::string hindrance() const { return cluster_->hindrance(); }
 
