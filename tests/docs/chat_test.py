@@ -110,7 +110,7 @@ class Chat(unittest.IsolatedAsyncioTestCase):
             await self.say(survivor, "Ada", range(5), room)  # only the last one is new
             events += await read(ada, 6)
             self.assertEqual(numbers(events), list(range(1, 10)))
-            self.assertEqual(await read(bob, 9), events)
+            self.assertEqual([event["data"] for event in await read(bob, 9)], [event["data"] for event in events])
             lines = [json.loads(event["data"]) for event in events]
             for user, texts in ("Ada", "01234"), ("Bob", "0123"):
                 self.assertEqual("".join(line["text"] for line in lines if line["user"] == user), texts)
