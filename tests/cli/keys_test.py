@@ -366,6 +366,7 @@ class Copy(OnPostgres):
         database = self.enterContext(contextlib.closing(sqlite3.connect(self.folder / "a.db", isolation_level=None)))
         database.executescript(
             "DELETE FROM nodes;"  # or the copy would first wait until the heartbeat has expired
+            "INSERT INTO past_writers VALUES (7, 1);"
             "CREATE INDEX by_mail ON rows_orders (value->>'mail'); ALTER TABLE rows_orders ADD extra;"
             "UPDATE messages SET due = 9223372036854775807, backlog = 0 WHERE name = 'later';"
             "INSERT INTO row_clears VALUES ('rows_orders_tags', 'gone', 9, '{\"rows_orders_tags\":[\"x\"]}');"
@@ -382,8 +383,11 @@ class Copy(OnPostgres):
         self.assertEqual(
             [what for name, what in report if name == "not copied"], ["column rows_orders.extra", "index by_mail"]
         )
-        for table, count in report[:-2]:
-            self.assertEqual((table, self.sql(f"SELECT count(*) FROM {table}")), (table, count))
+        counts = dict(report[:-2])
+        writers = int(counts["commits"]) + int(counts["past_writers"])  # in the copy, all of them are past
+        copied = counts | {"commits": "0", "past_writers": str(writers)}
+        for table, count in counts.items():
+            self.assertEqual((table, self.sql(f"SELECT count(*) FROM {table}")), (table, copied[table]))
             self.assertEqual(
                 (table, database.execute(f"SELECT count(*) FROM {table}").fetchone()), (table, (int(count),))
             )
