@@ -51,6 +51,10 @@ class Deliveries {
     // Notes a step that is stored.
     void confirmed(const DurableActor &actor, const Step &step, Now now);
 
+    bool is_idle() const {
+        return recent_.empty() && held_.empty() && reads_.empty() && !has_changes() && !has_suspect();
+    }
+
     // ---- Reading
 
     // Makes it read at this time. It also reads each second while it has due messages.

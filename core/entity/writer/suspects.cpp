@@ -7,19 +7,19 @@
 namespace motet::durable {
 
 // The order is random, so that a suspect which never ends is not always the first.
-void Suspects::advance(std::map<PartitionId, PartitionWriter> &hosted, System &system, Nanos now) {
+void Suspects::advance(Partitions &partitions, System &system, Nanos now) {
     constexpr Nanos kFirstPatience = 60 * kSecond;
     std::erase_if(running_, [&](const auto &each) {
-        const auto found = hosted.find(each.first);
-        return found == hosted.end() || !found->second.deliveries || !found->second.deliveries->is_running(each.second);
+        const PartitionWriter *hosted = partitions.find(each.first);
+        return !hosted || !hosted->deliveries || !hosted->deliveries->is_running(each.second);
     });
     if (!running_.empty() && now < all_at_) {
         return;
     }
     std::vector<PartitionWriter *> waiting;
-    for (auto &[id, each] : hosted) {
-        if (each.deliveries && each.deliveries->has_suspect() && !each.is_over()) {
-            waiting.push_back(&each);
+    for (PartitionWriter *each : partitions.active()) {
+        if (each->deliveries && each->deliveries->has_suspect() && !each->is_over()) {
+            waiting.push_back(each);
         }
     }
     if (waiting.empty() && running_.empty()) {
@@ -31,7 +31,7 @@ void Suspects::advance(std::map<PartitionId, PartitionWriter> &hosted, System &s
     const bool is_over = all_at_ && now >= *all_at_;
     const bool is_alone = running_.empty() && !is_over;
     for (auto &[id, trial] : running_) {
-        hosted.at(id).deliveries->note_company(trial);
+        partitions.find(id)->deliveries->note_company(trial);
     }
     std::swap(waiting[system.secret_number() % waiting.size()], waiting.front());
     for (PartitionWriter *next : waiting) {

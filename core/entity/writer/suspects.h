@@ -10,14 +10,14 @@
 // Knows: which suspects run. Must never know: what a conviction causes.
 #pragma once
 
-#include "core/entity/writer/hosted/partition_writer.h"
+#include "core/entity/writer/hosted/partitions.h"
 
 namespace motet::durable {
 
 class Suspects {
   public:
     // Starts the next suspect, if it is time. REQUIRES: no batch is open.
-    void advance(std::map<PartitionId, PartitionWriter> &hosted, System &system, Nanos now);
+    void advance(Partitions &partitions, System &system, Nanos now);
 
   private:
     std::vector<std::pair<PartitionId, Deliveries::Trial>> running_;

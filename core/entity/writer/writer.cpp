@@ -57,7 +57,7 @@ void Writer::finish() {
     run_jobs();
     if (link_.is_open() && !committer_.has_open_batch()) {
         take_requests();
-        partitions_.change_all();
+        partitions_.hurry();
         committer_.hurry();
         if (commit().ok()) {
             paths_.withdraw(jobs_, node());
@@ -114,6 +114,7 @@ void Writer::tick() {
             each = partitions_.forget(each);
             continue;
         }
+        MOTET_ASSERT(hosted.is_active || hosted.is_idle());  // or its work would wait for ever
         hosted.replies.sweep();
         if (hosted.awaits_ids()) {
             partitions_.change(hosted).stop_awaiting_ids();
@@ -224,10 +225,10 @@ Status Writer::recall() {
     while (partitions_.is_due(round_.now) && status.ok()) {
         store::Recall request{.now = wall_time(system_), .last = fence_.last()};
         std::vector<PartitionWriter *> waiting;
-        for (auto &[id, hosted] : partitions_.all()) {
-            if (hosted.has_unsettled()) {
-                hosted.add_unsettled(request);
-                waiting.push_back(&hosted);
+        for (PartitionWriter *hosted : partitions_.active()) {
+            if (hosted->has_unsettled()) {
+                hosted->add_unsettled(request);
+                waiting.push_back(hosted);
             }
         }
         if (waiting.empty()) {
@@ -259,11 +260,11 @@ Status Writer::watch_paths() {
 }
 
 Status Writer::poll() {
-    messages_.poll(round_, partitions_, [this] { surveyor_.wake(); });
+    messages_.poll(round_, [this] { surveyor_.wake(); });
     return {};
 }
 
-// Each of these passes over all partitions.
+// Each of these passes over the active partitions.
 Status Writer::serve_partitions() {
     if (!partitions_.is_due(round_.now)) {
         return {};
@@ -275,7 +276,7 @@ Status Writer::serve_partitions() {
 Status Writer::claim() { return claimer_.claim(round_); }
 
 Status Writer::load() {
-    Status listed = upkeep_.list_clears(round_.hosted, link_.store.commits());
+    Status listed = upkeep_.list_clears(partitions_, link_.store.commits());
     if (listed.ok()) {
         loader_.load(round_);
     }
@@ -285,7 +286,7 @@ Status Writer::load() {
 Status Writer::read() { return messages_.read(round_); }
 
 Status Writer::try_suspects() {
-    suspects_.advance(partitions_.all(), system_, round_.now);
+    suspects_.advance(partitions_, system_, round_.now);
     return {};
 }
 
@@ -303,8 +304,7 @@ Status Writer::keep_tables() {
     if (!round_.doubted.empty() || round_.now < upkeep_.next_time()) {
         return {};
     }
-    // The end of a clear lets the actors that have waited for it load their states.
-    if (Status listed = upkeep_.list_clears(partitions_.change_all(), link_.store.commits()); !listed.ok()) {
+    if (Status listed = upkeep_.list_clears(partitions_, link_.store.commits()); !listed.ok()) {
         return listed;
     }
     upkeep_.prepare_batch(round_);

@@ -86,7 +86,7 @@ class Writer {
     Readers readers_{queue_.faults()};
     TableUpkeep upkeep_{system_, queue_};
     Fence fence_{system_, link_.store.commits(), link_.report, partitions_, upkeep_};
-    Round round_{partitions_.all(), jobs_, fence_.last(), fence_.repairs()};
+    Round round_{partitions_, jobs_, fence_.last(), fence_.repairs()};
     PathWatch paths_{system_, link_.store.commits(), link_.report.name};
     Claimer claimer_{system_, fence_, paths_, upkeep_};
     Loader loader_{system_, partitions_, upkeep_};

@@ -18,9 +18,9 @@ static void postpone(PartitionWriter &hosted, Nanos now) {
 Status Claimer::claim(Round &round) {
     undecided_.clear();
     chosen_.clear();
-    for (auto &[id, hosted] : round.hosted) {
-        if (!hosted.claim && round.now >= hosted.claim_at) {
-            undecided_.push_back(&hosted);
+    for (PartitionWriter *hosted : round.partitions.active()) {
+        if (!hosted->claim && round.now >= hosted->claim_at) {
+            undecided_.push_back(hosted);
         }
     }
     std::stable_partition(undecided_.begin(), undecided_.end(),
@@ -74,9 +74,9 @@ void Claimer::decide(bool may_claim, Nanos now) {
 void Claimer::postpone_path(Round &round) {
     const std::string path = undecided_.front()->partition->id.first;
     std::erase_if(undecided_, [&](const PartitionWriter *hosted) { return hosted->partition->id.first == path; });
-    for (auto &[id, hosted] : round.hosted) {
-        if (id.first == path && !hosted.claim) {
-            postpone(hosted, round.now);
+    for (PartitionWriter *hosted : round.partitions.active()) {
+        if (hosted->partition->id.first == path && !hosted->claim) {
+            postpone(*hosted, round.now);
         }
     }
 }
@@ -91,7 +91,7 @@ Status Claimer::send(Round &round) {
         claims_at_once_ *= 2;
     }
     for (size_t i = 0; claimed.ok() && i < chosen_.size(); ++i) {
-        PartitionWriter &hosted = round.hosted.at({chosen_[i].path, chosen_[i].partition});
+        PartitionWriter &hosted = *round.partitions.find({chosen_[i].path, chosen_[i].partition});
         hosted.claimed(system_, std::move(chosen_[i]));
         upkeep_.claimed(*hosted.partition->layout);
         hosted.claim_at = round.now + kClaimAgain;

@@ -99,11 +99,7 @@ std::set<const PartitionWriter *> Committer::add_changes(store::Batch &batch, in
         return {};
     }
     std::vector<PartitionWriter *> changed;
-    for (auto &[id, hosted] : parts_.partitions.all()) {
-        if (hosted.has_changes()) {
-            changed.push_back(&hosted);
-        }
-    }
+    std::ranges::copy_if(parts_.partitions.active(), std::back_inserter(changed), &PartitionWriter::has_changes);
     std::set<const PartitionWriter *> touched;
     for (PartitionWriter *hosted : changed) {
         if (hosted->add_changes(batch, bytes / std::ssize(changed) + 1, stable_hash(report_.id))) {
@@ -216,10 +212,9 @@ void Committer::build_batch(Nanos now) {
 
 // The partitions add their changes to the next batch again.
 void Committer::undo_changes(std::span<const store::Claim> claims) {
-    Hosted &all = parts_.partitions.change_all();
     for (const store::Claim &claim : claims) {
-        if (const auto hosted = all.find({claim.path, claim.partition}); hosted != all.end()) {
-            hosted->second.undo_changes();
+        if (PartitionWriter *hosted = parts_.partitions.find({claim.path, claim.partition})) {
+            parts_.partitions.change(*hosted).undo_changes();
         }
     }
 }

@@ -125,10 +125,11 @@ void Fence::lose_all(const std::string &lost, Code code, Nanos now) {
     report_.lost_claim = "the store has gone back, as after a restore or a failover. It has lost " + lost;
     report_.lost_claim_at = now;
     system_.log().error(report_.lost_claim + ". All entities of this node load their states again");
-    for (auto &[id, hosted] : partitions_.change_all()) {
+    for (auto &[id, hosted] : partitions_.all()) {
         if (hosted.claim) {
             ++report_.lost_claims;
-            hosted.lose(code, "the store has lost confirmed steps, as after a restore or a failover", false);
+            partitions_.change(hosted).lose(
+                code, "the store has lost confirmed steps, as after a restore or a failover", false);
         }
     }
     last_ = {};
@@ -136,8 +137,8 @@ void Fence::lose_all(const std::string &lost, Code code, Nanos now) {
 
 void Fence::begin_anew(const std::string &why) {
     last_ = {};
-    for (auto &[id, hosted] : partitions_.change_all()) {
-        hosted.lose(Code::OUTCOME_UNKNOWN, why, false);
+    for (auto &[id, hosted] : partitions_.all()) {
+        partitions_.change(hosted).lose(Code::OUTCOME_UNKNOWN, why, false);
     }
 }
 

@@ -66,6 +66,11 @@ bool PartitionWriter::is_over() const {
            unsettled_.empty() && awaiting_ids_.empty();
 }
 
+bool PartitionWriter::is_idle() const {
+    return deliveries && deliveries->is_idle() && unloaded.empty() && posting.empty() && posts_.empty() &&
+           unsettled_.empty();
+}
+
 void PartitionWriter::claimed(System &system, store::Claim stored) {
     MOTET_ASSERT(!claim && !deliveries);
     deliveries.emplace(system, *partition, actors_, parent, wall_time(system), std::exchange(unrecorded_, {}));

@@ -24,6 +24,7 @@ class PartitionWriter {
     Followers followers;
     bool may_have_mark = false;      // that its states are published, although this node does not publish them
     bool is_quiet = false;           // the last poll has found no reason to read
+    bool is_active = false;          // see Partitions
     Nanos claim_at = 0;              // the earliest time for the next one
     Ptr<Cell> parent;                // see Request::Kind::host
     std::deque<Ptr<Cell>> unloaded;  // actors that wait for their states
@@ -46,6 +47,9 @@ class PartitionWriter {
 
     // Returns whether no actor of it runs, or will.
     bool is_over() const;
+
+    // Returns whether it has its claim, and no pass of the writer has anything to do or to count here.
+    bool is_idle() const;
 
     void claimed(System &system, store::Claim stored);
 

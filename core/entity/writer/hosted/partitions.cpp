@@ -7,7 +7,6 @@
 namespace motet::durable {
 
 void Partitions::take(const Request &request) {
-    change_all();
     if (request.kind == Request::Kind::host) {
         host(request.partition).parent = request.cell;
     } else if (request.kind == Request::Kind::open) {
@@ -18,7 +17,7 @@ void Partitions::take(const Request &request) {
         }
     } else if (PartitionWriter *hosted = find(*request.cell)) {
         MOTET_ASSERT(request.kind == Request::Kind::close);
-        hosted->close(*request.cell);
+        change(*hosted).close(*request.cell);
     }
 }
 
@@ -28,11 +27,14 @@ PartitionWriter &Partitions::host(const std::shared_ptr<ClaimGroup> &partition) 
         MOTET_ASSERT(!old->second.has_running_actor());
         forget(old);
     }
-    return hosted_.try_emplace(partition->id, partition, queue_, known_ids_, follow_load_).first->second;
+    return change(hosted_.try_emplace(partition->id, partition, queue_, known_ids_, follow_load_).first->second);
 }
 
 Hosted::iterator Partitions::forget(Hosted::iterator left) {
     left->second.fail_asks("its receiver has stopped or moved before it had handled the post");
+    if (left->second.is_active) {
+        std::erase(active_, &left->second);
+    }
     return hosted_.erase(left);
 }
 
@@ -47,23 +49,23 @@ PartitionWriter *Partitions::find(const Cell &actor) {
     return hosted && hosted->partition == partition ? hosted : nullptr;
 }
 
-Hosted &Partitions::change_all() {
-    due_ = 0;
-    return hosted_;
-}
-
 PartitionWriter &Partitions::change(PartitionWriter &hosted) {
-    change_all();
+    if (!hosted.is_active) {
+        active_.push_back(&hosted);
+        hosted.is_active = true;
+    }
+    hurry();
     return hosted;
 }
 
 void Partitions::plan(Nanos now, Nanos loads_at) {
     due_ = INT64_MAX;
-    for (const auto &[id, hosted] : hosted_) {
-        due_ = std::min(due_, !hosted.claim                                    ? hosted.claim_at
-                              : hosted.has_changes() || hosted.has_unsettled() ? now
-                                                                               : hosted.deliveries->next_read());
-        if (hosted.claim && !hosted.unloaded.empty()) {
+    std::erase_if(active_, [](PartitionWriter *hosted) { return !(hosted->is_active = !hosted->is_idle()); });
+    for (const PartitionWriter *hosted : active_) {
+        due_ = std::min(due_, !hosted->claim                                     ? hosted->claim_at
+                              : hosted->has_changes() || hosted->has_unsettled() ? now
+                                                                                 : hosted->deliveries->next_read());
+        if (hosted->claim && !hosted->unloaded.empty()) {
             due_ = std::min(due_, std::max(now, loads_at));
         }
     }

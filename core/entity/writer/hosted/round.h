@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/entity/job/jobs.h"
-#include "core/entity/writer/hosted/partition_writer.h"
+#include "core/entity/writer/hosted/partitions.h"
 
 namespace motet::durable {
 
@@ -11,7 +11,7 @@ namespace motet::durable {
 constexpr size_t kMaxBytesOfBatch = size_t{4} << 20;
 
 struct Round {
-    Hosted &hosted;
+    Partitions &partitions;
     Jobs &jobs;
     const store::LastCommit &last;
     const uint64_t &repairs;                 // see Fence::repairs()
@@ -21,8 +21,8 @@ struct Round {
     // Follows a job whose snapshot was not current. That is expected if the fence has changed since it has left.
     void doubt(std::span<const store::Claim> claims, uint64_t repairs_before) {
         const auto is_held = [this](const store::Claim &claim) {
-            const auto found = hosted.find({claim.path, claim.partition});
-            return found != hosted.end() && found->second.claim && found->second.claim->owner == claim.owner;
+            const PartitionWriter *hosted = partitions.find({claim.path, claim.partition});
+            return hosted && hosted->claim && hosted->claim->owner == claim.owner;
         };
         if (repairs == repairs_before && std::ranges::all_of(claims, is_held)) {
             doubted.insert(doubted.end(), claims.begin(), claims.end());

@@ -13,18 +13,19 @@ void DueMessages::tick(Nanos now) {
 
 // The poll finds reminders, posts whose wake-up was lost, and claims that are lost. So the requests between the commits
 // do not grow with the partitions that have nothing to do. One that was named reads once more after the next poll.
-void DueMessages::poll(Round &round, Partitions &partitions, const std::function<void()> &on_news) {
+void DueMessages::poll(Round &round, const std::function<void()> &on_news) {
     if (!is_poll_due_ || polls_.any()) {
         return;
     }
     is_poll_due_ = false;
+    Partitions &partitions = round.partitions;
     uint64_t owners = 0;
-    for (const auto &[id, hosted] : round.hosted) {
+    for (const auto &[id, hosted] : partitions.all()) {
         owners += hosted.claim ? static_cast<uint64_t>(hosted.claim->owner) : 0;
     }
     if (std::exchange(owners_, owners) != owners || !claims_) {
         std::vector<store::Claim> claims;
-        for (const auto &[id, hosted] : round.hosted) {
+        for (const auto &[id, hosted] : partitions.all()) {
             hosted.claim ? claims.push_back(*hosted.claim) : void();
         }
         claims_ = std::make_shared<const std::vector<store::Claim>>(std::move(claims));
@@ -61,19 +62,19 @@ void DueMessages::poll(Round &round, Partitions &partitions, const std::function
 Status DueMessages::read(Round &round) {
     constexpr int64_t kMaxBytes = int64_t{4} << 20;
     std::map<std::string_view, PathLoad> loads;
-    for (auto &[id, hosted] : round.hosted) {
-        if (hosted.deliveries && hosted.deliveries->next_read() <= round.now) {
-            loads.try_emplace(id.first, PathLoad{thresholds_});
+    for (const PartitionWriter *hosted : round.partitions.active()) {
+        if (hosted->deliveries && hosted->deliveries->next_read() <= round.now) {
+            loads.try_emplace(hosted->partition->id.first, PathLoad{thresholds_});
         }
     }
     if (loads.empty()) {
         return {};
     }
     std::vector<std::pair<PartitionWriter *, PathLoad *>> due;
-    for (auto &[id, hosted] : round.hosted) {
-        if (const auto load = loads.find(id.first); load != loads.end() && hosted.deliveries) {
-            hosted.deliveries->add_load(load->second);
-            due.emplace_back(&hosted, &load->second);
+    for (PartitionWriter *hosted : round.partitions.active()) {  // an idle one adds nothing to the load
+        if (const auto load = loads.find(hosted->partition->id.first); load != loads.end() && hosted->deliveries) {
+            hosted->deliveries->add_load(load->second);
+            due.emplace_back(hosted, &load->second);
         }
     }
     std::erase_if(due, [&](const auto &each) { return !each.first->deliveries->is_due(*each.second, round.now); });

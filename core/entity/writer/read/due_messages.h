@@ -5,7 +5,6 @@
 // Knows: which partitions read next. Must never know: what becomes of a message, batches.
 #pragma once
 
-#include "core/entity/writer/hosted/partitions.h"
 #include "core/entity/writer/hosted/round.h"
 
 namespace motet::durable {
@@ -19,7 +18,7 @@ class DueMessages {
     void tick(Nanos now);
 
     // Adds a job that wakes the partitions which must read, once after each tick. on_news is called if there are any.
-    void poll(Round &round, Partitions &partitions, const std::function<void()> &on_news);
+    void poll(Round &round, const std::function<void()> &on_news);
 
     // Returns whether the last poll has shown that no message is due.
     bool is_quiet() const { return memo_.idle_until != 0; }

@@ -71,11 +71,11 @@ void Loader::load(Round &round) {
 // The store can return only the first states. So the partitions take turns, and any can be the first.
 std::vector<Loader::Waiter> Loader::take_waiters(Round &round, size_t most) {
     std::vector<std::pair<PartitionWriter *, size_t>> waiting;  // with the number of actors that it has not looked at
-    for (auto &[id, hosted] : round.hosted) {
-        if (!hosted.unloaded.empty() && hosted.is_over()) {  // another node may have its claim by now
-            hosted.unloaded.clear();
-        } else if (hosted.claim && !hosted.unloaded.empty()) {
-            waiting.emplace_back(&hosted, hosted.unloaded.size());
+    for (PartitionWriter *hosted : partitions_.active()) {
+        if (!hosted->unloaded.empty() && hosted->is_over()) {  // another node may have its claim by now
+            hosted->unloaded.clear();
+        } else if (hosted->claim && !hosted->unloaded.empty()) {
+            waiting.emplace_back(hosted, hosted->unloaded.size());
         }
     }
     if (!waiting.empty()) {
@@ -166,7 +166,7 @@ Status Loader::take(const Query &query, std::span<const Waiter> waiters, Result<
     }
     if (has_left_some_ || loaded < waiters.size()) {
         next_time_ = 0;
-        partitions_.change_all();
+        partitions_.hurry();
     }
     const Status &error = answer.status();
     const std::string which = waiters.size() > 1 ? "" : ", for the state of " + name_in_text(query.load.actors[0]);

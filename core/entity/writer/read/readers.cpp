@@ -196,9 +196,9 @@ void Readers::add_reads(Round &round, Work &work, size_t most) {
     for (auto each = reads_.begin(); each != reads_.end();) {
         DurableActor &actor = *DurableActor::of(each->cell.get());
         const RowRead &read = *each->question->read;
-        const auto found = round.hosted.find(actor.partition->id);
+        const auto found = round.partitions.all().find(actor.partition->id);
         const auto matters = [&](const auto &step) { return step->rows || !read.task.empty(); };
-        if (found == round.hosted.end() || !found->second.claim || is_lost(*each)) {
+        if (found == round.partitions.all().end() || !found->second.claim || is_lost(*each)) {
             refuse(*each->question, Code::NOT_STORED, name_in_text(actor.id) + " has lost the step that reads");
         } else if (std::ranges::any_of(actor.output().unconfirmed(), matters) ||
                    (read.range.most > 0 && is_locked(*read.range.table, round.now))) {
@@ -223,8 +223,7 @@ void Readers::add_reads(Round &round, Work &work, size_t most) {
 
 void Readers::add_followers(Round &round, Work &work, size_t most) {
     for (auto each = followed_.begin(); each != followed_.end();) {
-        const auto found = round.hosted.find(*each);
-        PartitionWriter *hosted = found == round.hosted.end() ? nullptr : &found->second;
+        PartitionWriter *hosted = round.partitions.find(*each);
         if (hosted && hosted->claim) {
             for (Followers::Need &need : hosted->followers.serve(round.now)) {
                 if (!need.range || !is_locked(*need.range->table, round.now)) {
@@ -245,7 +244,7 @@ void Readers::add_followers(Round &round, Work &work, size_t most) {
 }
 
 void Readers::scan(Round &round, const std::shared_ptr<Work> &work) {
-    store::Scan request{work->claims(round.hosted), {}, int64_t{1} << 20, round.last};
+    store::Scan request{work->claims(round.partitions.all()), {}, int64_t{1} << 20, round.last};
     for (const Request &read : work->reads) {
         request.ranges.push_back(read.question->read->range);
     }
@@ -286,8 +285,8 @@ void Readers::take_rows(Round &round, Work &work, const store::Scan &request, st
         }
         if (at >= reads) {
             const auto &[id, need] = work.lists[at - reads];
-            if (const auto hosted = round.hosted.find(id); hosted != round.hosted.end()) {
-                hosted->second.followers.take_rows(need, found[at]);
+            if (PartitionWriter *hosted = round.partitions.find(id)) {
+                hosted->followers.take_rows(need, found[at]);
             }
         } else if (const auto read = next_read++; !is_lost(*read)) {
             answer_read(*read->question, found[at]);
@@ -297,15 +296,15 @@ void Readers::take_rows(Round &round, Work &work, const store::Scan &request, st
 }
 
 void Readers::load_states(Round &round, const std::shared_ptr<Work> &work) {
-    store::Load request{work->claims(round.hosted), {}, int64_t{1} << 20, round.last};
+    store::Load request{work->claims(round.partitions.all()), {}, int64_t{1} << 20, round.last};
     for (const auto &[id, need] : work->states) {
         request.actors.push_back({id.first, need.feed.first});
     }
     const auto take = [this, &round, work, repairs = round.repairs](const store::Load &asked, auto states) {
         for (size_t at = 0; states.ok() && at < std::min(states.value().size(), work->states.size()); ++at) {
             const auto &[id, need] = work->states[at];
-            if (const auto hosted = round.hosted.find(id); hosted != round.hosted.end()) {
-                hosted->second.followers.take_state(need, std::move(states.value()[at]));
+            if (PartitionWriter *hosted = round.partitions.find(id)) {
+                hosted->followers.take_state(need, std::move(states.value()[at]));
             }
         }
         if (states.ok() && states.value().empty()) {

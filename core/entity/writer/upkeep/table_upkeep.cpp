@@ -274,7 +274,7 @@ void TableUpkeep::release(const Clearing &clearing, PartitionWriter &hosted) {
     }
 }
 
-Status TableUpkeep::list_clears(Hosted &all, store::StoreCommits &store) {
+Status TableUpkeep::list_clears(Partitions &partitions, store::StoreCommits &store) {
     if (!needs_list_) {
         return {};
     }
@@ -283,6 +283,7 @@ Status TableUpkeep::list_clears(Hosted &all, store::StoreCommits &store) {
         return std::move(found.status());
     }
     needs_list_ = false;
+    Hosted &all = partitions.all();
     std::erase_if(clears_, [&](auto &each) { return !find_claimed(all, each.second.partition, each.second.owner); });
     for (auto &[actor, clearing] : clears_) {
         clearing.left.clear();
@@ -297,7 +298,7 @@ Status TableUpkeep::list_clears(Hosted &all, store::StoreCommits &store) {
     }
     std::erase_if(clears_, [&](auto &each) {
         if (each.second.left.empty()) {
-            release(each.second, all.at(each.second.partition));
+            release(each.second, partitions.change(all.at(each.second.partition)));
         }
         return each.second.left.empty();
     });
@@ -310,7 +311,7 @@ void TableUpkeep::prepare_batch(Round &round) {
         return;
     }
     for (auto &[actor, clearing] : clears_) {
-        const PartitionWriter *hosted = find_claimed(round.hosted, clearing.partition, clearing.owner);
+        const PartitionWriter *hosted = find_claimed(round.partitions.all(), clearing.partition, clearing.owner);
         needs_list_ = needs_list_ || !hosted;
         if (hosted && round.now >= clearing.stuck.until) {
             store::Batch batch;
@@ -427,7 +428,7 @@ void TableUpkeep::go_on_with_fill(Round &round) {
     const std::string &path = filled_path();
     Fill &fill = fills_.at(path);
     std::erase_if(fill.owners, [&](auto &each) {
-        return !find_claimed(round.hosted, {path, each.first}, each.second);
+        return !find_claimed(round.partitions.all(), {path, each.first}, each.second);
     });
     if (fill.cursor.stage != Fill::Stage::marks && !fill.owners.empty()) {
         return read_page(round);
@@ -435,7 +436,7 @@ void TableUpkeep::go_on_with_fill(Round &round) {
     round.jobs.add(Lane::in_turn, path, &store::StoreQueries::list_published,
                    [this, &round](const std::string &, auto marks) {
                        if (marks.ok()) {
-                           begin_fill(round.hosted, marks.value());
+                           begin_fill(round.partitions.all(), marks.value());
                            read_page(round);
                        }
                        return std::move(marks.status());
@@ -471,9 +472,9 @@ void TableUpkeep::read_page(Round &round) {
     }
     std::vector<store::Claim> claims;
     for (const auto &[number, owner] : fill.owners) {
-        claims.push_back(*round.hosted.at({path, number}).claim);
+        claims.push_back(*round.partitions.all().at({path, number}).claim);
     }
-    const Layout &layout = *round.hosted.at({path, fill.owners.begin()->first}).partition->layout;
+    const Layout &layout = *round.partitions.all().at({path, fill.owners.begin()->first}).partition->layout;
     fill.cursor.stage == Fill::Stage::rows ? add_deletions(round, layout, std::move(claims))
                                            : add_states(round, layout, std::move(claims));
 }

@@ -51,7 +51,7 @@ class TableUpkeep {
     void delay_replies(const store::Recall &request, std::span<store::Recalled> answers);
 
     // Learns which clears are unfinished, if that may have changed. It must come before the loads.
-    Status list_clears(Hosted &all, store::StoreCommits &store);
+    Status list_clears(Partitions &partitions, store::StoreCommits &store);
 
     // Prepares the next batch if it is time, with jobs if that needs requests. A fill is safe only if no commit comes
     // between these and its batch.
