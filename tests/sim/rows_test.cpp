@@ -89,10 +89,110 @@ TEST_F(RowsTest, ReadSeesStoredRowsAndTheChangesOfItsOwnStep) {
     EXPECT_EQ(count("rows_notes_users"), 1);
 }
 
-TEST_F(RowsTest, ReadWaitsForEarlierSteps) {
-    (void)notes.ask({"a", "say a"});
-    (void)notes.ask({"a", "say b"});
-    EXPECT_EQ(run("read - - 10"), "1=a 2=b");
+TEST_F(RowsTest, ReadsOfABusyKeyShareItsCommits) {
+    run("");
+    notes.store().set_commit_delay(20 * kMillisecond);
+    const uint64_t commits = notes.report().commits;
+    std::vector<Ptr<Future>> calls;
+    for (int number = 1; number <= 30; ++number) {
+        calls.push_back(notes.ask({"a", "say " + std::to_string(number) + "; read - - -2"}));
+    }
+    EXPECT_EQ(Notes::reply(calls.back()), "29=29 30=30");
+    EXPECT_LE(notes.report().commits, commits + 3);
+}
+
+TEST_F(RowsTest, RowsThatWereReadNeedNoFurtherRequest) {
+    run("say a; say b; say c; put-user ada 1");
+    EXPECT_EQ(run("read - - -2") + run("get-user ada") + run("get-user bob"), "2=b 3=cada=1");
+    run("say d; put-user ada 2; put-user cy 3");
+    notes.store().set_table_fault("rows_notes_lines", std::nullopt, store::MemoryDatabase::TableFault::locks);
+    notes.store().set_table_fault("rows_notes_users", std::nullopt, store::MemoryDatabase::TableFault::locks);
+    EXPECT_EQ(run("read - - -3"), "2=b 3=c 4=d");
+    EXPECT_EQ(run("get-user ada"), "ada=2");
+    EXPECT_EQ(run("get-user bob"), "");
+    const Ptr<Future> unread = notes.ask({"a", "get-user cy"});
+    notes.run_for(kSecond);
+    EXPECT_FALSE(unread->done());
+}
+
+TEST_F(RowsTest, RowsInMemoryAreDroppedWithTheState) {
+    make_users_unique();
+    run("put-user mail taken", "b");
+    run("put-user ada 1");
+    const store::MemoryDatabase::Snapshot before = notes.store().snapshot();
+    const auto users = [&] { return run("read-user - - 10"); };
+    EXPECT_EQ(users(), "ada=1");
+    EXPECT_EQ(run("put-user ada 2; refuse"), "REFUSAL");
+    EXPECT_EQ(users(), "ada=1");
+    EXPECT_EQ(run("put-user ada taken"), "REFUSAL");
+    EXPECT_EQ(users(), "ada=1");
+    run("put-user ada 3");
+    ASSERT_TRUE(notes.store().restore(before));
+    notes.run_for(3 * kSecond);
+    EXPECT_EQ(users(), "ada=1");
+    notes.store().revoke("/user/notes", store::partition_of_key("a", 5));
+    notes.store().run_sql("DELETE FROM rows_notes_users");  // as another owner could
+    notes.run_for(3 * kSecond);
+    EXPECT_EQ(users(), "");
+}
+
+// Calls follow each other without a pause, so reads meet unconfirmed steps, and commits pass their requests.
+TEST(Rows, ReadsAgreeWithAModel) {
+    for (const uint64_t seed : sim_seeds(6)) {
+        SCOPED_TRACE("seed " + std::to_string(seed));
+        Notes notes(seed, 1, run_row_commands, kWithRows);
+        Random random(seed);
+        notes.store().set_commit_delay(notes.some(20 * kMillisecond));
+        notes.store().set_slow_answers(notes.some(5 * kMillisecond));
+        const std::string padding(seed % 3 == 0 ? 60'000 : 0, '.');  // so that the rows do not all fit into memory
+        std::map<int, std::string> lines, users;
+        int last = 100;  // all ids have three digits, which gives texts the order of numbers
+        notes.add("a", "fill 100; clear 100");
+        std::vector<std::pair<Ptr<Future>, std::string>> reads;
+        for (int call = 0; call < 250; ++call) {
+            const bool is_map = random.below(2) == 0;
+            std::map<int, std::string> &rows = is_map ? users : lines;
+            const auto any_id = [&] { return (is_map ? 130 : std::max(last + 1, 130)) - int(random.below(30)); };
+            const std::string of = is_map ? "-user " : " ", value = std::to_string(call) + padding;
+            std::string commands;
+            for (uint64_t changes = random.below(3); changes > 0; --changes) {
+                const int id = any_id();
+                if (const uint64_t kind = random.below(40); kind == 0) {
+                    commands += is_map ? "clear-user;" : "clear " + std::to_string(id - 10) + ";";
+                    rows.erase(rows.begin(), is_map ? rows.end() : rows.upper_bound(id - 10));
+                } else if (kind < 10) {
+                    commands += "erase" + of + std::to_string(id) + ";";
+                    rows.erase(id);
+                } else if (is_map || rows.contains(id)) {
+                    commands += "put" + of + std::to_string(id) + " " + (rows[id] = value) + ";";
+                } else {
+                    commands += "say " + (rows[++last] = value) + ";";
+                }
+            }
+            const bool is_get = random.below(3) == 0, is_reversed = random.below(2) == 0;
+            const int after = is_get || random.below(2) ? any_id() - 1 : 0;
+            const int before = is_get ? after + 2 : random.below(2) ? any_id() : 999;
+            const size_t limit = 1 + random.below(12);
+            std::deque<std::string> page;
+            for (auto each = rows.upper_bound(after); each != rows.end() && each->first < before; ++each) {
+                page.push_back(std::to_string(each->first) + "=" + each->second);
+            }
+            while (page.size() > limit) {
+                is_reversed ? page.pop_front() : page.pop_back();
+            }
+            const auto bound = [](int id) { return id % 999 == 0 ? "- " : std::to_string(id) + " "; };
+            commands +=
+                is_get ? "get" + of + std::to_string(after + 1)
+                       : "read" + of + bound(after) + bound(before) + (is_reversed ? "-" : "") + std::to_string(limit);
+            reads.emplace_back(notes.ask({"a", commands}), joined(page, " "));
+            if (random.below(25) == 0) {
+                notes.add("a", "stop");
+            }
+        }
+        for (size_t call = 0; call < reads.size(); ++call) {
+            ASSERT_EQ(Notes::reply(reads[call].first), reads[call].second) << "call " << call;
+        }
+    }
 }
 
 TEST_F(RowsTest, NumbersOutliveRefusalsDeletedRowsAndRestarts) {

@@ -39,7 +39,7 @@ PLURALS = dict(
 )
 
 #: The thresholds of the engine that a seed can lower, so that small plans reach the code for large loads.
-THRESHOLDS = ("cleared-rows", "backlog-read", "queued-keys", "unconfirmed-steps", "batch-steps", "page-items")
+THRESHOLDS = "cleared-rows backlog-read queued-keys unconfirmed-steps batch-steps page-items cached-kib".split()
 
 
 def make_plan(seed: int, without: Iterable[str] = (), only: Iterable[str] = ()) -> Plan:

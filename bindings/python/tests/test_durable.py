@@ -473,6 +473,34 @@ def test_durable_entities_leave_the_memory_when_idle_or_too_many(options, left):
     simulate(story, settings={**MEMBER, "store.cache-size": "100KiB"})
 
 
+@pytest.mark.parametrize(("reads", "staying"), [(False, range(20, 21)), (True, range(1, 6))])
+def test_rows_in_memory_count_toward_the_size_of_the_cache(reads, staying):
+    running = set()
+
+    class Album(motet.Entity, name="albums"):
+        photos: motet.RowList[bytes]
+
+        def pre_start(self):
+            running.add(self)
+
+        def post_stop(self):
+            running.discard(self)
+
+        async def add(self) -> None:
+            if reads:
+                await self.photos.last(1)
+            self.photos.append(bytes(25_000))
+
+    async def story(_, system, __):
+        system.host(Album)
+        for key in range(20):
+            await patiently(system.entity(Album, key).add())
+        await asyncio.sleep(2)
+        assert len(running) in staying
+
+    simulate(story, settings={**MEMBER, "store.cache-size": "100KiB"})
+
+
 def test_a_post_that_is_parked_brings_its_last_failure():
     class Saga(motet.Entity, name="sagas", attempts=2):
         async def begin(self) -> None:

@@ -192,6 +192,7 @@ def requests_for_some_work(*limits):
                 await rows.aclose()
             await asyncio.gather(*(ada.write(line) for line in range(30)))
             assert [(await anext(motet.follow(ada.lines, after=line))).id for line in range(2)] == [1, 2]
+            assert await ada.read() == await ada.read()
             await ada.erase()
             assert await ada.read() == []
             return int(control(kit, "requests"))

@@ -46,21 +46,7 @@ ByteVector encode_page(const News &news, const Contracts &contracts) {
         news.commit.writer, news.commit.number, retired, state);
 }
 
-bool is_awaited(const Question &question) { return is_open_ask(*question.message) && !is_ended_ask(*question.message); }
-
 }  // namespace
-
-void answer(const Question &question, TypeId type, Bytes payload) {
-    if (is_awaited(question)) {
-        (void)hold(question.message->sender())->tell(type, payload, nullptr, question.message->trace());
-    }
-}
-
-void refuse(const Question &question, Code code, const std::string &why) {
-    if (is_awaited(question)) {
-        Ask::fail(*question.message, code, why, nullptr);
-    }
-}
 
 Followers::~Followers() {
     for (auto &[name, entry] : entries_) {
@@ -87,7 +73,7 @@ void Followers::count(const Name &name, Entry &entry, int64_t followers) {
 int64_t Followers::Entry::waiting_followers() const {
     int64_t sum = 0;
     for (const auto &[question, cursor, until] : waiters) {
-        if (!question->read && is_awaited(*question)) {
+        if (!question->read && question->is_awaited()) {
             sum += std::clamp<int64_t>(cursor.followers, 1, FollowFields::kMaxFollowers);
         }
     }
@@ -243,7 +229,7 @@ bool Followers::tick(Nanos now) {
         auto *progress = std::get_if<ProgressFeed>(&entry.feed);
         const bool has_task = progress && progress->expire(now);
         load_.waiters -= static_cast<int64_t>(
-            entry.waiters.remove_if([](const Waiter &waiter) { return !is_awaited(*waiter.question); }));
+            entry.waiters.remove_if([](const Waiter &waiter) { return !waiter.question->is_awaited(); }));
         MOTET_ASSERT(load_.waiters >= std::ssize(entry.waiters) && load_.feeds >= std::ssize(entries_));
         count(each->first, entry, std::exchange(entry.most_waiters, entry.waiting_followers()));
         if (entry.waiters.empty() && !has_task && now - entry.used_at >= kIdle) {

@@ -103,8 +103,4 @@ class Followers {
     std::set<Name> changed_;
 };
 
-// Reply to a question, unless its caller has given up.
-void answer(const Question &question, TypeId type, Bytes payload) MOTET_OUTWARD;
-void refuse(const Question &question, Code code, const std::string &why) MOTET_OUTWARD;
-
 }  // namespace motet::durable

@@ -4,6 +4,7 @@
 #include "core/base/text.h"
 #include "core/entity/schedule/schedule.h"
 #include "core/entity/step/origin.h"
+#include "core/entity/step/row_reader.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
@@ -729,8 +730,10 @@ DurableActor::Wait DurableActor::wait() const {
     return open_.phase() == Phase::started ? Wait::turn : Wait::start;
 }
 
+// A read of rows reveals nothing to others.
 Ref DurableActor::ask_target(ActorRef &target) {
-    return open_.is_settled() ? Ref(&target) : Ref::adopt(new AskTarget(cell_, target));
+    return dynamic_cast<RowReader *>(&target) || open_.is_settled() ? Ref(&target)
+                                                                    : Ref::adopt(new AskTarget(cell_, target));
 }
 
 }  // namespace motet::durable

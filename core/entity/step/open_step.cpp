@@ -44,6 +44,23 @@ void KnownState::apply(const Step &step) {
         for (const auto &[table, counter] : step.rows->counters) {
             counters[table] = counter;
         }
+        if (rows) {
+            rows->apply(*step.rows);
+        }
+    }
+}
+
+size_t OpenStep::state_size() const {
+    return (state_.value ? state_.value->data.size() : 0) + (state_.rows ? state_.rows->bytes() : 0);
+}
+
+void OpenStep::keep_rows(const RowRead &read, const store::FoundRows &found) {
+    const std::lock_guard lock(mutex);
+    if (step() && step()->number == read.step && read.load == load() && found.error.empty()) {
+        if (!state_.rows) {
+            state_.rows = std::make_unique<RowCache>(static_cast<size_t>(queue.thresholds.cached_kib) << 10);
+        }
+        state_.rows->add(read.table, read.range, found, read.unconfirmed);
     }
 }
 

@@ -18,6 +18,7 @@ struct KnownState {
     std::shared_ptr<const KeptFields> kept;      // each save gets them; nullptr: none
     std::unique_ptr<store::Counter[]> counters;  // of its lists
     Status rejection;                            // why the instance cannot read it
+    std::unique_ptr<RowCache> rows = nullptr;    // nullptr: it has read none
     bool is_surveyed = false;                    // `kept` is set, and no field seems to be renamed
     bool is_checked = false;                     // a save may replace it
 
@@ -54,6 +55,9 @@ class OpenStep {
     // Sends a message after the ended steps. Errors: QUEUE_FULL, with which the caller keeps it.
     Code send_outside(const ActorRef *target, OwnedEnvelope &message) MOTET_OUTWARD;
 
+    // Keeps what the store has found for a read, unless its step has ended meanwhile.
+    void keep_rows(const RowRead &read, const store::FoundRows &found);
+
     // ---- For DurableActor
 
     // The actor keeps its stored messages under this lock too. A message moves from there into the step and on into the
@@ -62,7 +66,7 @@ class OpenStep {
 
     enum class Phase : uint8_t { loading, loaded, started };
     Phase phase() const MOTET_REQUIRES(mutex) { return phase_; }
-    size_t state_size() const MOTET_REQUIRES(mutex) { return state_.value ? state_.value->data.size() : 0; }
+    size_t state_size() const MOTET_REQUIRES(mutex);  // with its rows in memory
     const Step *step() const MOTET_REQUIRES(mutex) { return held_.empty() ? nullptr : held_.front().step.get(); }
 
     TraceContext trace() const MOTET_REQUIRES(mutex) { return held_.empty() ? TraceContext() : held_.front().trace; }

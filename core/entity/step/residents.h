@@ -24,7 +24,7 @@ class Residents {
 
     explicit Residents(int64_t limit) : limit_(limit) {}
 
-    // bytes: of its key and state.
+    // bytes: of its key, its state, and its rows in memory.
     void use(Mark &mark, size_t bytes);
     void remove(Mark &mark);
 

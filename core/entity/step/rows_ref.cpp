@@ -2,60 +2,19 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/base/config/value.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/entity/step/row_reader.h"
 #include "core/entity/step/stored_message.h"
 #include "core/entity/step/unknown_fields.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/sql_json.h"
-#include "core/local/actor/ask/open_asks.h"
 
 namespace motet::durable {
 
 namespace {
-
-// Takes the ask of a read to the writer.
-class RowReader final : public ActorRef {
-  public:
-    RowReader(const OpenStep &of, RowRead read)
-        : actor_(&of.cell), class_(of.of_class), queue_(of.queue),
-          read_(std::make_shared<const RowRead>(std::move(read))) {}
-
-    Code deliver(Envelope *envelope) override {
-        if (envelope->type() < types::first_user || !envelope->sender() || !envelope->sender()->is_ask()) {
-            return system().dead_letters().take(envelope, Code::INVALID, *this, 0,
-                                                "a reader must be asked, with any message of the program");
-        }
-        if (const std::string page = page_type(); !page.empty() && page != system().types().name(envelope->type())) {
-            return system().dead_letters().take(envelope, Code::INVALID, *this, 0,
-                                                "these rows must be read with the type " + page);
-        }
-        hold_ask(*envelope);
-        const auto question = std::make_shared<Question>(Question{OwnedEnvelope(envelope), {}, {}, read_});
-        queue_.push({.kind = Request::Kind::question, .cell = actor_, .question = question});
-        return Code::OK;
-    }
-
-    void deliver_system(SystemMessage *message) override { delete message; }
-    System &system() const override { return actor_->system(); }
-    std::string path() const override { return system().address().text() + "/system/store"; }
-    uint64_t incarnation() const override { return 0; }
-
-  private:
-    // The writer finds the schema of the rows by this type, so another one would leave them unchecked. Returns an empty
-    // text if any type will do.
-    std::string page_type() const {
-        return class_ != 0 && read_->range.table
-                   ? system().types().name(class_) + ('.' + folded(read_->range.table->collection)) + ".page"
-                   : "";
-    }
-
-    const Ptr<Cell> actor_;
-    const TypeId class_;
-    WriterQueue &queue_;
-    const std::shared_ptr<const RowRead> read_;
-};
 
 Result<StepRows *> writable_rows(const OpenStep::Access &open, size_t more) {
     constexpr size_t kOfChange = 128;
@@ -64,6 +23,26 @@ Result<StepRows *> writable_rows(const OpenStep::Access &open, size_t more) {
         return std::move(step.status());
     }
     return &step.value()->changed_rows();
+}
+
+// Adds the changes of a step within a range, unless there are later ones. Returns whether it has cleared all rows.
+bool add_edits(RowEdits &edits, const Step *step, size_t table, const store::RowRange &range) {
+    if (!step || !step->rows) {
+        return false;
+    }
+    const StepRows &rows = *step->rows;
+    for (auto each = rows.changes.lower_bound({table, range.first.value_or(0)});
+         each != rows.changes.end() && each->first.first == table && (!range.last || each->first.second <= *range.last);
+         ++each) {
+        edits.emplace(each->first.second, each->second);
+    }
+    return rows.cleared.contains(table) && rows.cleared.at(table) == INT64_MAX;
+}
+
+// Returns how many rows a read needs from the store, so that enough are left after its edits.
+int32_t count_needed(const RowRead &read) {
+    const auto is_deletion = [](const auto &each) { return !each.second; };
+    return read.limit + static_cast<int32_t>(std::ranges::count_if(read.edits, is_deletion));
 }
 
 }  // namespace
@@ -214,15 +193,17 @@ Result<Ref> RowsRef::read(std::string_view after, std::string_view before, int32
             return std::move(place.status());
         }
         *bound = place.value();
-        read.own.emplace(std::move(place.value()), nullptr);
+        read.edits.emplace(std::move(place.value()), nullptr);
     }
     return make_reader(std::move(read));
 }
 
+// No read waits for a commit. What the store may still lack is laid over its answer.
 Result<Ref> RowsRef::make_reader(RowRead read) const {
     store::RowRange &range = read.range;
     range.table = actor_.partition->layout->tables[index_];
     range.key = actor_.id.key;
+    read.table = index_;
     read.layout = actor_.partition->layout;
     range.most_bytes = Step::kMaxBytes;
 
@@ -231,27 +212,33 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
         return running;
     }
     Step *step = open.step();
+    read.step = step ? step->number : kCurrentStep;
     read.load = step ? step->load : actor_.open_step().load();
     if (step && !step->unknown_in_rows) {
         step->unknown_in_rows = std::make_shared<UnknownRowFields>();
     }
     read.unknown = step ? step->unknown_in_rows : nullptr;
-    int64_t cleared = 0;
-    if (const StepRows *rows = step ? step->rows.get() : nullptr) {
-        for (auto each = rows->changes.lower_bound({index_, range.first.value_or(0)});
-             each != rows->changes.end() && each->first.first == index_ &&
-             (!range.last || each->first.second <= *range.last);
-             ++each) {
-            read.own.emplace(each->first.second, each->second);
-        }
-        cleared = rows->cleared.contains(index_) ? rows->cleared.at(index_) : 0;
-    }
-    if (is_list() && cleared < INT64_MAX) {  // this also passes over rows that wait for a vacuum
+    if (is_list()) {  // this also passes over rows that wait for a vacuum
         range.first = std::max(range.first.value_or(0), store::RowId(counter(open).trimmed + 1));
     }
-    const auto hidden = std::ranges::count_if(read.own, [](const auto &each) { return !each.second; });
-    range.most = cleared == INT64_MAX || read.limit == 0 ? 0 : read.limit + static_cast<int32_t>(hidden);
-    return Ref::adopt(new RowReader(actor_.open_step(), std::move(read)));
+    const bool is_cleared = add_edits(read.edits, step, index_, range);
+    range.most = count_needed(read);
+    std::optional<store::FoundRows> cached;
+    if (const RowCache *cache = open.state().rows.get(); is_cleared || read.limit == 0) {
+        cached.emplace();
+    } else if (cache && step && !actor_.is_void(read.load)) {
+        cached = cache->find(index_, range);
+    }
+    if (!cached) {
+        const std::vector<std::shared_ptr<const Step>> earlier = actor_.output().unconfirmed();
+        for (auto each = earlier.rbegin(); each != earlier.rend(); ++each) {
+            const bool has_cleared = add_edits(read.unconfirmed, each->get(), index_, range);
+            MOTET_ASSERT(!has_cleared);  // that is a long clear, which no step follows before it is stored
+        }
+        read.edits.insert(read.unconfirmed.begin(), read.unconfirmed.end());
+        range.most = count_needed(read);
+    }
+    return Ref::adopt(new RowReader(actor_.open_step(), std::move(read), std::move(cached)));
 }
 
 Result<Ref> RowsRef::read_progress(const StepRef &step, std::string_view task) {

@@ -1,8 +1,24 @@
 #include "core/entity/step/writer_queue.h"
 
 #include "core/base/assertion.h"
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/open_asks.h"
 
 namespace motet::durable {
+
+bool Question::is_awaited() const { return is_open_ask(*message) && !is_ended_ask(*message); }
+
+void answer(const Question &question, TypeId type, Bytes payload) {
+    if (question.is_awaited()) {
+        (void)hold(question.message->sender())->tell(type, payload, nullptr, question.message->trace());
+    }
+}
+
+void refuse(const Question &question, Code code, const std::string &why) {
+    if (question.is_awaited()) {
+        Ask::fail(*question.message, code, why, nullptr);
+    }
+}
 
 void WriterQueue::push(Request request) {
     std::unique_lock lock(mutex_);

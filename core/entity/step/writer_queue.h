@@ -10,6 +10,7 @@
 #include "core/entity/report/follower_counts.h"
 #include "core/entity/report/store_report.h"
 #include "core/entity/step/residents.h"
+#include "core/entity/step/row_cache.h"
 #include "core/entity/step/step.h"
 #include "core/local/actor/cell.h"
 #include "core/store/thresholds.h"
@@ -25,8 +26,11 @@ using OwnedEnvelope = std::unique_ptr<Envelope, DestroyEnvelope>;
 struct RowRead {
     store::RowRange range;
     int32_t limit = 0;
-    std::map<store::RowId, std::shared_ptr<const store::Row>> own = {};  // these replace the stored ones
-    uint32_t load = 0;                                                   // of its step
+    size_t table = 0;                // its position in Layout::tables
+    RowEdits edits = {};             // these replace the stored rows
+    RowEdits unconfirmed = {};       // those of the steps before its own
+    StepNumber step = kCurrentStep;  // unless its handler has none
+    uint32_t load = 0;               // of its step
     std::string task = {};
     std::shared_ptr<UnknownRowFields> unknown = nullptr;  // of its step
     std::shared_ptr<const Layout> layout = nullptr;       // of its actor
@@ -38,7 +42,13 @@ struct Question {
     PartitionId partition;
     std::string key;
     std::shared_ptr<const RowRead> read = nullptr;
+
+    bool is_awaited() const;
 };
+
+// Reply to a question, unless its caller has given up.
+void answer(const Question &question, TypeId type, Bytes payload) MOTET_OUTWARD;
+void refuse(const Question &question, Code code, const std::string &why) MOTET_OUTWARD;
 
 struct Request {
     enum class Kind : uint8_t {

@@ -12,7 +12,8 @@ namespace {
 constexpr std::pair<std::string_view, int32_t store::Thresholds::*> kKitLimits[] = {
     {"cleared-rows", &store::Thresholds::cleared_rows}, {"backlog-read", &store::Thresholds::backlog_read},
     {"queued-keys", &store::Thresholds::queued_keys},   {"unconfirmed-steps", &store::Thresholds::unconfirmed_steps},
-    {"batch-steps", &store::Thresholds::batch_steps},   {"page-items", &store::Thresholds::page_items}};
+    {"batch-steps", &store::Thresholds::batch_steps},   {"page-items", &store::Thresholds::page_items},
+    {"cached-kib", &store::Thresholds::cached_kib}};
 
 Result<std::string> without_text(Status status) {
     return status.ok() ? Result<std::string>(std::string()) : std::move(status);

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
+#include "core/entity/step/row_reader.h"
 #include "core/entity/step/stored_message.h"
-#include "core/entity/step/unknown_fields.h"
-#include "core/features/contract/contracts.h"
 
 namespace motet::durable {
 
@@ -12,74 +11,8 @@ namespace {
 
 constexpr size_t kMaxRanges = 512;
 
-// The reader of NAME.page has its rows as NAME.row. Returns nullptr if it has declared no such type.
-const contract::Schema *row_schema_of(const Question &question) {
-    constexpr std::string_view kPage = ".page";
-    const char *name = TypeTable::of_process().name(question.message->type());
-    const std::string_view page = name ? name : "";
-    return page.ends_with(kPage) ? Contracts::of(question.message->sender()->system())
-                                       .reader_of(std::string(page.substr(0, page.size() - kPage.size())) + ".row")
-                                 : nullptr;
-}
-
 bool is_lost(const Request &read) {
     return read.cell->stopped() || DurableActor::of(read.cell.get())->is_void(read.question->read->load);
-}
-
-// Returns why this release would not read a row as it was written; otherwise notes what a put of it would erase.
-std::string check_row(const Question &question, const contract::Schema &schema, std::string_view row) {
-    const RowRead &read = *question.read;
-    if (!contract::has_declared_form(schema, view_of(row))) {
-        if (std::string why = contract::describe_misreading(schema, view_of(row), read.layout->settings.retired_fields);
-            !why.empty()) {
-            return why;
-        }
-        if (read.unknown) {
-            const Contracts &contracts = Contracts::of(question.message->sender()->system());
-            read.unknown->note(*read.range.table, schema, row, read.layout->settings.retired_fields,
-                               contracts.releases());
-        }
-    }
-    const Status fits = contract::check_defaults_of_row(schema, view_of(row));
-    return fits.ok() ? "" : fits.message();
-}
-
-// Replaces the stored rows by those of the step itself, and sends the page.
-void answer_read(const Question &question, const store::FoundRows &found) {
-    const RowRead &read = *question.read;
-    const std::string name =
-        "the " + read.range.table->collection + " of " + name_in_text({read.range.table->path, read.range.key});
-    if (!found.error.empty()) {
-        return refuse(question, Code::FAILED, name + " cannot be read: " + found.error);
-    }
-    std::map<store::RowId, std::string_view> rows;
-    int64_t stored = 0;
-    for (const auto &[id, data] : found.rows) {
-        rows.emplace(id, data);
-        stored += std::ssize(data);
-    }
-    for (const auto &[id, row] : read.own) {
-        row ? void(rows[id] = row->data) : void(rows.erase(id));
-    }
-    while (std::ssize(rows) > read.limit) {
-        rows.erase(read.range.is_reversed ? rows.begin() : std::prev(rows.end()));
-    }
-    if (stored >= read.range.most_bytes && std::ssize(found.rows) < read.range.most) {
-        return refuse(question, Code::TOO_LARGE, name + ": these rows have more than 16 MiB; read fewer at once");
-    }
-    const contract::Schema *schema = row_schema_of(question);
-    std::vector<std::string> items;
-    for (const auto &[id, data] : rows) {
-        items.push_back(make_item(id, data));
-        if (const std::string why = schema ? check_row(question, *schema, data) : ""; !why.empty()) {
-            const std::string error = name + " cannot be read: " + why;
-            if (read.unknown) {
-                read.unknown->note_unreadable(error);
-            }
-            return refuse(question, Code::TYPE_MISMATCH, error);
-        }
-    }
-    answer(question, question.message->type(), make_page(items));
 }
 
 }  // namespace
@@ -191,25 +124,22 @@ void Readers::serve(Round &round) {
     }
 }
 
-// A read waits until the earlier steps of its actor are stored, so only its own step is missing in the store.
+// The progress of a task depends on the earlier steps of its actor, so that read waits until they are stored.
 void Readers::add_reads(Round &round, Work &work, size_t most) {
     for (auto each = reads_.begin(); each != reads_.end();) {
         DurableActor &actor = *DurableActor::of(each->cell.get());
         const RowRead &read = *each->question->read;
-        const auto found = round.partitions.all().find(actor.partition->id);
-        const auto matters = [&](const auto &step) { return step->rows || !read.task.empty(); };
-        if (found == round.partitions.all().end() || !found->second.claim || is_lost(*each)) {
+        PartitionWriter *hosted = round.partitions.find(actor.partition->id);
+        if (!hosted || !hosted->claim || is_lost(*each)) {
             refuse(*each->question, Code::NOT_STORED, name_in_text(actor.id) + " has lost the step that reads");
-        } else if (std::ranges::any_of(actor.output().unconfirmed(), matters) ||
-                   (read.range.most > 0 && is_locked(*read.range.table, round.now))) {
+        } else if (read.task.empty() ? is_locked(*read.range.table, round.now)
+                                     : !actor.output().unconfirmed().empty()) {
             ++each;
             continue;
         } else if (!read.task.empty()) {
             each->question->key = actor.id.key;
-            followed_.insert(found->first);
-            found->second.followers.take(each->question, round.now);
-        } else if (read.range.most == 0) {
-            answer_read(*each->question, {});
+            followed_.insert(actor.partition->id);
+            hosted->followers.take(each->question, round.now);
         } else if (work.reads.size() == most) {
             has_more_ = most > 0;
             return;
@@ -289,6 +219,7 @@ void Readers::take_rows(Round &round, Work &work, const store::Scan &request, st
                 hosted->followers.take_rows(need, found[at]);
             }
         } else if (const auto read = next_read++; !is_lost(*read)) {
+            DurableActor::of(read->cell.get())->open_step().keep_rows(*read->question->read, found[at]);
             answer_read(*read->question, found[at]);
             work.reads.erase(read);
         }

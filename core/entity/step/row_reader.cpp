@@ -1,0 +1,108 @@
+#include "core/entity/step/row_reader.h"
+
+#include "core/base/text.h"
+#include "core/entity/step/stored_message.h"
+#include "core/entity/step/unknown_fields.h"
+#include "core/features/contract/contracts.h"
+#include "core/local/actor/ask/open_asks.h"
+
+namespace motet::durable {
+
+namespace {
+
+// The reader of NAME.page has its rows as NAME.row. Returns nullptr if it has declared no such type.
+const contract::Schema *row_schema_of(const Question &question) {
+    constexpr std::string_view kPage = ".page";
+    const char *name = TypeTable::of_process().name(question.message->type());
+    const std::string_view page = name ? name : "";
+    return page.ends_with(kPage) ? Contracts::of(question.message->sender()->system())
+                                       .reader_of(std::string(page.substr(0, page.size() - kPage.size())) + ".row")
+                                 : nullptr;
+}
+
+// Returns why this release would not read a row as it was written; otherwise notes what a put of it would erase.
+std::string check_row(const Question &question, const contract::Schema &schema, std::string_view row) {
+    const RowRead &read = *question.read;
+    if (!contract::has_declared_form(schema, view_of(row))) {
+        if (std::string why = contract::describe_misreading(schema, view_of(row), read.layout->settings.retired_fields);
+            !why.empty()) {
+            return why;
+        }
+        if (read.unknown) {
+            const Contracts &contracts = Contracts::of(question.message->sender()->system());
+            read.unknown->note(*read.range.table, schema, row, read.layout->settings.retired_fields,
+                               contracts.releases());
+        }
+    }
+    const Status fits = contract::check_defaults_of_row(schema, view_of(row));
+    return fits.ok() ? "" : fits.message();
+}
+
+}  // namespace
+
+void answer_read(const Question &question, const store::FoundRows &found) {
+    const RowRead &read = *question.read;
+    const auto name = [&range = read.range] {
+        return "the " + range.table->collection + " of " + name_in_text({range.table->path, range.key});
+    };
+    if (!found.error.empty()) {
+        return refuse(question, Code::FAILED, name() + " cannot be read: " + found.error);
+    }
+    std::map<store::RowId, std::string_view> rows;
+    int64_t stored = 0;
+    for (const auto &[id, data] : found.rows) {
+        rows.emplace(id, data);
+        stored += std::ssize(data);
+    }
+    for (const auto &[id, row] : read.edits) {
+        row ? void(rows[id] = row->data) : void(rows.erase(id));
+    }
+    while (std::ssize(rows) > read.limit) {
+        rows.erase(read.range.is_reversed ? rows.begin() : std::prev(rows.end()));
+    }
+    if (stored >= read.range.most_bytes && std::ssize(found.rows) < read.range.most) {
+        return refuse(question, Code::TOO_LARGE, name() + ": these rows have more than 16 MiB; read fewer at once");
+    }
+    const contract::Schema *schema = row_schema_of(question);
+    std::vector<std::string> items;
+    for (const auto &[id, data] : rows) {
+        items.push_back(make_item(id, data));
+        if (const std::string why = schema ? check_row(question, *schema, data) : ""; !why.empty()) {
+            const std::string error = name() + " cannot be read: " + why;
+            if (read.unknown) {
+                read.unknown->note_unreadable(error);
+            }
+            return refuse(question, Code::TYPE_MISMATCH, error);
+        }
+    }
+    answer(question, question.message->type(), make_page(items));
+}
+
+Code RowReader::deliver(Envelope *envelope) {
+    if (envelope->type() < types::first_user || !envelope->sender() || !envelope->sender()->is_ask()) {
+        return system().dead_letters().take(envelope, Code::INVALID, *this, 0,
+                                            "a reader must be asked, with any message of the program");
+    }
+    if (const std::string page = page_type(); !page.empty() && page != system().types().name(envelope->type())) {
+        return system().dead_letters().take(envelope, Code::INVALID, *this, 0,
+                                            "these rows must be read with the type " + page);
+    }
+    hold_ask(*envelope);
+    const auto question = std::make_shared<Question>(Question{OwnedEnvelope(envelope), {}, {}, read_});
+    if (cached_) {
+        answer_read(*question, *cached_);
+    } else {
+        queue_.push({.kind = Request::Kind::question, .cell = actor_, .question = question});
+    }
+    return Code::OK;
+}
+
+// The schema of the rows is found by this type, so another one would leave them unchecked. Returns an empty text if any
+// type will do.
+std::string RowReader::page_type() const {
+    return class_ != 0 && read_->range.table
+               ? system().types().name(class_) + ('.' + folded(read_->range.table->collection)) + ".page"
+               : "";
+}
+
+}  // namespace motet::durable
