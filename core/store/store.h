@@ -181,11 +181,11 @@ struct Receipt {
 };
 
 struct Recall {
-    static constexpr int32_t kMaxListed = 1024;
     struct Id {
         ActorId actor;
         std::string once;
-        bool lists_all = false;  // the store also lists all ids of the actor
+        int32_t most_listed = 0;  // unless 0, the store also lists so many ids of the actor
+        std::string after = {};   // the last one of the previous page
     };
     std::vector<Claim> claims;  // as in Load
     std::vector<Id> ids;
@@ -194,12 +194,15 @@ struct Recall {
     LastCommit last = {};
 };
 
-// hash_of_id() of all ids of an actor, perhaps also of expired ones; none if there are more than Recall::kMaxListed.
-using ListedIds = std::optional<std::vector<uint32_t>>;
+// One page of the ids of an actor, in the order of their bytes. It can have expired ones.
+struct ListedIds {
+    std::vector<uint32_t> hashes = {};  // see hash_of_id()
+    std::string last = {};              // empty: no further page follows
+};
 
 struct Recalled {
     std::optional<Receipt> receipt = {};  // without its actor and id; none if the id is unknown, or has expired
-    ListedIds listed = {};
+    std::optional<ListedIds> listed = {};
 };
 
 struct Reminder {
@@ -266,10 +269,12 @@ struct Polled {
 };
 
 struct Load {
+    static constexpr int32_t kListed = 128;
+
     // What else an actor needs for its first call.
     struct Extra {
         std::vector<TableRef> lists = {};
-        bool lists_ids = false;
+        std::string once = {};  // unless empty, the store looks for this id, and lists the first kListed ones
     };
     std::vector<Claim> claims;  // of the partitions of these actors
     std::vector<ActorId> actors;
@@ -281,6 +286,7 @@ struct Load {
 struct LoadedExtra {
     std::vector<Counter> counters = {};  // of its lists
     ListedIds ids = {};
+    bool has_once = false;  // perhaps it has expired
 };
 
 struct Scan {

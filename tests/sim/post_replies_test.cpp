@@ -51,14 +51,14 @@ TEST(PostReplies, RepetitionsDuringTheHandlerWaitForItsReply) {
     EXPECT_EQ(runs, 4);
 }
 
-// The second round has too many ids for the host to remember.
+// In the second round, the host needs several pages to learn the ids of the first.
 TEST(PostReplies, CallsOfABusyKeyRunInTheirOrderWithoutRows) {
     Notes notes(1, 1, append_and_reply);
-    for (const int first : {0, 2 * store::Recall::kMaxListed}) {
+    for (const int first : {0, 2000}) {
         std::string expected = notes.get("a");
         notes.run_for(3 * kSecond);
         std::deque<std::pair<Ptr<Future>, std::string>> calls;
-        for (int number = first; number < std::max(store::Recall::kMaxListed + 10, first + 100); ++number) {
+        for (int number = first; number < std::max(1300, first + 100); ++number) {
             const Note note{"a", std::string(1, static_cast<char>('a' + number % 26))};
             expected += note.text;
             for (int times = number % 7 == 0 ? 2 : 1; times > 0; --times) {
@@ -72,6 +72,40 @@ TEST(PostReplies, CallsOfABusyKeyRunInTheirOrderWithoutRows) {
         EXPECT_EQ(notes.store().run_sql("SELECT last_message FROM store"), 0);
         notes.restart_all();
     }
+}
+
+TEST(PostReplies, KeyWithManyIdsLearnsThemAfterARestartAndRepeatsNoCall) {
+    int runs = 0;
+    Notes notes(1, 1, on("run", [&](Turn &turn) { turn.reply(std::to_string(++runs)); }));
+    std::vector<Ptr<Future>> calls;
+    for (int number = 1; number <= 5000; ++number) {
+        calls.push_back(notes.begin_request({"a", "run"}, std::to_string(number)).value());
+    }
+    ASSERT_EQ(Notes::reply(calls.back()), "5000");
+    const auto requests_of_call = [&](const std::string &id) {
+        const int64_t before = notes.store().requests();
+        const std::string next = std::to_string(runs + 1);
+        EXPECT_EQ(notes.request({"a", "run"}, id), next);
+        return notes.store().requests() - before;
+    };
+    const auto restart = [&] {
+        notes.restart_all();
+        (void)notes.get("other");
+        notes.run_for(2500 * kMillisecond);
+    };
+    restart();
+    EXPECT_EQ(notes.request({"a", "run"}, "999"), "999");  // which is the last of all in the store
+    restart();
+    EXPECT_EQ(requests_of_call("new"), 2);
+    for (int number = 2; number < 10; ++number) {
+        const int old = 611 * number % 5000;
+        EXPECT_EQ(notes.request({"a", "run"}, std::to_string(old)), std::to_string(old));
+    }
+    EXPECT_EQ(requests_of_call("tenth"), 1);
+    for (int number = 1; number <= 5000; number += 7) {
+        ASSERT_EQ(notes.request({"a", "run"}, std::to_string(number)), std::to_string(number));
+    }
+    EXPECT_EQ(runs, 5002);
 }
 
 TEST(PostReplies, BusyKeyStillGetsItsRemindersAndPlainAsks) {

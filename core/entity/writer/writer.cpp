@@ -8,6 +8,15 @@
 
 namespace motet::durable {
 
+// Commits wait for a recall, so the pages of ids in one request share a budget.
+static void share_pages(store::Recall &request) {
+    constexpr int64_t kOfRequest = 1024, kLeast = 16;
+    const auto pages = std::ranges::count_if(request.ids, [](const auto &id) { return id.most_listed > 0; });
+    for (store::Recall::Id &id : request.ids) {
+        id.most_listed = id.most_listed > 0 ? static_cast<int32_t>(std::max(kOfRequest / pages, kLeast)) : 0;
+    }
+}
+
 Writer::Writer(System &system, WriterQueue &queue, Jobs &jobs, Pool &pool, store::Store &store)
     : system_(system), queue_(queue), jobs_(jobs), link_(system, queue, store, pool, jobs),
       committer_(system, queue, store.commits(), link_.report, {partitions_, fence_, readers_, upkeep_},
@@ -234,6 +243,7 @@ Status Writer::recall() {
         if (waiting.empty()) {
             return {};
         }
+        share_pages(request);
         auto found = link_.store.queries().recall(request);
         if (!found.ok() || found.value().empty()) {
             status = found.ok() ? fence_.recheck(request.claims, round_.now) : std::move(found.status());

@@ -36,14 +36,11 @@ ExchangedTasks pg_exchanged_tasks(const PgRow &all) {
     return result;
 }
 
-ListedIds pg_listed_ids(const PgRow &row) {
+ListedIds pg_listed_ids(const PgRow &row, int32_t most) {
     const std::vector<std::string_view> ids = row.list("listed");
-    if (row.is_null("listed") || std::ssize(ids) > Recall::kMaxListed) {
-        return std::nullopt;
-    }
-    std::vector<uint32_t> hashes(ids.size());
-    std::ranges::transform(ids, hashes.begin(), [](std::string_view id) { return hash_of_id(id); });
-    return hashes;
+    ListedIds page{std::vector<uint32_t>(ids.size()), std::string(std::ssize(ids) < most ? "" : ids.back())};
+    std::ranges::transform(ids, page.hashes.begin(), [](std::string_view id) { return hash_of_id(id); });
+    return page;
 }
 
 void pg_add_index(PgArray &array, const Table &table, const Index &index) {
@@ -60,13 +57,14 @@ class PostgresQueries final : public StoreQueries {
         PgArray wanted;
         for (size_t at = 0; at < load.actors.size(); ++at) {
             const auto &[path, key] = load.actors[at];
-            const auto &[lists, lists_ids] = load.extras.empty() ? kNone : load.extras[at];
+            const auto &[lists, once] = load.extras.empty() ? kNone : load.extras[at];
             const std::string names = joined(lists, ",", [](const TableRef &list) { return list->name; });
-            wanted.add_row(PgText{path}, key, PgText{names}, lists.empty() ? "" : sql_key(key), lists_ids);
+            wanted.add_row(PgText{path}, key, PgText{names}, lists.empty() ? "" : sql_key(key), once);
         }
         const auto read = [&](const PgRow &row) {
             if (extras && !load.extras.empty()) {
-                auto &[counters, ids] = extras->emplace_back(LoadedExtra{.ids = pg_listed_ids(row)});
+                auto &[counters, ids, has_once] =
+                    extras->emplace_back(LoadedExtra{{}, pg_listed_ids(row, Load::kListed), row.flag("has_once")});
                 const std::vector<std::string_view> numbers = row.list("counters");
                 for (size_t at = 0; at + 2 < numbers.size(); at += 3) {
                     counters.push_back(
@@ -77,27 +75,29 @@ class PostgresQueries final : public StoreQueries {
         };
         return connection_.all(
             postgres_sql::load,
-            {pg_held(load.claims), load.last.writer, load.last.number, wanted, load.most_bytes, Recall::kMaxListed + 1},
-            read);
+            {pg_held(load.claims), load.last.writer, load.last.number, wanted, load.most_bytes, Load::kListed}, read);
     }
 
     Result<std::vector<Recalled>> recall(const Recall &recall) override {
         PgArray wanted;
-        for (const auto &[actor, once, lists_all] : recall.ids) {
-            wanted.add_row(PgText{actor.path}, actor.key, once, lists_all);
+        for (const auto &[actor, once, most_listed, after] : recall.ids) {
+            wanted.add_row(PgText{actor.path}, actor.key, once, most_listed, after);
         }
-        const auto read = [](const PgRow &row) {
+        auto id = recall.ids.begin();
+        const auto read = [&](const PgRow &row) {
             Recalled found;
             if (!row.is_null("expires")) {
                 found.receipt = receipt_in(row);
             }
-            found.listed = pg_listed_ids(row);
+            if (const int32_t most = id == recall.ids.end() ? 0 : id++->most_listed; most > 0) {
+                found.listed = pg_listed_ids(row, most);
+            }
             return found;
         };
-        return connection_.all(postgres_sql::recall,
-                               {pg_held(recall.claims), recall.last.writer, recall.last.number, wanted, recall.now,
-                                recall.most_bytes, Recall::kMaxListed + 1},
-                               read);
+        return connection_.all(
+            postgres_sql::recall,
+            {pg_held(recall.claims), recall.last.writer, recall.last.number, wanted, recall.now, recall.most_bytes},
+            read);
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {

@@ -201,14 +201,20 @@ Result<bool> SqliteMessages::write(const Batch &batch) {
     return has_repeats;
 }
 
-ListedIds SqliteMessages::list_ids(const ActorId &actor, int64_t &bytes) {
-    std::vector<uint32_t> hashes;
-    for (auto rows =
-             file_.query(sqlite_sql::ids_of_key, actor.path, SqliteFile::Blob{actor.key}, Recall::kMaxListed + 1);
-         rows.next(); bytes += 16) {
-        hashes.push_back(hash_of_id(rows.bytes("once")));
+ListedIds SqliteMessages::list_ids(const ActorId &actor, const std::string &after, int32_t most) {
+    using Blob = SqliteFile::Blob;
+    ListedIds page;
+    for (auto rows = file_.query(sqlite_sql::ids_of_key, actor.path, Blob{actor.key}, Blob{after}, most);
+         rows.next();) {
+        page.hashes.push_back(hash_of_id(rows.bytes("once")));
+        page.last = std::ssize(page.hashes) < most ? "" : rows.bytes("once");
     }
-    return std::ssize(hashes) > Recall::kMaxListed ? ListedIds() : std::move(hashes);
+    return page;
+}
+
+bool SqliteMessages::has_id(const ActorId &actor, const std::string &once) {
+    using Blob = SqliteFile::Blob;
+    return file_.query(sqlite_sql::find_receipt, actor.path, Blob{actor.key}, Blob{once}, Millis{0}).next();
 }
 
 std::vector<Recalled> SqliteMessages::recall(const Recall &recall) {
@@ -222,8 +228,8 @@ std::vector<Recalled> SqliteMessages::recall(const Recall &recall) {
             receipt = receipt_in(row);
             bytes += std::ssize(receipt->data);
         }
-        if (id->lists_all) {
-            listed = list_ids(id->actor, bytes);
+        if (id->most_listed > 0) {
+            listed = list_ids(id->actor, id->after, id->most_listed);
         }
     }
     return all;

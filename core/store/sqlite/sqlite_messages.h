@@ -28,8 +28,9 @@ class SqliteMessages {
         int64_t of_backlogs = 0;
     };
     Due read(const Read::Partition &partition, Millis now, Budget &budget);
-    Result<bool> write(const Batch &batch);                    // returns whether it has left out a post
-    ListedIds list_ids(const ActorId &actor, int64_t &bytes);  // adds their size
+    Result<bool> write(const Batch &batch);  // returns whether it has left out a post
+    ListedIds list_ids(const ActorId &actor, const std::string &after, int32_t most);
+    bool has_id(const ActorId &actor, const std::string &once);
     std::vector<Recalled> recall(const Recall &recall);
     bool is_idle(Millis now);  // returns whether no message is due, and no backlog exists
     Survey survey(std::span<const Claim> claims, Millis now);

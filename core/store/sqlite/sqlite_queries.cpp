@@ -25,12 +25,15 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
             states.push_back(find_state(actor));
             bytes += states.back() ? std::ssize(states.back()->data) : 0;
             if (extras && !load.extras.empty()) {
-                const auto &[lists, lists_ids] = load.extras[states.size() - 1];
-                auto &[counters, ids] = extras->emplace_back();
+                const auto &[lists, once] = load.extras[states.size() - 1];
+                auto &[counters, ids, has_once] = extras->emplace_back();
                 for (const TableRef &list : lists) {
                     counters.push_back(rows_.find_counter(*list, actor.key));
                 }
-                ids = lists_ids ? messages_.list_ids(actor, bytes) : std::nullopt;
+                if (!once.empty()) {
+                    ids = messages_.list_ids(actor, "", Load::kListed);
+                    has_once = messages_.has_id(actor, once);
+                }
             }
             if (bytes >= load.most_bytes) {
                 break;

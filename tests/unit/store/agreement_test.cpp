@@ -345,11 +345,11 @@ class Sequence {
         const ActorId actor = any_actor();
         note("load", list(must(queries.load({claims_, {actor, any_actor()}, 1 + below(9), last_})), of_state));
         for (auto &[receipt, ids] :
-             must(queries.recall({claims_, {{actor, "x", true}, {actor, "y"}}, now_, 99'999, last_}))) {
+             must(queries.recall({claims_, {{actor, "x", 2}, {actor, "y"}}, now_, 99'999, last_}))) {
             const Receipt r = receipt.value_or(Receipt());
-            const std::set all = ids ? std::set(ids->begin(), ids->end()) : std::set<uint32_t>{0};
-            note("recall", r.expires, r.digest, r.client, r.type, r.data, r.is_awaited,
-                 list(all, [](uint32_t id) { return words(id); }));
+            const ListedIds page = ids.value_or(ListedIds{{0}});
+            note("recall", r.expires, r.digest, r.client, r.type, r.data, r.is_awaited, page.last,
+                 list(page.hashes, [](uint32_t id) { return words(id); }));
         }
         const auto bound = [&](RowId id) { return one_in(2) ? std::optional(id) : std::nullopt; };
         const Scan scan{

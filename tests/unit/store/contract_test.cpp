@@ -371,25 +371,35 @@ TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
     EXPECT_TRUE(must(store->queries().recall({claims, {{{kPath, "a"}, "x"}}, 0, 99, missing})).empty());
 }
 
-TEST_P(StoreContract, RecallListsTheIdsOfAnActorUnlessTheyAreTooMany) {
+TEST_P(StoreContract, RecallAndLoadListTheIdsOfAnActorInPages) {
     start();
     const ActorId few{kPath, std::string(600, 'a')}, longer{kPath, few.key + "a"}, many{kPath, "c"};
     Batch batch{.receipts = {{few, "\xff", 9}, {few, "x", 9}, {longer, "y", 9}, {{"/x", few.key}, "z", 9}}};
-    for (int number = 0; number < Recall::kMaxListed; ++number) {
+    for (int number = 1000; number <= 1000 + Load::kListed; ++number) {
         batch.receipts.push_back({many, std::to_string(number), 9});
     }
     for (Receipt &each : batch.receipts) {
         each.type = "Reply";
     }
     commit(batch);
-    auto found = must(store->queries().recall(
-        {claims, {{few, "new", true}, {many, "new", true}, {{kPath, "d"}, "new", true}, {few, "x"}}}));
-    EXPECT_EQ(std::multiset(found.at(0).listed.value().begin(), found[0].listed->end()),
-              (std::multiset{hash_of_id("\xff"), hash_of_id("x")}));
-    EXPECT_EQ(std::ssize(found.at(1).listed.value()), Recall::kMaxListed);
-    EXPECT_TRUE(found.at(2).listed.value().empty() && !found.at(3).listed);
-    commit({.receipts = {{many, "one more", 9, 0, 0, "Reply"}}});
-    EXPECT_FALSE(must(store->queries().recall({claims, {{many, "new", true}}})).at(0).listed);
+    const auto found = must(store->queries().recall(
+        {claims, {{few, "new", 3}, {few, "new", 1}, {few, "new", 1, "x"}, {few, "new", 1, "\xff"}, {few, "x"}}}));
+    const auto page = [&](size_t at) { return std::pair(found.at(at).listed.value().hashes, found[at].listed->last); };
+    using Page = std::pair<std::vector<uint32_t>, std::string>;
+    EXPECT_EQ(page(0), Page({hash_of_id("x"), hash_of_id("\xff")}, ""));
+    EXPECT_EQ(page(1), Page({hash_of_id("x")}, "x"));
+    EXPECT_EQ(page(2), Page({hash_of_id("\xff")}, "\xff"));
+    EXPECT_EQ(page(3), Page());
+    EXPECT_FALSE(found.at(4).listed);
+
+    std::vector<LoadedExtra> extras;
+    const std::string unlisted = std::to_string(1000 + Load::kListed);
+    must(store->queries().load({claims, {many, many, few}, 1 << 20, last, {{{}, unlisted}, {{}, "new"}, {{}, "y"}}},
+                               &extras));
+    EXPECT_EQ(extras.at(0).ids.last, std::to_string(999 + Load::kListed));
+    EXPECT_EQ(std::ssize(extras[0].ids.hashes), Load::kListed);
+    EXPECT_EQ(Page(extras.at(2).ids.hashes, extras[2].ids.last), page(0));
+    EXPECT_TRUE(extras[0].has_once && !extras[1].has_once && !extras[2].has_once);
 }
 
 TEST_P(StoreContract, PollNamesEachPartitionThatNeedsARead) {
@@ -422,6 +432,34 @@ TEST_P(StoreContract, PollNamesEachPartitionThatNeedsARead) {
     EXPECT_TRUE(names("c", 499));
     erase({kPath, "b"});
     EXPECT_TRUE(names("b", 499));
+}
+
+// The memo must not hide a reminder that is set after it, nor any post among more than one poll can list.
+TEST_P(StoreContract, PollFindsNewMessagesInIdlePartitions) {
+    start(3);
+    must(store->commits().read({{{claims[0], {}}, {claims[1], {}}, {claims[2], {}}}, 1, 1, last}));
+    Poll poll{std::make_shared<const std::vector<Claim>>(claims)};
+    const auto names = [&](const std::string &key, Millis now) {
+        poll.now = now;
+        poll.last = last;
+        const Polled found = must(store->queries().poll(poll));
+        poll.memo = found.memo;
+        return found.concerns_all ||
+               std::ranges::count(found.places, static_cast<size_t>(partition_of_key(key, 3))) > 0;
+    };
+    const auto settle = [&] {
+        while (names("a", 100) || poll.memo.idle_until == 0) {
+        }
+    };
+    settle();
+    commit({.reminders = {reminder("r", 500, "R")}});
+    settle();
+    EXPECT_TRUE(names("a", 500));
+    settle();
+    Batch batch{.posts = {post("c", "1")}};
+    batch.posts.resize(5000, post("a", "2"));
+    commit(batch);
+    EXPECT_TRUE(names("c", 100) && names("c", 100) && names("c", 100));
 }
 
 TEST_P(StoreContract, SealFindsABatchOrFencesIt) {

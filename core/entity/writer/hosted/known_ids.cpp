@@ -6,18 +6,24 @@
 
 namespace motet::durable {
 
-bool KnownIds::lacks_stored(const std::string &key) const {
+const std::string *KnownIds::next_page(const std::string &key) const {
     const auto found = keys_.find(key);
-    return found != keys_.end() && found->second.stage == OfKey::Stage::lacks_stored;
+    return found != keys_.end() && found->second.stage == OfKey::Stage::lacks_stored ? &found->second.listed : nullptr;
 }
 
-void KnownIds::add_stored(const std::string &key, const store::ListedIds &hashes) {
-    OfKey &ids = keys_.at(key);
-    if (!hashes) {
-        return give_up(ids);
+// The page of a load can come after later ones.
+void KnownIds::add_page(const std::string &key, const store::ListedIds &page, std::string_view absent) {
+    if (!next_page(key)) {
+        return;
     }
-    ids.stage = OfKey::Stage::complete;
-    for (const uint32_t hash : *hashes) {
+    OfKey &ids = keys_.at(key);
+    if (page.last.empty()) {
+        ids = {OfKey::Stage::complete, std::move(ids.hashes)};
+    } else {
+        ids.listed = std::max(ids.listed, page.last);
+        ids.absent = absent;
+    }
+    for (const uint32_t hash : page.hashes) {
         insert(ids, hash);
     }
 }
@@ -25,7 +31,7 @@ void KnownIds::add_stored(const std::string &key, const store::ListedIds &hashes
 bool KnownIds::add(const std::string &key, const std::string &once) {
     const auto found = keys_.find(key);
     return found != keys_.end() && insert(found->second, store::hash_of_id(once)) &&
-           found->second.stage == OfKey::Stage::complete;
+           (found->second.stage == OfKey::Stage::complete || once == found->second.absent);
 }
 
 // Returns whether the hash is new.

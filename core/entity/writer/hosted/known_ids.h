@@ -1,6 +1,10 @@
 // KnownIds has hashes of all idempotency keys that the running actors of one partition have got. A post whose hash is
 // missing is new, so its handler can begin without a question to the store. That holds while the claim does, because
-// only the owner of a partition adds its ids. Knows: hashes. Must never know: receipts, the store.
+// only the owner of a partition adds its ids.
+//
+// The ids that are already stored come in pages: a small one with the load, and a further one with each question. So no
+// call waits for a long list, and a key that is used only once does not pay for it.
+// Knows: hashes. Must never know: receipts, the store.
 #pragma once
 
 #include <unordered_map>
@@ -16,13 +20,15 @@ class KnownIds {
     KnownIds(const KnownIds &) = delete;
     ~KnownIds() { clear(); }
 
-    // Begins to note the ids of a key, unless it does, and returns whether it has begun. It then lacks those in the
-    // store, until add_stored().
+    // Begins to note the ids of a key, unless it does, and returns whether it has begun.
     bool follow(const std::string &key) { return keys_.try_emplace(key).second; }
-    bool lacks_stored(const std::string &key) const;
 
-    // If the store has too many, each post of the key needs a question.
-    void add_stored(const std::string &key, const store::ListedIds &hashes);
+    // Returns the id after which the next page of a key begins; nullptr if it needs none.
+    const std::string *next_page(const std::string &key) const;
+
+    // It has no effect unless the key needs a page. absent: an id that the store has not had. If the store has too
+    // many, each post of the key needs a question.
+    void add_page(const std::string &key, const store::ListedIds &page, std::string_view absent = {});
 
     // Notes an id. Returns true if the key has certainly not had it before.
     bool add(const std::string &key, const std::string &once);
@@ -34,6 +40,8 @@ class KnownIds {
     struct OfKey {
         enum class Stage : uint8_t { lacks_stored, complete, too_many } stage = Stage::lacks_stored;
         std::vector<uint32_t> hashes;  // sorted
+        std::string listed = {};       // the last id of the pages so far
+        std::string absent = {};
     };
 
     bool insert(OfKey &ids, uint32_t hash);

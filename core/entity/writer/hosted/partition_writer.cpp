@@ -225,7 +225,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     const bool needs_row = !wants_reply || repetition > 0 || turn.has_row || layout.settings.attempts <= 1 ||
                            store::row_size(stored.message) > kMaxUnstored ||
                            (!unsettled_.empty() && !unsettled_.front().message) || !deliveries->takes_unstored(key);
-    turn.awaits_ids = !needs_row && await_ids(turn.actor);
+    turn.awaits_ids = !needs_row && await_ids(turn.actor, stored.once);
     if (turn.awaits_ids || (needs_row && turn.has_unsettled)) {
         turn.is_over = true;
         return actor.posts().put_back(std::move(post));
@@ -263,26 +263,31 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
 }
 
 // The first call of an actor cannot run before the load anyway, so it waits for the ids that this can bring.
-bool PartitionWriter::await_ids(const Ptr<Cell> &cell) {
+bool PartitionWriter::await_ids(const Ptr<Cell> &cell, const std::string &once) {
     DurableActor &actor = *DurableActor::of(cell.get());
-    return ids_.follow(actor.id.key) && actor.is_loading() && awaiting_ids_.emplace(actor.id.key, cell).second;
+    return ids_.follow(actor.id.key) && actor.is_loading() &&
+           awaiting_ids_.try_emplace(actor.id.key, cell, once).second;
+}
+
+std::string PartitionWriter::awaited_id(const std::string &key) const {
+    const auto found = awaiting_ids_.find(key);
+    return found == awaiting_ids_.end() ? "" : found->second.second;
 }
 
 // The list of an actor that has ended can lack the ids that have come since.
-void PartitionWriter::loaded(const Ptr<Cell> &cell, const store::ListedIds *ids) {
+void PartitionWriter::loaded(const Ptr<Cell> &cell, const std::string &once, const store::LoadedExtra *found) {
     const std::string &key = DurableActor::of(cell.get())->id.key;
-    if (const auto found = actors_.find(key);
-        ids && found != actors_.end() && found->second == cell && wants_ids(key)) {
-        ids_.add_stored(key, *ids);
+    if (const auto own = actors_.find(key); found && !once.empty() && own != actors_.end() && own->second == cell) {
+        ids_.add_page(key, found->ids, found->has_once ? "" : once);
     }
     if (const auto waiting = awaiting_ids_.extract(key)) {
-        posting.push_back(waiting.mapped());
+        posting.push_back(waiting.mapped().first);
     }
 }
 
 void PartitionWriter::stop_awaiting_ids() {
-    for (auto &[key, cell] : std::exchange(awaiting_ids_, {})) {
-        posting.push_back(std::move(cell));
+    for (auto &[key, waiting] : std::exchange(awaiting_ids_, {})) {
+        posting.push_back(std::move(waiting.first));
     }
 }
 
@@ -327,12 +332,15 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
     incoming.release(std::move(taken.post));
 }
 
+// It asks for one page of ids for each key that lacks some. The caller then sets their size.
 void PartitionWriter::add_unsettled(store::Recall &recall) const {
     recall.claims.push_back(*claim);
+    std::set<std::string_view> listed;
     for (const Taken &each : unsettled_) {
         const store::ActorId &actor = each.receipt.actor;
-        recall.ids.push_back(
-            {actor, each.receipt.once, each.kind == Taken::Kind::unstored && ids_.lacks_stored(actor.key)});
+        const std::string *after = each.kind == Taken::Kind::unstored ? ids_.next_page(actor.key) : nullptr;
+        const bool lists = after && listed.insert(actor.key).second;
+        recall.ids.push_back({actor, each.receipt.once, lists ? 1 : 0, lists ? *after : ""});
     }
 }
 
@@ -342,8 +350,8 @@ void PartitionWriter::settle(std::span<store::Recalled> &answers, Nanos now) {
         Taken &taken = unsettled_.front();
         const auto &[known, listed] = answers.front();
         DurableActor &actor = *DurableActor::of(taken.actor.get());
-        if (taken.kind == Taken::Kind::unstored && ids_.lacks_stored(actor.id.key)) {
-            ids_.add_stored(actor.id.key, listed);
+        if (listed) {
+            ids_.add_page(actor.id.key, *listed);
         }
         if (known) {
             answer(taken, *known, true, now);

@@ -31,10 +31,10 @@ class PartitionWriter {
     std::deque<Ptr<Cell>> posting;   // actors with IncomingPosts
     int32_t started = 0;             // counts the posts that add_changes() has given straight to their actors
 
-    // A load can bring the idempotency keys of its actor, which saves the first call a request. loaded() follows each
-    // answer. ids: nullptr if it has none.
-    bool wants_ids(const std::string &key) const { return ids_.lacks_stored(key); }
-    void loaded(const Ptr<Cell> &actor, const store::ListedIds *ids);
+    // A load can look for the idempotency key of the first call, which saves that call a request. awaited_id() is empty
+    // if no call waits. loaded() follows each answer. found: nullptr if it has failed.
+    std::string awaited_id(const std::string &key) const;
+    void loaded(const Ptr<Cell> &actor, const std::string &once, const store::LoadedExtra *found);
 
     // Lets the posts that wait for such a load go on without it.
     bool awaits_ids() const { return !awaiting_ids_.empty(); }
@@ -129,7 +129,7 @@ class PartitionWriter {
     };
 
     void add_post(Turn &turn, OwnedEnvelope &post, store::Batch &batch, uint64_t seed);
-    bool await_ids(const Ptr<Cell> &cell);
+    bool await_ids(const Ptr<Cell> &cell, const std::string &once);
     bool start(Taken &taken, Nanos now);
     void answer(Taken &taken, const store::Receipt &known, bool is_stored, Nanos now);
 
@@ -138,7 +138,8 @@ class PartitionWriter {
     std::vector<store::Attempt> unrecorded_;  // from the loss of a claim until the next one
     std::list<Taken> posts_;                  // of the open batch
     std::list<Taken> unsettled_;
-    std::map<std::string, Ptr<Cell>> awaiting_ids_;  // by key, actors with IncomingPosts that are not in `posting`
+    // By key: the actors with IncomingPosts that are not in `posting`, and the id of their first post.
+    std::map<std::string, std::pair<Ptr<Cell>, std::string>> awaiting_ids_;
 };
 
 using Hosted = std::map<PartitionId, PartitionWriter>;

@@ -118,7 +118,7 @@ void Loader::send(Round &round, std::span<const Waiter> waiters, bool is_the_onl
         const store::ActorId &actor = query.load.actors.emplace_back(DurableActor::of(waiter.cell.get())->id);
         query.load.extras.push_back(
             {{layout.tables.begin(), layout.tables.begin() + std::ssize(layout.settings.row_lists)},
-             hosted.wants_ids(actor.key)});
+             hosted.awaited_id(actor.key)});
     }
     const auto take_answer = [this, &round, repairs = round.repairs, own = std::vector(waiters.begin(), waiters.end())](
                                  const Query &asked, Result<Answer> answer) {
@@ -148,9 +148,8 @@ Status Loader::take(const Query &query, std::span<const Waiter> waiters, Result<
             failure = {now + (failure.was_alone ? kSecond : 0), waiters.size() == 1};
         }
         const store::Load::Extra &wanted = query.load.extras[at];
-        if (hosted->awaits_ids() || wanted.lists_ids) {
-            partitions_.change(*hosted).loaded(cell, at < loaded && wanted.lists_ids ? &answer.value().extras[at].ids
-                                                                                     : nullptr);
+        if (hosted->awaits_ids() || !wanted.once.empty()) {
+            partitions_.change(*hosted).loaded(cell, wanted.once, at < loaded ? &answer.value().extras[at] : nullptr);
         }
         if (at >= loaded) {
             partitions_.change(*hosted).unloaded.push_back(cell);

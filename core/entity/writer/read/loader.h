@@ -1,4 +1,4 @@
-// Loader brings the actors that have just started their states, the counters of their lists, and their
+// Loader brings the actors that have just started their states, the counters of their lists, and their first
 // idempotency keys if a call waits for those.
 //
 // Commits can pass a load, but none changes a state for which an actor waits. The actor may have lost its claim

@@ -11,7 +11,7 @@ CREATE TYPE motet.post AS (path text, key bytea, hash bigint, count int, due big
     digest bigint, client bigint, is_awaited bool, path_number int, line bigint);
 CREATE TYPE motet.receipt AS (path text, key bytea, once bytea, expires bigint, digest bigint, client bigint,
     is_awaited bool, type bytea, data bytea);
-CREATE TYPE motet.recalled_id AS (path text, key bytea, once bytea, lists_all bool);
+CREATE TYPE motet.recalled_id AS (path text, key bytea, once bytea, most_listed int, after bytea);
 
 -- A partition with its floors; see postgres_floors.h.
 CREATE TYPE motet.part AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, most int);
@@ -440,7 +440,7 @@ END $$;
 
 -- Returns a row for each of the first ids, with NULL if it has no receipt.
 CREATE FUNCTION motet.recall(held motet.held[], its_writer bigint, its_number bigint, ids motet.recalled_id[], now bigint,
-    bytes bigint, most_listed bigint)
+    bytes bigint)
 RETURNS TABLE (expires bigint, digest bigint, client bigint, is_awaited bool, type bytea, data bytea, listed bytea[])
 LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
@@ -449,8 +449,9 @@ BEGIN
         RETURN;
     END IF;
     FOR expires, digest, client, is_awaited, type, data, listed IN
-        SELECT r.expires, r.digest, r.client, r.is_awaited, r.type, r.data, CASE WHEN a.lists_all THEN ARRAY(
-                SELECT once FROM motet.receipts WHERE (path, key) = (a.path, motet.short(a.key)) LIMIT most_listed) END
+        SELECT r.expires, r.digest, r.client, r.is_awaited, r.type, r.data, CASE WHEN a.most_listed > 0 THEN ARRAY(
+                SELECT once FROM motet.receipts WHERE (path, key) = (a.path, motet.short(a.key)) AND once > a.after
+                ORDER BY once LIMIT a.most_listed) END
             FROM unnest(ids) a LEFT JOIN LATERAL
                 (SELECT * FROM motet.receipts WHERE (path, key, once) = (a.path, motet.short(a.key), a.once) LIMIT 1) r
                 ON r.expires >= now LOOP

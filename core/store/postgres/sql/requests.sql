@@ -39,8 +39,8 @@ WHERE motet.check_snapshot('{motet.row_clears, motet.row_tables}') ORDER BY name
 -- name: load(held, writer, number, actors, most_bytes, most_listed)
 SELECT * FROM motet.load(:held, :writer, :number, :actors, :most_bytes, :most_listed);
 
--- name: recall(held, writer, number, ids, now, most_bytes, most_listed)
-SELECT * FROM motet.recall(:held, :writer, :number, :ids, :now, :most_bytes, :most_listed);
+-- name: recall(held, writer, number, ids, now, most_bytes)
+SELECT * FROM motet.recall(:held, :writer, :number, :ids, :now, :most_bytes);
 
 -- name: scan(held, writer, number, ranges, most_bytes)
 SELECT * FROM motet.scan(:held, :writer, :number, :ranges, :most_bytes);

@@ -4,24 +4,26 @@ CREATE TYPE motet.actor AS (path text, key bytea);
 CREATE TYPE motet.upload AS (path text, key bytea, type bytea, version int, number bigint);
 
 -- lists: the names of tables, with commas. row_key: the key as those have it.
-CREATE TYPE motet.loaded_actor AS (path text, key bytea, lists text, row_key bytea, lists_ids bool);
+CREATE TYPE motet.loaded_actor AS (path text, key bytea, lists text, row_key bytea, once bytea);
 
 -- Returns a row for each of the first actors, with NULL if it has no state. Each list has three numbers in `counters`.
 -- All statements of a stable function see one snapshot.
 CREATE FUNCTION motet.load(held motet.held[], its_writer bigint, its_number bigint, actors motet.loaded_actor[],
     bytes bigint, most_listed bigint)
-RETURNS TABLE (type bytea, version int, data bytea, counters bigint[], listed bytea[]) LANGUAGE plpgsql STABLE
+RETURNS TABLE (type bytea, version int, data bytea, counters bigint[], listed bytea[], has_once bool)
+LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     IF NOT motet.is_current(held, its_writer, its_number) THEN
         RETURN;
     END IF;
-    FOR type, version, data, counters, listed IN SELECT s.type, s.version, s.data,
+    FOR type, version, data, counters, listed, has_once IN SELECT s.type, s.version, s.data,
                 CASE WHEN a.lists <> '' THEN ARRAY(SELECT unnest(coalesce((SELECT ARRAY[last, trimmed, incarnation]
                     FROM motet.row_counters WHERE (name, key) = (list, motet.text_of(a.row_key))), '{0, 0, 0}'))
                     FROM unnest(string_to_array(a.lists, ',')) list) END,
-                CASE WHEN a.lists_ids THEN ARRAY(
-                    SELECT once FROM motet.receipts WHERE (path, key) = (a.path, motet.short(a.key)) LIMIT most_listed) END
+                CASE WHEN a.once <> '' THEN ARRAY(SELECT once FROM motet.receipts
+                    WHERE (path, key) = (a.path, motet.short(a.key)) ORDER BY once LIMIT most_listed) END,
+                (SELECT true FROM motet.receipts WHERE a.once <> '' AND (path, key, once) = (a.path, motet.short(a.key), a.once))
             FROM unnest(actors) WITH ORDINALITY a LEFT JOIN LATERAL
                 (SELECT * FROM motet.states WHERE (path, key) = (a.path, motet.short(a.key)) LIMIT 1) s ON true
             ORDER BY a.ordinality LOOP

@@ -115,8 +115,8 @@ WHERE path = :path AND key = :key AND name = :name AND is_of_task = 0 AND schedu
 SELECT expires, digest, client, is_awaited, type, data FROM receipts
 WHERE path = :path AND key = :key AND once = :once AND +expires >= :now;
 
--- name: ids_of_key(path, key, most)
-SELECT once FROM receipts WHERE path = :path AND key = :key LIMIT :most;
+-- name: ids_of_key(path, key, after, most)
+SELECT once FROM receipts WHERE path = :path AND key = :key AND once > :after ORDER BY once LIMIT :most;
 
 -- name: add_pending_receipt(path, key, once, expires, digest, client, is_awaited, now)
 -- It changes no row if the idempotency key is known.
