@@ -249,11 +249,17 @@ struct Rehearsal {
 
 // Asks which partitions need a read.
 struct Poll {
-    // What the last poll with the same claims has found. It spares the store a look at each partition.
+    // What the earlier polls with the same claims have found. It spares the store a look at each partition.
     struct Memo {
-        uint64_t mark = 0;    // changes with each new message, each claim and each change by an operator
-        int64_t horizon = 0;  // the writes behind that mark are visible when this transaction and all before have ended
-        Millis idle_until = 0;  // no message is due before, unless the mark changes
+        struct Counters {
+            int64_t mark = 0;     // changes with each claim and each change by an operator
+            int64_t last_id = 0;  // of a message
+        };
+        Counters seen = {};     // a poll has seen all writes behind these
+        Counters next = {};     // the writes behind these are visible once `horizon` and all before it have ended
+        int64_t horizon = 0;    // a transaction; 0: there are no next counters
+        bool is_quiet = false;  // no message is due
+        std::vector<Millis> idle_until = {};  // for each claim: none of its messages is due before, except new ones
     };
     std::shared_ptr<const std::vector<Claim>> claims;
     LastCommit last = {};

@@ -24,6 +24,7 @@ STATEMENTS = {
     "renewal": "toplevel AND query ~ 'member_round'",
     "read": "toplevel AND query ~ 'motet.read'",  # of one partition
     "poll": "toplevel AND query ~ 'motet.poll'",  # of all partitions
+    "news": "toplevel AND query ~ 'motet.news'",
     "survey": "toplevel AND query ~ 'motet.survey'",
     "heartbeat": "toplevel AND query ~ 'motet.heartbeat'",
 }
@@ -83,8 +84,9 @@ class Store:
 
     async def routine_pages(self):
         await self.sql("SELECT pg_stat_statements_reset()")
-        await self.post(1)  # an idle node would not look at its partitions
-        return {name: await self.mean(name, 1) for name in ("survey", "renewal", "read", "poll", "heartbeat")}
+        await self.sql("SELECT nextval('motet.claim_changes')")  # so that the node looks at all its partitions
+        await self.post(1)
+        return {name: await self.mean(name, 1) for name in ("survey", "renewal", "read", "news", "poll", "heartbeat")}
 
     async def grow_old(self):
         await self.sql(

@@ -286,7 +286,7 @@ class Neighbors(unittest.IsolatedAsyncioTestCase):
         """Callers can use all connections but that of the routine, and no commit waits behind them."""
         await self.start(**settings)
         await self.deposit()
-        await self.block_routines("load", "scan", "marks")
+        await self.block_routines("load", "scan", "news")
         async with self.holding("SELECT pg_advisory_lock(1)"):
             read = asyncio.ensure_future(motet.call(self.system.entity(Chat, "first").read(), timeout=PATIENCE))
             cold = asyncio.gather(*(self.deposit(str(number)) for number in range(500)))

@@ -1,3 +1,5 @@
+#include <set>
+
 #include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/store/columns.h"
@@ -41,6 +43,28 @@ ListedIds pg_listed_ids(const PgRow &row, int32_t most) {
     ListedIds page{std::vector<uint32_t>(ids.size()), std::string(std::ssize(ids) < most ? "" : ids.back())};
     std::ranges::transform(ids, page.hashes.begin(), [](std::string_view id) { return hash_of_id(id); });
     return page;
+}
+
+// Returns for each claim whether it has news. Counters do not commit in their order, so they count as seen only with a
+// snapshot that has all writes behind them.
+std::vector<bool> pg_take_news(const PgRow &row, std::span<const Claim> claims, Poll::Memo &memo) {
+    if (memo.horizon != 0 && memo.horizon < row.number("oldest_xid")) {
+        memo.seen = memo.next;
+        memo.horizon = 0;
+    }
+    if (memo.horizon == 0) {
+        memo.next = {row.number("mark"), row.number("last_id")};
+        memo.horizon = row.number("xid");
+    }
+    std::set<std::pair<std::string_view, int32_t>> parts;
+    for (const PgRow &part : row.rows("parts", postgres_sql::part_name_fields)) {
+        parts.emplace(part.view("path"), part.small("part"));
+    }
+    std::vector<bool> has_news(claims.size(), row.is_null("parts"));
+    for (size_t at = 0; at < claims.size() && !parts.empty(); ++at) {
+        has_news[at] = parts.contains({claims[at].path, claims[at].partition});
+    }
+    return has_news;
 }
 
 void pg_add_index(PgArray &array, const Table &table, const Index &index) {
@@ -133,38 +157,48 @@ class PostgresQueries final : public StoreQueries {
             all);
     }
 
-    // While no message is added and no claim changes, a node is idle until its next reminder. It relies on a look at
-    // its partitions only if all writes behind the marks had ended before. It still looks now and then, because an
-    // operator can change the tables by hand.
+    // A partition is idle until its next reminder, unless it gets a message or a claim changes. So the first request
+    // finds the partitions with such news, and the second looks only at those, and at the ones whose time has come. An
+    // idle one still gets a look now and then, because an operator can change the tables by hand.
     Result<Polled> poll(const Poll &poll) override {
         constexpr Millis kLongestIdle = 600'000;
         const std::vector<Claim> &claims = *poll.claims;
-        Polled found;
-        bool is_complete = false;
-        Status status =
-            connection_.run(postgres_sql::marks, {poll.last.writer, poll.last.number}, [&](const PgRow &row) {
-                found.concerns_all = row.is_null("era") || !floors_.keep(row.view("era"), claims, poll.now);
-                const uint64_t mark = stable_hash(row.view("marks"));
-                found.memo = mark == poll.memo.mark && !found.concerns_all ? poll.memo : Poll::Memo{mark};
-                is_complete = found.memo.horizon != 0 && found.memo.horizon < row.number("oldest_xid");
-            });
-        if (!status.ok() || found.concerns_all || poll.now < found.memo.idle_until) {
+        Polled found{.memo = poll.memo};
+        Poll::Memo &memo = found.memo;
+        std::vector<bool> has_news;
+        const auto on_news = [&](const PgRow &row) {
+            found.concerns_all = row.is_null("era") || !floors_.keep(row.view("era"), claims, poll.now);
+            has_news = pg_take_news(row, claims, memo);
+        };
+        Status status = connection_.run(
+            postgres_sql::news, {poll.last.writer, poll.last.number, memo.seen.mark, memo.seen.last_id}, on_news);
+        if (!status.ok() || found.concerns_all || has_news.size() != claims.size()) {
+            found = {.concerns_all = true};
             return result_of(std::move(status), found);
         }
+        memo.idle_until.resize(claims.size());
         PgArray wanted;
-        for (const Claim &claim : claims) {
-            pg_add_part(wanted, floors_, claim.path, claim.partition, poll.now, claim.owner);
-        }
-        const auto on_row = [&](const PgRow &row) {
-            for (const std::string_view place : row.list("places")) {
-                found.places.push_back(static_cast<size_t>(pg_number_of(place) - 1));
+        std::vector<size_t> places;
+        for (size_t at = 0; at < claims.size(); ++at) {
+            if (const Claim &claim = claims[at]; has_news[at] || poll.now >= memo.idle_until[at]) {
+                // A busy one can have many canceled reminders ahead, and gets another look anyway.
+                const Millis through = last_due(poll.now + (has_news[at] ? 0 : kLongestIdle));
+                pg_add_part(wanted, floors_, claim.path, claim.partition, poll.now, claim.owner, through);
+                places.push_back(at);
             }
-            found.memo.horizon = found.memo.horizon != 0 ? found.memo.horizon : row.number("xid");
-            const Millis next = row.is_null("next_due") ? poll.now + kLongestIdle : row.number("next_due");
-            found.memo.idle_until = is_complete && found.places.empty() ? next : 0;
+        }
+        const auto on_times = [&](const PgRow &row) {
+            const std::vector<std::string_view> times = row.list("times");
+            for (size_t at = 0; at < std::min(times.size(), places.size()); ++at) {
+                if ((memo.idle_until[places[at]] = pg_number_of(times[at])) == 0) {
+                    found.places.push_back(places[at]);
+                }
+            }
         };
-        const Millis through = last_due(poll.now + (is_complete ? kLongestIdle : 0));
-        return result_of(connection_.run(postgres_sql::poll, {wanted, last_due(poll.now), through}, on_row), found);
+        status =
+            places.empty() ? Status() : connection_.run(postgres_sql::poll, {wanted, last_due(poll.now)}, on_times);
+        memo.is_quiet = std::ranges::all_of(memo.idle_until, [&](Millis time) { return time > last_due(poll.now); });
+        return result_of(std::move(status), found);
     }
 
     // Silence counts against the rows only if the server is found at work on them.

@@ -59,8 +59,8 @@ class SqliteQueries final : public StoreQueries, SqliteTables {
         if (!is_current(poll.last) || !messages_.is_idle(poll.now)) {
             return file_.finish(Polled{.concerns_all = true});
         }
-        const auto revision = static_cast<uint64_t>(file_.number(sqlite_sql::revision));
-        return file_.finish(Polled{revision != poll.memo.mark, {}, {.mark = revision, .idle_until = poll.now + 1}});
+        const int64_t revision = file_.number(sqlite_sql::revision);
+        return file_.finish(Polled{revision != poll.memo.seen.mark, {}, {.seen = {revision}, .is_quiet = true}});
     }
 
     Status rehearse(const Rehearsal &rehearsal) override {

@@ -418,7 +418,7 @@ TEST_P(StoreContract, PollNamesEachPartitionThatNeedsARead) {
     const auto become_idle = [&] {
         do {  // other tests of the same server can have a transaction open
             (void)names("a", 499);
-        } while (poll.memo.idle_until == 0);
+        } while (!poll.memo.is_quiet);
         EXPECT_FALSE(names("a", 499) || names("b", 499));
     };
     become_idle();
@@ -448,7 +448,7 @@ TEST_P(StoreContract, PollFindsNewMessagesInIdlePartitions) {
                std::ranges::count(found.places, static_cast<size_t>(partition_of_key(key, 3))) > 0;
     };
     const auto settle = [&] {
-        while (names("a", 100) || poll.memo.idle_until == 0) {
+        while (names("a", 100) || !poll.memo.is_quiet) {
         }
     };
     settle();

@@ -21,7 +21,7 @@ class DueMessages {
     void poll(Round &round, const std::function<void()> &on_news);
 
     // Returns whether the last poll has shown that no message is due.
-    bool is_quiet() const { return memo_.idle_until != 0; }
+    bool is_quiet() const { return memo_.is_quiet; }
 
     // Makes the next poll look at the partitions, whatever the last one has found.
     void forget_poll() { memo_ = {}; }

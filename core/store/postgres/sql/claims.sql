@@ -17,7 +17,7 @@ BEGIN
     RETURN NOT motet.check_snapshot('{motet.commits, motet.claims}');
 END $$;
 
--- It lets an idle node see that no claim has changed, without a look at each; see motet.poll().
+-- It lets an idle node see that no claim has changed, without a look at each; see motet.news().
 CREATE SEQUENCE motet.claim_changes;
 CREATE FUNCTION motet.note_claim_change() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

@@ -17,7 +17,9 @@ CREATE TYPE motet.recalled_id AS (path text, key bytea, once bytea, most_listed 
 CREATE TYPE motet.part AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, most int);
 CREATE TYPE motet.gathering AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, most int,
     backlog bigint);
-CREATE TYPE motet.polled AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, owner bigint);
+CREATE TYPE motet.polled AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, owner bigint,
+    through bigint);
+CREATE TYPE motet.part_name AS (path text, part int);
 CREATE TYPE motet.reader AS (path text, part int, post_floor bigint, due_floor bigint, has_backlogs bool, most int,
     owner bigint, most_backlogs int, most_ahead bigint, full_at bigint, seen bigint, busy bytea[]);
 
@@ -409,33 +411,46 @@ BEGIN
     PERFORM motet.check_snapshot('{motet.claims, motet.messages, motet.backlogs}');
 END $$;
 
--- Returns what changes with each new message and each claim, and how far all transactions have ended.
-CREATE FUNCTION motet.marks(its_writer bigint, its_number bigint, OUT era text, OUT marks text, OUT oldest_xid bigint)
-LANGUAGE plpgsql STABLE SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
+-- Returns the counters of store::Poll, the partitions that have messages with a later id than the one seen, and how far
+-- all transactions have ended. Each one that has changed the counters so far has a lower id than `xid`.
+--
+-- The search also passes over the messages that are gone. So after thousands, it leaves `parts` NULL.
+CREATE FUNCTION motet.news(its_writer bigint, its_number bigint, seen_mark bigint, seen_id bigint, OUT era text,
+    OUT mark bigint, OUT last_id bigint, OUT parts motet.part_name[], OUT oldest_xid bigint, OUT xid bigint)
+LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
-    IF motet.is_current('{}', its_writer, its_number) THEN
-        era := motet.era();
-        marks := concat_ws(' ', era, (SELECT last_value FROM motet.messages_id_seq), (SELECT last_value FROM motet.claim_changes));
-        oldest_xid := pg_snapshot_xmin(pg_current_snapshot())::text;
+    IF NOT motet.is_current('{}', its_writer, its_number) THEN
+        RETURN;
+    END IF;
+    era := motet.era();
+    mark := hashtextextended(concat_ws(' ', era, (SELECT last_value FROM motet.claim_changes)), 0);
+    last_id := (SELECT last_value FROM motet.messages_id_seq);
+    oldest_xid := pg_snapshot_xmin(pg_current_snapshot())::text;
+    IF (mark, last_id) = (seen_mark, seen_id) THEN
+        parts := '{}';
+        RETURN;
+    END IF;
+    xid := pg_current_xact_id()::text;
+    IF mark = seen_mark AND last_id - seen_id BETWEEN 0 AND 4096 THEN
+        parts := ARRAY(SELECT DISTINCT (path, part)::motet.part_name FROM motet.messages WHERE id + 0 > seen_id);
+        PERFORM motet.check_snapshot('{motet.messages}');
     END IF;
 END $$;
 
--- Returns the places of the partitions that need a read, and the first reminder of all that is due until `through`.
--- Each transaction that has changed the marks before this one has a lower id than `xid`.
-CREATE FUNCTION motet.poll(wanted motet.polled[], last_due bigint, through bigint, OUT places bigint[], OUT next_due bigint,
-    OUT xid bigint) LANGUAGE plpgsql STABLE
+-- Returns for each partition when it needs a read: 0 for now, or the time of its first reminder, but at most `through`.
+CREATE FUNCTION motet.poll(wanted motet.polled[], last_due bigint, OUT times bigint[]) LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
-    SELECT array_agg(w.ordinality ORDER BY w.ordinality) FILTER (WHERE first.due <= last_due
+    SELECT array_agg(CASE WHEN first.due <= last_due
             OR (SELECT true FROM motet.messages WHERE (path, part, backlog, due) = (w.path, w.part, 0, motet.due_of_post())
                 AND id > w.post_floor LIMIT 1)
             OR (w.has_backlogs AND (SELECT true FROM motet.backlogs WHERE (path, part) = (w.path, w.part) AND due > 0 LIMIT 1))
-            OR (SELECT owner = w.owner AND NOT is_suspended FROM motet.claims WHERE (path, part) = (w.path, w.part)) IS NOT TRUE),
-        min(first.due) INTO places, next_due
+            OR (SELECT owner = w.owner AND NOT is_suspended FROM motet.claims WHERE (path, part) = (w.path, w.part)) IS NOT TRUE
+        THEN 0 ELSE coalesce(first.due, w.through) END ORDER BY w.ordinality) INTO times
     FROM unnest(wanted) WITH ORDINALITY w LEFT JOIN LATERAL (SELECT due FROM motet.messages
-        WHERE (path, part, backlog) = (w.path, w.part, 0) AND due BETWEEN w.due_floor AND through ORDER BY due LIMIT 1) first ON true;
+        WHERE (path, part, backlog) = (w.path, w.part, 0) AND due BETWEEN w.due_floor AND w.through ORDER BY due LIMIT 1) first ON true;
     PERFORM motet.check_snapshot('{motet.messages, motet.backlogs}');
-    xid := pg_current_xact_id()::text;
 END $$;
 
 -- Returns a row for each of the first ids, with NULL if it has no receipt.

@@ -45,11 +45,11 @@ SELECT * FROM motet.recall(:held, :writer, :number, :ids, :now, :most_bytes);
 -- name: scan(held, writer, number, ranges, most_bytes)
 SELECT * FROM motet.scan(:held, :writer, :number, :ranges, :most_bytes);
 
--- name: marks(writer, number)
-SELECT * FROM motet.marks(:writer, :number);
+-- name: news(writer, number, seen_mark, seen_id)
+SELECT * FROM motet.news(:writer, :number, :seen_mark, :seen_id);
 
--- name: poll(partitions, last_due, through)
-SELECT * FROM motet.poll(:partitions, :last_due, :through);
+-- name: poll(partitions, last_due)
+SELECT * FROM motet.poll(:partitions, :last_due);
 
 -- name: rehearse(mark, lock_wait, row_writes, counters)
 CALL motet.rehearse(:mark, :lock_wait, :row_writes, :counters);

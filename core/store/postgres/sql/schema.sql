@@ -120,6 +120,7 @@ CREATE TABLE motet.messages (
     PRIMARY KEY (path, part, backlog, due, id)
 ) WITH (toast_tuple_target = 8160, vacuum_truncate = off);
 CREATE UNIQUE INDEX named ON motet.messages (label) WHERE label IS NOT NULL;
+CREATE INDEX newest ON motet.messages ((id + 0));  -- for motet.news(). The expression keeps reads from taking it
 CREATE INDEX parked ON motet.messages (path, part, backlog, due, id) WHERE due = motet.parked();
 
 -- The conditions also keep the planner from taking these indexes to find one backlog.
