@@ -7,7 +7,6 @@ import os
 import pathlib
 import runpy
 import statistics
-import sys
 import tempfile
 import time
 import urllib.parse
@@ -19,15 +18,18 @@ UNITS = {"saves": "saves/s", "scattered": "saves/s", "posts": "steps/s", "replie
 UNITS |= {"few-replies": "replies/s", "large": "us", "memory": "bytes"}
 UNITS |= {"tasks": "us", "asks-beside-tasks": "asks/s"}
 UNITS |= {"calls": "calls/s", "keyed": "calls/s", "busy": "calls/s", "first": "us", "wait": "us"}
-UNITS |= {"pages": "reads/s", "crowd": "lines/s"}
+UNITS |= {"pages": "reads/s", "crowd": "lines/s", "change": "calls/s", "one": "us", "steady": "us"}
 UNITS |= {f"rows-{count}": "appends/s" for count in (10_000, 100_000)}
 TESTS = programs.SOURCES.parents[1] / "tests/durable"
 tempfile.tempdir = os.environ.get("TMPDIR", "/var/tmp")  # /tmp can be in memory, where a commit costs nothing.
 
 motet_cpp = functools.partial(programs.motet_cpp, path="cpp/durable.cpp")
 motet_chats = functools.partial(programs.motet_cpp, path="cpp/rows_and_tasks.cpp")
-motet_service = functools.partial(programs.motet_cpp, path="cpp/service.cpp")
 motet_java = functools.partial(programs.motet_java, path="java/DurableSaves.java")
+
+
+def motet_service(build, classes=1):
+    return [*programs.motet_cpp(build, "cpp/service_calls.cpp"), str(classes)]
 
 
 @contextlib.contextmanager
@@ -38,10 +40,10 @@ def sqlite():
 
 
 @contextlib.contextmanager
-def postgres():
+def postgres(**settings):
     """Yields the URLs of two databases in a new server."""
     try:
-        with runpy.run_path(TESTS / "postgres.py")["Postgres"]() as server:
+        with runpy.run_path(TESTS / "postgres.py")["Postgres"](**settings) as server:
             for name in ("ours", "theirs"):
                 server.sql(f"CREATE DATABASE {name}")
             yield [f"{server.url.rpartition('/')[0]}/{name}" for name in ("ours", "theirs")]
@@ -50,13 +52,21 @@ def postgres():
 
 
 @contextlib.contextmanager
-def far():
-    """As postgres(), behind a proxy that adds 5 ms to each round trip, as the way to another zone does."""
-    with postgres() as urls:
+def behind_proxy(round_trip, **settings):
+    """Yields a proxy that adds these seconds to each round trip, and the URLs of postgres() through it."""
+    with postgres(**settings) as urls:
         port = str(urllib.parse.urlsplit(urls[0]).port)
-        with contests.Process([sys.executable, programs.SOURCES / "python/far.py", port]) as proxy:
+        with contests.Process([*programs.far_proxy(None), port]) as proxy:
             entrance = proxy.read()
-            yield [url.replace(f":{port}/", f":{entrance}/") for url in urls]
+            proxy.measure("delay", round_trip)
+            yield proxy, [url.replace(f":{port}/", f":{entrance}/") for url in urls]
+
+
+@contextlib.contextmanager
+def far(round_trip=0.005, **settings):
+    """As postgres(), but further away. The default is the way to another zone."""
+    with behind_proxy(round_trip, **settings) as (_, urls):
+        yield urls
 
 
 def psql(url, statement):
@@ -67,18 +77,26 @@ def own_figure(side, _url, seconds):
     return side.measure(seconds)
 
 
-def server_time(side, url, seconds):
-    """Returns the microseconds of processor time that all processes of PostgreSQL spend on each call of a side."""
+def server_work(side, url, seconds):
+    """Returns the microseconds of processor time that PostgreSQL spends on a turn, its figure, and its seconds."""
 
     def spent():
         return sum(int(pathlib.Path(f"/proc/{pid}/schedstat").read_text().split()[0]) for pid in pids)
 
     pids = psql(
-        url, "SELECT pid FROM pg_stat_activity WHERE backend_type !~ 'worker' AND pid <> pg_backend_pid()"
+        url,
+        "SELECT pid FROM pg_stat_activity WHERE backend_type !~ 'worker' AND pid <> pg_backend_pid() "
+        "AND (datname = current_database()) IS NOT FALSE",
     ).split()
     before, began = spent(), time.monotonic()
-    rate = side.measure(seconds)
-    return (spent() - before) / 1000 / (rate * (time.monotonic() - began))
+    value = side.measure(seconds)
+    return (spent() - before) / 1000, value, time.monotonic() - began
+
+
+def server_time(*arguments):
+    """Returns the server's microseconds for each call."""
+    spent, rate, seconds = server_work(*arguments)
+    return spent / (rate * seconds)
 
 
 def measure(contest, store, build, turns, seconds, other, meter=own_figure, unit=None):
@@ -93,9 +111,8 @@ def measure(contest, store, build, turns, seconds, other, meter=own_figure, unit
             processes.enter_context(contextlib.closing(contests.Side([*command, url], scenario)))
             for (command, scenario), url in zip((ours, theirs), urls, strict=True)
         ]
-        value, ratio = console.in_turns(
-            *(functools.partial(meter, side, urls[0], max(seconds, LEAST_TURN)) for side in sides), turns or 5
-        )
+        meters = [functools.partial(meter, *each, max(seconds, LEAST_TURN)) for each in zip(sides, urls, strict=True)]
+        value, ratio = console.in_turns(*meters, turns or 5)
     yardstick = other[0] if other else contest.yardstick_name
     return ratio, f"{value:.0f} {unit or UNITS[contest.scenario]} ratio {ratio:.2f} of {yardstick}"
 
@@ -230,8 +247,6 @@ FIGURES = {
         ("durable.call", beside_sql("calls"), postgres),
         ("durable.call.keyed", beside_sql("keyed"), postgres),
         ("durable.call.busy", beside_sql("busy"), postgres),
-        ("durable.call.first", beside_sql("first"), postgres),
-        ("durable.rows.last", beside_sql("pages"), postgres),
         ("durable.followers", beside_itself("crowd", "calls", "calls", motet_service), postgres),
         ("durable.task.river", beside_sql("tasks", "River", motet_chats), postgres),
         ("durable.task.wait", beside_sql("wait", "River"), postgres),

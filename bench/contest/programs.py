@@ -142,13 +142,17 @@ def pekko_durable(build):
 def cpp_yardstick(name, *packages):
     source, program = SOURCES / f"cpp/{name}.cpp", created(YARDSTICKS) / name
     if outdated(program, source):
-        libraries = execute("pkg-config", "--cflags", "--libs", *packages).split()
+        libraries = execute("pkg-config", "--cflags", "--libs", *packages).split() if packages else []
         execute("c++", "-std=c++20", "-O2", "-pthread", "-DMSGPACK_NO_BOOST", source, "-o", program, *libraries)
     return [program]
 
 
 def commits(_):
     return cpp_yardstick("with_commits", "sqlite3", "libpq")
+
+
+def far_proxy(_):
+    return cpp_yardstick("far")
 
 
 def zeromq(_):
@@ -159,10 +163,10 @@ def proto_actor(_):
     return build_go(created(YARDSTICKS / "protoactor"), SOURCES / "go/with_protoactor.go", f"require {PROTO_ACTOR}")
 
 
-def sql_and_river(_):
+def sql_and_river(_, connections=16):
     modules = "river", "river/riverdriver/riverpgxv5"
     requirements = "\n".join(f"require github.com/riverqueue/{module} {RIVER}" for module in modules)
-    return build_go(created(YARDSTICKS / "river"), SOURCES / "go/with_sql.go", requirements)
+    return [*build_go(created(YARDSTICKS / "river"), SOURCES / "go/with_sql.go", requirements), str(connections)]
 
 
 def queues(build):

@@ -1,4 +1,4 @@
-// The yardstick of cpp/service.cpp: the same work as one prepared statement for each call, and with River for tasks.
+// The yardstick of cpp/service_calls.cpp: the same work as one prepared statement for each call, and River for tasks.
 package main
 
 import (
@@ -19,7 +19,8 @@ import (
 	"github.com/riverqueue/river/rivermigrate"
 )
 
-const callers, keys, page, tasksPerSecond, tasksUnderWay = 64, 1000, 20, 130, 1000
+const callers, keys, page, items = 64, 1000, 20, 50
+const callsPerSecond, tasksPerSecond, tasksUnderWay = 850, 130, 1000
 
 const tables = `
 	CREATE TABLE counters (key text PRIMARY KEY, count bigint);
@@ -54,6 +55,8 @@ func call(pool *pgxpool.Pool, scenario string) {
 		must(pool.Exec(ctx, addOnce, key, newID()))
 	case "busy":
 		must(pool.Exec(ctx, addOnce, "0", newID()))
+	case "change":
+		must(pool.Exec(ctx, add, strconv.Itoa(rand.Intn(items))))
 	case "pages":
 		rows := must(pool.Query(ctx, `SELECT value FROM lines WHERE key = $1 ORDER BY id DESC LIMIT 20`, key))
 		if len(must(pgx.CollectRows(rows, pgx.RowTo[string]))) != page {
@@ -84,6 +87,23 @@ func first(pool *pgxpool.Pool, end time.Time) float64 {
 	for asked := time.Now(); len(times) == 0 || asked.Before(end); asked = time.Now() {
 		must(pool.Exec(ctx, sayOnce, newID(), newID()))
 		times = append(times, time.Since(asked))
+	}
+	return medianMicroseconds(times)
+}
+
+func steady(pool *pgxpool.Pool, end time.Time) float64 {
+	var times []time.Duration
+	done := make(chan time.Duration, 1<<16)
+	for next := time.Now(); next.Before(end); times = append(times, 0) {
+		next = next.Add(time.Duration(rand.ExpFloat64() / callsPerSecond * float64(time.Second)))
+		time.Sleep(time.Until(next))
+		go func(asked time.Time) {
+			call(pool, "keyed")
+			done <- time.Since(asked)
+		}(time.Now())
+	}
+	for each := range times {
+		times[each] = <-done
 	}
 	return medianMicroseconds(times)
 }
@@ -136,9 +156,9 @@ func (q *queue) microsecondsEach(end time.Time) float64 {
 	return time.Since(began).Seconds() * 1e6 / float64(q.count.Load()-before)
 }
 
-func (q *queue) wait(end time.Time) float64 {
-	var waits []time.Duration
-	for next := time.Now(); len(waits) == 0 || next.Before(end); waits = append(waits, 0) {
+func (q *queue) wait(turn time.Duration) float64 {
+	waits, next := make([]time.Duration, turn*tasksPerSecond/time.Second), time.Now()
+	for range waits {
 		next = next.Add(time.Second / tasksPerSecond)
 		time.Sleep(time.Until(next))
 		q.start(time.Time{})
@@ -150,7 +170,7 @@ func (q *queue) wait(end time.Time) float64 {
 }
 
 func main() {
-	pool := must(pgxpool.New(ctx, os.Args[1]+"?pool_max_conns=16"))
+	pool := must(pgxpool.New(ctx, os.Args[2]+"?pool_max_conns="+os.Args[1]))
 	must(pool.Exec(ctx, tables))
 	var own *queue // the other scenarios run without River
 	tasks := func() *queue {
@@ -160,11 +180,12 @@ func main() {
 		return own
 	}
 	scenarios := map[string]scenario{
-		"first": func(turn time.Duration) float64 { return first(pool, time.Now().Add(turn)) },
-		"tasks": func(turn time.Duration) float64 { return tasks().microsecondsEach(time.Now().Add(turn)) },
-		"wait":  func(turn time.Duration) float64 { return tasks().wait(time.Now().Add(turn)) },
+		"first":  func(turn time.Duration) float64 { return first(pool, time.Now().Add(turn)) },
+		"steady": func(turn time.Duration) float64 { return steady(pool, time.Now().Add(turn)) },
+		"tasks":  func(turn time.Duration) float64 { return tasks().microsecondsEach(time.Now().Add(turn)) },
+		"wait":   func(turn time.Duration) float64 { return tasks().wait(turn) },
 	}
-	for _, each := range []string{"calls", "keyed", "busy", "pages"} {
+	for _, each := range []string{"calls", "keyed", "busy", "change", "pages"} {
 		name := each
 		scenarios[name] = func(turn time.Duration) float64 { return rate(pool, name, time.Now().Add(turn)) }
 	}
