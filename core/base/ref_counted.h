@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <type_traits>
 #include <utility>
 
 namespace motet {
@@ -40,7 +41,7 @@ template <typename T> class Ptr {
     Ptr(std::nullptr_t) {}
     explicit Ptr(T *object) : object_(object) {  // shares
         if (object_) {
-            object_->retain();
+            counted()->retain();
         }
     }
     Ptr(const Ptr &other) : Ptr(other.object_) {}
@@ -49,7 +50,7 @@ template <typename T> class Ptr {
     template <typename U> Ptr(Ptr<U> &&other) noexcept : object_(other.detach()) {}
     ~Ptr() {
         if (object_) {
-            object_->release();
+            counted()->release();
         }
     }
     Ptr &operator=(Ptr other) noexcept {
@@ -71,6 +72,11 @@ template <typename T> class Ptr {
     friend bool operator==(const Ptr &left, const Ptr &right) { return left.object_ == right.object_; }
 
   private:
+    // A subclass can have a release() with another meaning, which would hide that of RefCounted.
+    auto *counted() const {
+        return static_cast<std::conditional_t<std::is_base_of_v<RefCounted, T>, const RefCounted, T> *>(object_);
+    }
+
     T *object_ = nullptr;
 };
 

@@ -14,6 +14,20 @@ struct Counted : RefCounted {
     int &ended_;
 };
 
+TEST(PtrTest, CountsAnObjectThatHidesRetainAndRelease) {
+    struct Hiding : Counted {
+        using Counted::Counted;
+        void retain() {}
+        void release() {}
+    };
+    int ended = 0;
+    auto object = make_counted<Hiding>(ended);
+    auto second = object;
+    EXPECT_EQ(second->references(), 2U);
+    object = second = nullptr;
+    EXPECT_EQ(ended, 1);
+}
+
 TEST(RefBankTest, WithoutABankCountsAsUsual) {
     int ended = 0;
     auto object = make_counted<Counted>(ended);
