@@ -375,6 +375,44 @@ TEST(Tasks, BrokenNodesFailNoGoodTask) {
     }
 }
 
+// With earlier failures, the brake engages during the attempts of the task, or before them.
+TEST(Tasks, BrokenNodeLeavesTheLastAttemptToAFullOne) {
+    for (const int earlier_failures : {0, 4, 5}) {
+        Tasks tasks(2);
+        tasks.work = [](const Job &job) { job.node == 1 ? job.fail() : void(); };
+        tasks.serve(2);
+        tasks.notes.run_for(5 * kSecond);
+        tasks.send("+long", "b");
+        tasks.serve(1);
+        tasks.options.attempts = 1;
+        tasks.start(earlier_failures, "c");
+        tasks.notes.run_for(5 * kSecond);
+        tasks.options.attempts = 3;
+        tasks.send("+x");
+        ASSERT_EQ(tasks.state(200 * kSecond), "") << earlier_failures;
+        tasks.jobs.front().reply("ok");
+        tasks.notes.run_for(2 * kSecond);
+        ASSERT_EQ(tasks.jobs.back().node, 2);
+        EXPECT_EQ(tasks.jobs.back().attempt, 3);
+        tasks.jobs.back().reply("ok");
+        EXPECT_EQ(tasks.state(kSecond), "=x:ok ");
+    }
+}
+
+TEST(Tasks, LastAttemptWaitsForNoNodeThatHasHadTheTask) {
+    for (const Code of_second : {Code::FAILED, Code::UNHANDLED}) {
+        Tasks tasks(2);
+        tasks.options.attempts = 3;
+        tasks.work = [&](const Job &job) { job.fail(job.node == 1 ? Code::FAILED : of_second); };
+        ASSERT_TRUE(Contracts::of(tasks.notes.system(2)).declare(R"({"name": "workers", "type": "int"})").ok());
+        tasks.serve(1);
+        tasks.serve(2);
+        tasks.notes.run_for(5 * kSecond);
+        tasks.send("+x");
+        EXPECT_EQ(tasks.state(5 * kSecond), "!x:FAILED ");
+    }
+}
+
 TEST(Tasks, RefusedOneWithoutFailedIsParked) {
     Tasks tasks;
     tasks.has_callbacks = false;

@@ -44,6 +44,8 @@ Nanos longest_silence(const TaskSettings &settings, const store::Task &task) {
                                         : 3600 * kSecond;
 }
 
+bool is_last_attempt(const store::Task &task, const TaskTerms &terms) { return task.attempts + 1 >= terms.attempts; }
+
 std::string name_of_task(const store::Task &task) {
     return "the task " + excerpt(task.name) + " of " + name_in_text({task.path, task.key});
 }
@@ -79,7 +81,8 @@ TaskAttempts::TaskAttempts(System &system, std::shared_ptr<TaskInbox> inbox, std
     : system_(system), inbox_(std::move(inbox)), on_news_(std::move(on_news)), feeds_(system, inbox_, on_news_),
       random_(system.secret_number()) {}
 
-void TaskAttempts::begin(store::Task task, store::Millis asked_at, const std::shared_ptr<TaskServer> &server) {
+void TaskAttempts::begin(store::Task task, store::Millis asked_at, const std::shared_ptr<TaskServer> &server,
+                         bool has_sound_peer) {
     const auto [entry, is_new] = all_.try_emplace(task.serial);
     Attempt &attempt = entry->second;
     if (!is_new) {  // this node was taken for lost, and has got its own task again
@@ -98,6 +101,9 @@ void TaskAttempts::begin(store::Task task, store::Millis asked_at, const std::sh
         fail(attempt, task_timeout(attempt.task, attempt.terms), true);
     } else if (hanging_.contains(attempt.task.serial)) {
         fail(attempt, {Code::TIMEOUT, "an earlier attempt has exceeded its attempt_timeout, and still runs"}, false);
+    } else if (has_sound_peer && attempt.task.attempts > 0 && is_last_attempt(attempt.task, attempt.terms) &&
+               server->has_had_all_runs(attempt.task.serial, attempt.task.runs)) {
+        leave_to_peer(attempt, now);
     } else if (const Status asked = ask(attempt, view_of(call), now); !asked.ok()) {
         on_failure(attempt, asked);
     }
@@ -153,7 +159,7 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
         trace = attempt.span->span().context;
         attempt.trace = stored_trace(system_, trace);
     }
-    const std::string name = task.attempts + 1 >= attempt.terms.attempts ? name_of_task(task) : "";
+    const std::string name = is_last_attempt(task, attempt.terms) ? name_of_task(task) : "";
     options.last_attempt_of = name;
     Result<Ptr<Ask>> sent = Ask::send(system_, *attempt.child, learn_type(task.type),
                                       call_of_attempt(call, attempt.terms.id, task.attempts + 1), options, trace, done);
@@ -240,6 +246,15 @@ void TaskAttempts::give_back(Attempt &attempt, const Status &failure) {
     ends_.back().unused_start = kind;
 }
 
+// Only another server can show whether the task or this server is at fault. That one never does the same, because it
+// has not had all runs. The task stays ready while this server rests, so that the next free place gets it.
+void TaskAttempts::leave_to_peer(Attempt &attempt, Nanos now) {
+    const std::string kind = attempt.task.kind;
+    attempt.server->rest(now + kSecond);
+    end_badly(attempt, {});
+    ends_.back().unused_start = kind;
+}
+
 void TaskAttempts::end_orphans(std::span<const store::Task> orphans) {
     for (const store::Task &task : orphans) {
         store::TaskEnd end = end_after_crash(task, wall_time(system_), random_);
@@ -308,6 +323,9 @@ void TaskAttempts::fail(Attempt &attempt, const Status &failure, bool is_final) 
 // The method `failed` can read the progress, so a failure waits until the entity has that.
 void TaskAttempts::end_badly(Attempt &attempt, store::TaskEnd next) {
     MOTET_ASSERT(!attempt.held);  // one outcome for each task
+    if (next.then == TaskThen::waits) {
+        attempt.server->note_left_waiting(attempt.task.serial, attempt.task.runs);
+    }
     if (next.then != TaskThen::fails) {
         feeds_.withdraw(attempt.number);
         return end(attempt, std::move(next));

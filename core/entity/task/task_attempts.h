@@ -19,8 +19,9 @@ class TaskAttempts {
     // on_news is called when an exchange is worth making.
     TaskAttempts(System &system, std::shared_ptr<TaskInbox> inbox, std::function<void()> on_news);
 
-    // asked_at: the time of its exchange, from which its deadline counts.
-    void begin(store::Task task, store::Millis asked_at, const std::shared_ptr<TaskServer> &server);
+    // asked_at: the time of its exchange, from which its deadline counts. has_sound_peer: see TaskHosts::has_sound().
+    void begin(store::Task task, store::Millis asked_at, const std::shared_ptr<TaskServer> &server,
+               bool has_sound_peer);
 
     // Decides about the tasks of lost nodes.
     void end_orphans(std::span<const store::Task> orphans);
@@ -77,7 +78,7 @@ class TaskAttempts {
     struct End {
         store::TaskEnd end;
         PartitionId partition;
-        std::string unused_start = {};  // its kind, if its method has not begun because of the release
+        std::string unused_start = {};  // its kind, if its method has not begun, and another server is to run it
     };
 
     Attempt *find_running(int64_t serial, ProgressFeeds::Number number);
@@ -88,6 +89,7 @@ class TaskAttempts {
     void end_ask(Attempt &attempt);
     void fail(Attempt &attempt, const Status &failure, bool is_final);
     void give_back(Attempt &attempt, const Status &failure);
+    void leave_to_peer(Attempt &attempt, Nanos now);
     void end_badly(Attempt &attempt, store::TaskEnd next);
     void end(Attempt &attempt, store::TaskEnd end);
     void add_end(const store::Task &task, store::TaskEnd end);

@@ -245,7 +245,7 @@ void TaskRunner::take(const store::TaskExchange &request, store::ExchangedTasks 
         if (share->is_probe) {
             share->server->note_probe(now);
         }
-        attempts_.begin(std::move(task), request.now, share->server);
+        attempts_.begin(std::move(task), request.now, share->server, hosts_.has_sound(share->server->kind));
     }
     backlogged_ = std::move(result.backlogged);
     for (const Share &share : shares_) {

@@ -156,6 +156,27 @@ void TaskServer::note_probe(Nanos now) {
     health_.gap_ends = now + health_.gap;
 }
 
+// A server that fails beside a sound one is soon braked. So it reaches the limit only if it has no use for the entries.
+void TaskServer::note_left_waiting(int64_t serial, int32_t runs) {
+    constexpr size_t kMostRemembered = 10'000;
+    if (has_had_all_runs(serial, runs)) {
+        health_.sole_runs[serial] = runs;
+    }
+    if (health_.sole_runs.size() > kMostRemembered) {
+        health_.sole_runs.erase(health_.sole_runs.begin());
+    }
+}
+
+bool TaskServer::has_had_all_runs(int64_t serial, int32_t runs) const {
+    const auto found = health_.sole_runs.find(serial);
+    return runs == (found == health_.sole_runs.end() ? 0 : found->second) + 1;
+}
+
+void TaskServer::rest(Nanos until) {
+    rests_until_ = until;
+    health_.is_probing = false;
+}
+
 bool TaskServer::is_failing(Nanos now) const {
     return health_.failures == kFailuresOfBrokenServer && !health_.has_good_probe(now);
 }

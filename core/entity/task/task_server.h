@@ -3,6 +3,7 @@
 // Knows: its free places, and how its attempts have ended. Must never know: the store.
 #pragma once
 
+#include <map>
 #include <set>
 
 #include "core/entity/step/layout.h"
@@ -61,8 +62,14 @@ class TaskServer {
     void note_probe(Nanos now);
     bool is_failing(Nanos now) const;
 
-    // Takes no task for a while, because its children accept none.
-    void rest(Nanos until) { rests_until_ = until; }
+    // The brake alone cannot protect a task with few attempts, because these can be used up before it engages, or by
+    // its probes. So a server knows the tasks that no other one has had, as long as it has no success itself.
+    // runs: store::Task::runs, which includes the present run.
+    void note_left_waiting(int64_t serial, int32_t runs);
+    bool has_had_all_runs(int64_t serial, int32_t runs) const;
+
+    // Takes no task for a while, because it has given one back without a run. That says nothing about its health.
+    void rest(Nanos until);
 
   private:
     int32_t hanging(Nanos now) const;
@@ -79,6 +86,7 @@ class TaskServer {
         bool is_probing = false;
         Nanos gap = 0;
         Nanos gap_ends = 0;
+        std::map<int64_t, int32_t> sole_runs;  // by serial
 
         bool has_good_probe(Nanos now) const { return is_probing && now >= gap_ends; }
     } health_;
