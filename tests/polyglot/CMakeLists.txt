@@ -30,10 +30,12 @@ endif()
 # Two releases of a class: each kind of change in the kit, and a rolling update of real processes.
 if(MOTET_BINDINGS)
     add_test(NAME durable/releases COMMAND /usr/bin/python3 -B ${PROJECT_SOURCE_DIR}/tests/durable/releases_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME durable/updates COMMAND /usr/bin/python3 -B ${PROJECT_SOURCE_DIR}/tests/durable/updates_test.py ${PROJECT_BINARY_DIR})
     set(releases /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/releases_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME polyglot/releases/sqlite COMMAND ${releases})
     add_test(NAME polyglot/releases/postgres COMMAND ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${releases})
-    set_tests_properties(durable/releases polyglot/releases/sqlite polyglot/releases/postgres PROPERTIES TIMEOUT 900 COST 20)
+    set_tests_properties(durable/releases durable/updates polyglot/releases/sqlite polyglot/releases/postgres
+        PROPERTIES TIMEOUT 900 COST 20)
     set_tests_properties(polyglot/releases/sqlite PROPERTIES LABELS extended)
     set_tests_properties(polyglot/releases/postgres PROPERTIES LABELS postgres)
 endif()

@@ -111,7 +111,8 @@ bool EntityDirectory::is_open_to_clients(std::string_view name) const {
 }
 
 // A client sends all its messages through one host, whichever release has their keys. So that host also admits what
-// another member opens. But no host may have the method without opening it, since that code does not expect clients.
+// another member opens. But no host may have the name without opening it, since that code does not expect clients. The
+// host of the key cannot check this itself, because it gets the message from a member.
 Opening EntityDirectory::opening_of(std::string_view name, std::string_view type) const {
     const bool is_call = type.size() > name.size() && type.starts_with(name) && type[name.size()] == '.';
     const std::string_view method = is_call ? type.substr(name.size() + 1) : "";
@@ -125,8 +126,8 @@ Opening EntityDirectory::opening_of(std::string_view name, std::string_view type
         return is_open_here ? Opening::open : Opening::closed;
     }
     const Contracts &contracts = Contracts::of(*shared_.system);
-    if (const auto [is_opened, is_kept_closed] = contracts.openings_of(name, method); is_opened || is_open_here) {
-        return is_kept_closed ? Opening::in_other_release : Opening::open;
+    if (const std::optional<bool> by_all = contracts.is_opened_by_all(type); by_all || is_open_here) {
+        return by_all.value_or(true) ? Opening::open : Opening::in_other_release;
     }
     return contracts.is_allowed_elsewhere(name, &contract::Hosting::open, method) ? Opening::in_other_release
                                                                                   : Opening::closed;

@@ -172,20 +172,18 @@ bool Contracts::has_other_host(std::string_view of_class) const {
     return releases_.has_other_host(of_class, exchange_.own());
 }
 
-std::pair<bool, bool> Contracts::openings_of(std::string_view of_class, std::string_view method) const {
-    const std::string whole = std::string(of_class).append(".").append(method);
-    bool is_opened = false, is_kept_closed = false;
-    const std::lock_guard lock(mutex_);
+std::optional<bool> Contracts::is_opened_by_all(std::string_view name) const {
+    const auto openings = openings_.read();
+    const auto found = openings->find(name);
+    return found == openings->end() ? std::nullopt : std::optional(found->second);
+}
+
+void Contracts::update_openings(bool lacks_catalogs) {
     std::set<const contract::Catalog *> catalogs = exchange_.catalogs_of_members();
     catalogs.insert(&exchange_.own());
-    for (const contract::Catalog *catalog : catalogs) {
-        if (const contract::Hosting *host = contract::hosting_in(*catalog, of_class)) {
-            const bool opens = contract::has_name(host->open, method);
-            is_opened = is_opened || opens;
-            is_kept_closed = is_kept_closed || (!opens && catalog->find(whole));
-        }
-    }
-    return {is_opened, is_kept_closed};
+    openings_.change([&](contract::Openings &known) {
+        known = lacks_catalogs ? contract::openings_in(catalogs, known) : contract::openings_in(catalogs);
+    });
 }
 
 bool Contracts::is_allowed_elsewhere(std::string_view of_class, std::vector<std::string> contract::Hosting::*option,
@@ -237,6 +235,7 @@ Status Contracts::declare(std::string_view schema) {
         if (Result<bool> added = exchange_.declare(std::move(parsed.value())); !added.ok() || !added.value()) {
             return std::move(added.status());
         }
+        update_openings(true);  // members that had the same catalog now have one that must be fetched
     }
     methods_.forget();
     ++revision_;
@@ -320,6 +319,7 @@ Code Contracts::receive(Context &context, const Envelope &envelope) {
             code = exchange_.on_message(*node, type, envelope.payload());
         }
         effects = exchange_.advance(system_.clock().mono());
+        update_openings(effects.waits_for_member);
         for (auto &[joiner, decision] : effects.decisions) {
             if (auto answer = answers_.extract(joiner)) {
                 ended.emplace_back(std::move(answer.mapped()), std::move(decision));

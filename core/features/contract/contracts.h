@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/snapshot.h"
 #include "core/cluster/driver/cluster.h"
 #include "core/features/contract/exchange.h"
 #include "core/features/contract/methods.h"
@@ -56,8 +57,8 @@ class Contracts final : public Extension {
     // Returns whether a class has had a host of another release than this node's.
     bool has_other_host(std::string_view of_class) const;
 
-    // Returns whether a present host of a class opens a method to clients, and whether one has it but does not.
-    std::pair<bool, bool> openings_of(std::string_view of_class, std::string_view method) const;
+    // Returns the entry of contract::Openings for the present hosts; nothing if none opens the name. It takes no lock.
+    std::optional<bool> is_opened_by_all(std::string_view name) const;
 
     // Returns whether a request that this host does not allow should wait, because another release lists its name in
     // that option, or may turn out to. Like a call, it waits for a moment if this node has never heard of the name.
@@ -86,6 +87,7 @@ class Contracts final : public Extension {
     class Actor;
 
     Status spawn_actor();
+    void update_openings(bool lacks_catalogs) MOTET_REQUIRES(mutex_);
     void publish();
     void wake();
     Code receive(Context &context, const Envelope &envelope);
@@ -99,6 +101,7 @@ class Contracts final : public Extension {
     std::atomic<bool> is_ready_{true};
     std::atomic<uint64_t> revision_{0};
     mutable contract::Releases releases_;
+    Snapshot<contract::Openings> openings_;
     contract::Methods methods_{*this, system_.clock()};
 
     mutable std::mutex mutex_;

@@ -62,6 +62,33 @@ const Hosting *hosting_in(const Catalog &catalog, std::string_view of_class) {
     return options && options->hosting ? &*options->hosting : nullptr;
 }
 
+Openings openings_in(const std::set<const Catalog *> &catalogs, const Openings &earlier) {
+    constexpr std::string_view kFollow = "follow.";
+    const auto keeps_closed = [kFollow](const Catalog &catalog, const std::string &of_class, const std::string &name) {
+        const Hosting *host = hosting_in(catalog, of_class);
+        return host && !has_name(host->open, name) &&
+               (name.starts_with(kFollow) ? has_name(host->followed, name.substr(kFollow.size()))
+                                          : catalog.find(of_class + '.' + name) != nullptr);
+    };
+    Openings found = earlier;
+    std::erase_if(found, [](const auto &each) { return each.second; });
+    for (const Catalog *catalog : catalogs) {
+        for (const std::shared_ptr<const Schema> &schema : catalog->schemas()) {
+            if (!schema->hosting || catalog->is_replaced(*schema)) {
+                continue;
+            }
+            const std::string of_class(schema->class_name());
+            for (const std::string &open : schema->hosting->open) {
+                const std::string name = folded(open);
+                found.emplace(of_class + '.' + name, std::ranges::none_of(catalogs, [&](const Catalog *other) {
+                                  return keeps_closed(*other, of_class, name);
+                              }));
+            }
+        }
+    }
+    return found;
+}
+
 std::vector<ClassSchema> class_schemas_of(const Catalog &catalog) {
     std::vector<ClassSchema> found;
     for (const std::shared_ptr<const Schema> &schema : catalog.schemas()) {

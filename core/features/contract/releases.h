@@ -7,6 +7,7 @@
 #include <atomic>
 #include <map>
 #include <mutex>
+#include <set>
 
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
@@ -31,6 +32,13 @@ int64_t hash_of_release(const Catalog &catalog, std::string_view of_class, int32
 
 // Returns the options with which a program hosts a class; nullptr if it does not.
 const Hosting *hosting_in(const Catalog &catalog, std::string_view of_class);
+
+// Tells which names, such as accounts.deposit or accounts.follow.lines, some host opens to clients. The value is true
+// if each host that has the method, or lets callers follow that, opens it too.
+using Openings = std::map<std::string, bool, std::less<>>;
+
+// earlier: what was known before, if a catalog is missing now. Its host may still keep a name closed.
+Openings openings_in(const std::set<const Catalog *> &catalogs, const Openings &earlier = {});
 
 // A record that has an unknown field and lacks a declared one looks renamed, and its reader would take a default in
 // place of the written value. Returns a clause that says so, or an empty text. A retired field counts as neither, and

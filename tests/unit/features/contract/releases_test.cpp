@@ -22,6 +22,21 @@ bool may_skip(const Releases &releases, const std::string &json) {
     return releases.is_default("accounts.pay", {"Currency", json_to_msgpack(json).value()});
 }
 
+TEST(Releases, NameStaysClosedWhileTheCatalogOfItsHostIsMissing) {
+    const auto host = [](std::vector<std::string> open) {
+        Catalog catalog;
+        const Hosting options{.followed = {"Lines"}, .open = std::move(open)};
+        EXPECT_TRUE(catalog.add(*pay_with("").schema).ok());
+        EXPECT_TRUE(catalog.add(Schema::parse(options.schema("accounts", false)).value()).ok());
+        return catalog;
+    };
+    const Catalog closed = host({}), open = host({"Pay", "follow.lines", "freeze"});
+    const Openings mixed{{"accounts.pay", false}, {"accounts.follow.lines", false}, {"accounts.freeze", true}};
+    EXPECT_EQ(openings_in({&closed, &open}), mixed);
+    EXPECT_EQ(openings_in({&open}, mixed), mixed);
+    EXPECT_TRUE(openings_in({&open}).at("accounts.pay"));
+}
+
 TEST(Releases, OnlyNamesAndTheVersionMakeANewRelease) {
     const auto release = [](const std::string &more, int32_t version = 0) {
         Catalog catalog;
