@@ -87,6 +87,12 @@ Hops hops_to(const Cell &receiver) {
 
 Cell &entrance_of(Cell &receiver) { return proxy_of(receiver) ? *proxy_of(receiver) : receiver; }
 
+std::string called_path(const ActorRef &receiver) {
+    const auto *cell = dynamic_cast<const Cell *>(&receiver);
+    const Cell *proxy = cell ? proxy_of(*cell) : nullptr;
+    return proxy ? without_proxies(proxy->tree().local_path()) : receiver.public_path();
+}
+
 void close_proxy(Cell &proxy) {
     while (proxy.state().cold_if_any()->is_borrowed.exchange(true)) {
         std::this_thread::yield();

@@ -4,6 +4,7 @@
 // Knows: turns. Must never know: how a proxy chooses the receiver.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "core/base/ref_counted.h"
@@ -11,6 +12,7 @@
 
 namespace motet {
 
+class ActorRef;
 class Cell;
 
 // Lets a proxy pass a message on, on this thread. Returns false, and leaves the message to the caller, if it must wait.
@@ -25,6 +27,10 @@ Hops hops_to(const Cell &receiver);
 
 // Returns the proxy through which senders reach an actor; the actor itself if it is an entity, or behind no proxy.
 Cell &entrance_of(Cell &receiver);
+
+// Returns the end of the public path of each ref by which callers reach an actor. Behind a proxy, it has no address,
+// because a caller uses the proxy with the same path on its own node.
+std::string called_path(const ActorRef &receiver);
 
 // Waits until no sender has the turn of a proxy. No sender gets it afterwards.
 void close_proxy(Cell &proxy);

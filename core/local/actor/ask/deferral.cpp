@@ -3,6 +3,7 @@
 #include <msgpack.hpp>
 
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/proxy.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
@@ -45,13 +46,6 @@ std::string_view name_of_call(System &system, TypeId type) {
     return name ? name : "";
 }
 
-// A manager that has the same path on each node passes its calls on to its child `instance`, wherever that runs.
-bool is_receiver(const std::string &target, std::string_view receiver) {
-    const size_t local = target.find("/user/");
-    return target.ends_with(receiver) ||
-           (local != target.npos && receiver.ends_with(target.substr(local) + "/instance"));
-}
-
 }  // namespace
 
 std::string deferral_text(std::string_view reason) {
@@ -65,7 +59,7 @@ bool is_deferral(const Status &error) {
 
 ByteVector encode_deferral(const Envelope &call, const Status &reason, const ActorRef &receiver) {
     const std::string text = is_deferral(reason) ? std::string(reason.message()) : deferral_text(reason.message());
-    const std::string path = receiver.public_path();
+    const std::string path = called_path(receiver);
     return encode_body<DeferralKeys>(reason.code(), std::string_view(text), std::string_view(path),
                                      name_of_call(receiver.system(), call.type()), call.payload());
 }
@@ -81,7 +75,7 @@ bool defer_call(const Envelope &call, const Status &reason, const ActorRef &rece
 
 bool repeat_deferred(const Envelope &failure, ActorRef &ask, ActorRef &target, TypeId type, Nanos pause) {
     const std::optional<DeferredCall> call = decode<DeferredCall>(failure.payload());
-    if (!call || call->receiver.empty() || !is_receiver(target.public_path(), call->receiver) ||
+    if (!call || call->receiver.empty() || !target.public_path().ends_with(call->receiver) ||
         call->type != name_of_call(ask.system(), type)) {
         return false;
     }
