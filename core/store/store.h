@@ -576,7 +576,8 @@ class StoreQueries {
 
     // Builds an index that a table lacks, however long that takes. It does nothing while another node has its turn, so
     // only list_indexes() tells the result. If is_parallel(), commits go on, and the connection must not be used again.
-    // Errors that leave the store open: REFUSAL for duplicates, and FAILED for any other reason of the database.
+    // Errors that leave the store open: REFUSAL for duplicates, CANCELED as by make_way(), and FAILED for any other
+    // reason of the database.
     virtual Status build_index(const Table &table, const Index &index) = 0;
 
     // Returns the tables that are noted for a path.
@@ -672,7 +673,8 @@ class StoreAdmin {
 // Returns whether an error of a commit or a rehearsal comes from the tables of rows, and so leaves the store open.
 inline bool is_rejection(const Status &status) {
     const Code code = status.code();
-    return code == Code::REFUSAL || code == Code::INVALID || code == Code::NOT_BEGUN || code == Code::FAILED;
+    return code == Code::REFUSAL || code == Code::INVALID || code == Code::NOT_BEGUN || code == Code::FAILED ||
+           code == Code::CANCELED;
 }
 
 // One connection to a store. Each call of its three parts is one request, and blocks. One thread makes all calls,

@@ -220,6 +220,16 @@ class Direct(unittest.IsolatedAsyncioTestCase):
                 await new.entity(Show, "b").book(1)
         await self.until(VALIDITY, "true true true true")
 
+    async def test_a_build_that_fails_after_it_has_made_way_is_a_problem(self):
+        await self.start_filled()
+        with self.snapshot():
+            await self.start("email")
+            await self.until(f"SELECT count(*) {BLOCKED}", "1")
+            await self.sql("CALL motet.make_way('rows_users')")
+            await self.until(VALIDITY, "false false")
+            await self.until(f"SELECT pg_terminate_backend(pid, 60000) {BLOCKED}", "t")
+            await self.expect_problem("cannot be built: .*terminating")
+
     async def test_steps_wait_for_a_unique_index_that_was_lost(self):
         show = await self.start_show()
         await show.book(1)

@@ -489,7 +489,9 @@ Status PostgresConnection::receive(const OnRow &on_row) {
                                             : Code::FAILED,
                          pg_error(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY)).message()};
         } else if (request_.is_unlimited && !pg_is_transient(state)) {
-            rejection = {state.starts_with("23") ? Code::REFUSAL : Code::FAILED,
+            rejection = {state.starts_with("23") ? Code::REFUSAL
+                         : state == "57014"      ? Code::CANCELED
+                                                 : Code::FAILED,
                          pg_error(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY)).message()};
         } else {
             const std::string_view reason = pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY);

@@ -203,7 +203,7 @@ Status IndexUpkeep::note_built(Wanted &wanted, Status status, Nanos begin) {
     const Nanos pause = std::max(kSecond << wanted.failures, wanted.has_failed ? 10 * (now - begin) : 0);
     wanted.build_at = now + std::min(pause, 3600 * kSecond);
     wanted.blocker.clear();
-    if (wanted.is_complete) {  // it has made way
+    if (wanted.is_complete && status.code() == Code::CANCELED) {  // it has made way
         return {};
     }
     if (std::exchange(wanted.error, status.message()) != status.message()) {
