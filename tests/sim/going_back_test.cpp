@@ -1,5 +1,6 @@
 // A store that goes back under running nodes, as after a failover to an asynchronous standby.
 #include "core/entity/report/store_report.h"
+#include "core/features/contract/contracts.h"
 #include "tests/sim/durable_rows.h"
 #include "tests/sim/seeds.h"
 
@@ -97,6 +98,22 @@ TEST_F(GoingBack, CreditIsDroppedWithItsDebit) {
     }
     EXPECT_NE(all.find("lost the stored call test.DurableNote for notes/"), all.npos) << all;
     EXPECT_NE(all.find("lost the last commit of this node, made between "), all.npos) << all;
+}
+
+TEST_F(GoingBack, LostSchemasAreRecordedAgain) {
+    begin(1);
+    const auto backup = notes->store().snapshot();
+    const auto count = [this] { return notes->store().run_sql("SELECT count(*) FROM schemas WHERE class = 'tills'"); };
+    for (const auto &[number, node] : notes->nodes) {
+        ASSERT_TRUE(Contracts::of(node->system()).declare(contract::Hosting{true}.schema("tills", false)).ok());
+    }
+    say({"first"});
+    ASSERT_EQ(count(), 1);
+    notes->run_for(20 * kSecond);
+    notes->store().restore(backup);
+    notes->run_for(20 * kSecond);
+    say({"second"});
+    EXPECT_EQ(count(), 1);
 }
 
 TEST_F(GoingBack, MoneyIsConservedWheneverItHappens) {

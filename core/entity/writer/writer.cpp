@@ -206,7 +206,7 @@ Status Writer::take_answers() {
 }
 
 Status Writer::exchange_schemas() {
-    schemas_.exchange(jobs_, round_.now);
+    schemas_.exchange(jobs_, link_.report, round_.now);
     return {};
 }
 

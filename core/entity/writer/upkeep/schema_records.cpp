@@ -5,7 +5,11 @@
 
 namespace motet::durable {
 
-void SchemaRecords::exchange(Jobs &jobs, Nanos now) {
+void SchemaRecords::exchange(Jobs &jobs, const StoreReport &report, Nanos now) {
+    if (const uint64_t troubles = report.errors + report.lost_claims; std::exchange(troubles_, troubles) != troubles) {
+        revision_ = 0;
+        stored_.clear();
+    }
     const bool is_wished = now >= not_before_ && contracts_.releases().take_wish();
     const uint64_t revision = contracts_.revision();
     if (revision == revision_ && !is_wished) {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "core/entity/job/jobs.h"
+#include "core/entity/report/store_report.h"
 #include "core/features/contract/contracts.h"
 
 namespace motet::durable {
@@ -16,14 +17,16 @@ class SchemaRecords {
   public:
     explicit SchemaRecords(Contracts &contracts) : contracts_(contracts) {}
 
-    // Adds a job if the node has declared a new schema, or has met work that it does not understand.
-    void exchange(Jobs &jobs, Nanos now);
+    // Adds a job if the node has declared a new schema, or has met work that it does not understand. After an
+    // error or a lost claim it writes all again, because a failover may have lost them.
+    void exchange(Jobs &jobs, const StoreReport &report, Nanos now);
 
   private:
     void take(const store::RecordedSchema &recorded);
 
     Contracts &contracts_;
     uint64_t revision_ = 0;                          // of the declarations that the store has
+    uint64_t troubles_ = 0;                          // errors and lost claims
     Nanos not_before_ = 0;                           // the next read for such work
     std::set<std::pair<std::string, bool>> stored_;  // by fingerprint and is_hosted
 };
