@@ -119,6 +119,9 @@ class Failover(unittest.IsolatedAsyncioTestCase):
             return f"accept writes, 127.0.0.1:{former.port} and 127.0.0.1:{promoted.port}" in str(refusal.exception)
 
         await await_until(names_both, within=PATIENCE)
+        with self.assertRaises(motet.Error) as refusal:
+            late.check_ready()
+        self.assertNotIn("cluster.enabled", str(refusal.exception))
 
         # The running node looks for another server while this load is silent.
         await asyncio.to_thread(change_routine, promoted, "motet.load", r"\nBEGIN\n", "\nBEGIN PERFORM pg_sleep(3);\n")

@@ -74,8 +74,9 @@ Status Health::ready() const {
     const AvailableNodes::Nodes nodes = AvailableNodes::of(system_).all();
     if (part_ == Part::member && !nodes.contains({system_.address(), system_.uid()})) {
         const std::string hindrance = hindrance_();
-        return {Code::INVALID_STATE, "the node is not up in a cluster; set cluster.enabled = off if it needs none" +
-                                         (hindrance.empty() ? "" : "; " + hindrance)};
+        return {Code::INVALID_STATE,
+                "the node is not up in a cluster; " +
+                    (hindrance.empty() ? "set cluster.enabled = off if it needs none" : hindrance)};
     }
     if (part_ == Part::client && nodes.empty()) {
         return {Code::INVALID_STATE, "no member of the cluster that this node is a client of has answered"};
