@@ -1,6 +1,7 @@
 // The commands that show what the console shows: `motet top`, `motet stuck`, `motet show` and `motet members`.
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <iostream>
 
 #include "commands.h"
@@ -26,6 +27,19 @@ motet_error_t *fetch_snapshot(const ControlOptions &options, Reply &reply, nlohm
 
 // It has only printable ASCII, so it cannot control a terminal either.
 void print_json(const nlohmann::json &value) { std::cout << value.dump(-1, ' ', true) << '\n'; }
+
+// Gives each member the releases of the snapshot that it hosts.
+nlohmann::json with_releases(nlohmann::json members, const nlohmann::json &releases) {
+    for (nlohmann::json &member : members) {
+        member["releases"] = nlohmann::json::array();
+        for (const nlohmann::json &release : releases) {
+            if (std::ranges::count(release.at("nodes"), member.at("address")) > 0) {
+                member["releases"].push_back(release);
+            }
+        }
+    }
+    return members;
+}
 
 // The tables get as many rows as fit. If the node stops answering, the last snapshot stays.
 void watch_cluster(const ControlOptions &options, nlohmann::json snapshot) {
@@ -89,16 +103,19 @@ ExitCode show_key(const std::string &entity, ControlOptions options) {
 
 // A member knows only the classes that it uses, so the releases come from the snapshot.
 ExitCode show_members(const ControlOptions &options) {
-    const ExitCode listed = control_node("members", options);
-    if (listed != kDone || options.json) {
-        return listed;
+    Reply listed, reply;
+    if (motet_error_t *error = call_node("members", options, listed); error != nullptr || !listed.done) {
+        return print_reply(error, listed, options.json);
     }
-    Reply reply;
+    if (!options.json) {
+        (void)print_reply(nullptr, listed, false);
+    }
     nlohmann::json snapshot;
     if (motet_error_t *error = fetch_snapshot(options, reply, snapshot); error != nullptr || !reply.done) {
-        return print_reply(error, reply, false);
+        return print_reply(error, reply, options.json);
     }
-    print_lines(release_lines(snapshot));
+    options.json ? print_json(with_releases(nlohmann::json::parse(listed.text), snapshot["releases"]))
+                 : print_lines(release_lines(snapshot));
     return kDone;
 }
 

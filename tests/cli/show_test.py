@@ -190,6 +190,11 @@ class Incidents(Shops):
         first, second = (each.address.partition("@")[2] for each in (old, new))
         self.assertRegex(members, rf"\ninvoices +1 +50% +{first}\ninvoices +2 +50% +{second}\n")
         self.assertRegex(members, r"\norders +1 +\d+% +\S+ \S+\n")
+        hosted = {
+            member["address"]: [each["release"] for each in member["releases"] if each["group"] == "/user/invoices"]
+            for member in self.ask("bare", "members")
+        }
+        self.assertEqual([hosted.pop(old.address), hosted.pop(new.address), *hosted.values()], [[1], [2], []])
 
         self.run_motet("drain", "--socket", "new")
         snapshot = self.wait_for("bare", lambda all: shares(all) == [256, 0] and warnings(all), "top")
