@@ -95,6 +95,31 @@ async def test_a_method_that_ignores_its_cancel_fails_the_check_and_is_not_commi
         await until(lambda: is_alive(system), "the recovery")
 
 
+@pytest.mark.parametrize("outage", [8, 18])
+def test_a_method_has_its_whole_time_after_an_outage_of_the_store(outage):
+    class Till(motet.Entity, name="tills"):
+        count: int = 0
+
+        async def add(self, seconds: float = 0) -> int:
+            await asyncio.sleep(seconds)
+            self.count += 1
+            return self.count
+
+    async def main():
+        async with motet.System({"cluster.url": "memory", "log.level": "off", "health.stalled-after": "10s"}) as system:
+            till = system.spawn(Till, "till")
+            await till.add()
+            kit.store_away()
+            motet.tell(till.add())
+            slow = asyncio.ensure_future(motet.call(till.add(outage + 8), timeout=100))
+            await asyncio.sleep(outage)
+            kit.store_away(False)
+            assert await slow == 3
+
+    kit = TestKit(1)
+    kit.run(main())
+
+
 @pytest.mark.parametrize("durable", [True, False])
 def test_a_stream_is_canceled_only_when_its_items_stop_and_so_is_a_hook(durable):
     hangs = [True]

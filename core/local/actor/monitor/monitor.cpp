@@ -280,14 +280,14 @@ void ActorMonitor::add_handlers(const Meters::Sample &sample, const std::set<std
 void ActorMonitor::cancel_overdue(const Meters::Sample &sample, const std::set<std::string> &slow_groups) {
     const Nanos limit = overruns_.limit;
     const std::unordered_set<const ActorRef *> streaming = find_streaming(system_, sample, limit);
-    std::vector<Meters::Running> overdue;
+    std::vector<Meters::Running> slow;
     for (const Meters::Running &running : sample.running) {
-        if (limit > 0 && running.age >= limit && is_method(running, slow_groups) &&
+        if (limit > 0 && running.age >= limit / 2 && is_method(running, slow_groups) &&
             !streaming.contains(running.actor.get())) {
-            overdue.push_back(running);
+            slow.push_back(running);
         }
     }
-    overruns_.review(overdue);
+    overruns_.review(slow);
 }
 
 void ActorMonitor::add_actors(const Meters::Sample &sample, Nanos elapsed, MonitorReport &report) {

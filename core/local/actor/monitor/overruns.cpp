@@ -15,23 +15,33 @@ static std::string name_of_run(const Cell &actor, TypeId type) {
     return (name ? std::string(name) : "a method") + " of " + actor.public_path();
 }
 
+// The calls of a method leave only when the earlier steps of its key are stored, so an outage is not its fault.
+static bool waits_for_store(const Cell &actor) {
+    const InputGate *input = actor.input_gate();
+    return input && !input->describe_wait(false).empty();
+}
+
 Overruns::Overruns(System &system)
     : limit(std::min(system.config().duration("health.stalled-after"), kMaxDelay)), system_(system) {}
 
-void Overruns::review(std::span<const Meters::Running> overdue) {
+void Overruns::review(std::span<const Meters::Running> slow) {
     const Nanos now = system_.clock().mono();
     std::set<Run> seen;
     std::vector<const Meters::Running *> added;
+    for (const Meters::Running &each : slow) {
+        const bool is_excused = waits_for_store(*each.actor);
+        const Run run = *seen.emplace(each.actor.get(), each.sequence).first;
+        const std::lock_guard lock(mutex_);
+        Blocked &known = blocked_.try_emplace(run, Blocked{now - limit, {}}).first->second;
+        if (known.what.empty() && is_excused) {
+            known.since = now;
+        } else if (known.what.empty() && std::min(each.age, now - known.since) >= limit) {
+            known.since = now;
+            added.push_back(&each);
+        }
+    }
     {
         const std::lock_guard lock(mutex_);
-        for (const Meters::Running &each : overdue) {
-            const Run run = *seen.emplace(each.actor.get(), each.sequence).first;
-            const auto [entry, is_new] = blocked_.try_emplace(run);
-            if (Blocked &known = entry->second; is_new || (known.what.empty() && now - known.since >= limit)) {
-                known.since = now;
-                added.push_back(&each);
-            }
-        }
         std::erase_if(blocked_, [&](const auto &each) { return each.first.second != 0 && !seen.contains(each.first); });
     }
     for (const Meters::Running *each : added) {
@@ -44,9 +54,8 @@ void Overruns::review(std::span<const Meters::Running> overdue) {
     }
 }
 
-// The calls of a method leave only when the earlier steps of its key are stored, so an outage is not its fault.
 bool Overruns::cancel(Cell &actor, TypeId type, bool is_waiting) {
-    if (const InputGate *input = actor.input_gate(); input && !input->describe_wait(false).empty()) {
+    if (waits_for_store(actor)) {
         return false;
     }
     const std::string why = name_of_run(actor, type) + " has neither returned nor yielded within " +

@@ -23,8 +23,9 @@ class Overruns {
     // For how long a method may neither return nor yield; 0: without a limit.
     const Nanos limit;
 
-    // Takes the methods that have exceeded the limit, at each tick of the monitor.
-    void review(std::span<const Meters::Running> overdue);
+    // Takes the methods that have used up half of the limit, at each tick of the monitor. The time of one that waits
+    // for the store begins again, so that it is not canceled just when an outage ends.
+    void review(std::span<const Meters::Running> slow);
 
     // Cancels the method of an actor. It fails, whatever it returns. is_waiting: for a future, and on no thread.
     // Returns false if it has spared the method, whose time then begins again.
