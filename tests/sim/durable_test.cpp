@@ -38,6 +38,23 @@ TEST(Durable, ActorPausesWhileTheStoreIsAway) {
 }
 
 // The actor has not loaded its state, so it takes no message. Its move must not depend on one.
+// The outage ends shortly before the method has had its ten minutes.
+TEST(Durable, MethodThatWaitsForAFutureHasItsWholeTimeAfterAnOutage) {
+    Notes notes(1, 1, on("slow", [](Turn &turn) { turn.take(700 * kSecond); }));
+    (void)notes.get("a");
+    notes.store().set_away(true);
+    (void)notes.ask({"a", "1"});
+    const auto ask = [&, note = Note{"a", "slow"}] {
+        return Future::ask(*receiver_of(notes.system(), note, nullptr), note_type(), note.bytes(), 3600 * kSecond, {})
+            .value();
+    };
+    const Ptr<Future> slow = ask();
+    notes.run_for(580 * kSecond);
+    notes.store().set_away(false);
+    EXPECT_EQ(Notes::reply(slow), "1");
+    EXPECT_EQ(Notes::reply(ask()), "FAILED");
+}
+
 TEST(Durable, SingletonMovesWhileTheStoreIsAway) {
     Notes notes(1, 3);
     notes.store().set_away(true);

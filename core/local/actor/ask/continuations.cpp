@@ -13,7 +13,7 @@
 
 namespace motet {
 
-// The timer for the time limit of a method. It has a lock, because it also sets itself again if the method is spared.
+// The timer for the time limit of a method. It has a lock, because it also sets itself again; see Overruns::review().
 class Continuations::Limit final : public RefCounted {
   public:
     explicit Limit(System &system) : system_(system) {}
@@ -23,16 +23,16 @@ class Continuations::Limit final : public RefCounted {
         Ptr<Cell> former;
         const std::lock_guard lock(mutex_);
         former = std::exchange(actor_, Ptr<Cell>(actor));
-        schedule(type);
+        since_ = system_.clock().mono();
+        schedule(type, system_.monitor().overruns().limit / 2);
     }
 
   private:
-    void schedule(int64_t type) MOTET_REQUIRES(mutex_) {
+    void schedule(int64_t type, Nanos delay) MOTET_REQUIRES(mutex_) {
         system_.timers().cancel(timer_);
         ++round_;
         if (actor_) {
-            system_.timers().schedule(timer_, system_.monitor().overruns().limit,
-                                      {fire, Ptr<RefCounted>(this), type, round_});
+            system_.timers().schedule(timer_, delay, {fire, Ptr<RefCounted>(this), type, round_});
         }
     }
 
@@ -42,16 +42,32 @@ class Continuations::Limit final : public RefCounted {
         if (const std::lock_guard lock(self.mutex_); self.round_ == round) {
             actor = self.actor_;
         }
-        if (actor && !self.system_.monitor().overruns().cancel(*actor, static_cast<TypeId>(type), true)) {
-            const std::lock_guard lock(self.mutex_);
-            self.round_ == round ? self.schedule(type) : void();
+        Overruns &overruns = self.system_.monitor().overruns();
+        if (actor && self.is_overdue(type, round, Overruns::waits_for_store(*actor))) {
+            overruns.cancel(*actor, static_cast<TypeId>(type), true);
         }
+    }
+
+    // Sets the timer for the next look, unless it returns true.
+    bool is_overdue(int64_t type, uint64_t round, bool is_excused) {
+        const std::lock_guard lock(mutex_);
+        if (round_ != round) {
+            return false;
+        }
+        const Nanos now = system_.clock().mono();
+        since_ = is_excused ? now : since_;
+        const Nanos left = system_.monitor().overruns().limit - (now - since_);
+        if (left > 0) {
+            schedule(type, std::min(left, kSecond));
+        }
+        return left <= 0;
     }
 
     System &system_;
     std::mutex mutex_;
     Timer timer_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cell> actor_ MOTET_GUARDED_BY(mutex_);
+    Nanos since_ MOTET_GUARDED_BY(mutex_) = 0;
     uint64_t round_ MOTET_GUARDED_BY(mutex_) = 0;
 };
 

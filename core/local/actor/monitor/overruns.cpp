@@ -15,8 +15,7 @@ static std::string name_of_run(const Cell &actor, TypeId type) {
     return (name ? std::string(name) : "a method") + " of " + actor.public_path();
 }
 
-// The calls of a method leave only when the earlier steps of its key are stored, so an outage is not its fault.
-static bool waits_for_store(const Cell &actor) {
+bool Overruns::waits_for_store(const Cell &actor) {
     const InputGate *input = actor.input_gate();
     return input && !input->describe_wait(false).empty();
 }
@@ -47,23 +46,19 @@ void Overruns::review(std::span<const Meters::Running> slow) {
     for (const Meters::Running *each : added) {
         const auto type = static_cast<TypeId>(each->sequence);
         std::string what = name_of_run(*each->actor, type) + " was canceled, but has not stopped, and blocks its key";
-        if (cancel(*each->actor, type, false)) {
-            const std::lock_guard lock(mutex_);
-            blocked_[{each->actor.get(), each->sequence}].what = std::move(what);
-        }
+        cancel(*each->actor, type, false);
+        const std::lock_guard lock(mutex_);
+        blocked_[{each->actor.get(), each->sequence}].what = std::move(what);
     }
 }
 
-bool Overruns::cancel(Cell &actor, TypeId type, bool is_waiting) {
-    if (waits_for_store(actor)) {
-        return false;
-    }
+void Overruns::cancel(Cell &actor, TypeId type, bool is_waiting) {
     const std::string why = name_of_run(actor, type) + " has neither returned nor yielded within " +
                             std::to_string(limit / kSecond) + " s (health.stalled-after), and is canceled";
     const Nanos now = system_.clock().mono();
     OutputGate *gate = actor.output_gate();
     if (gate && !gate->abort_if_older(now - limit, why)) {
-        return true;  // it has just ended
+        return;  // it has just ended
     }
     if (const std::optional<std::string> more = system_.log().admit("overdue methods", now)) {
         system_.log().error(why + *more);
@@ -76,7 +71,6 @@ bool Overruns::cancel(Cell &actor, TypeId type, bool is_waiting) {
         actor.deliver_system(
             new SystemMessage{.kind = SystemKind::fail, .subject = {}, .code = Code::FAILED, .text = why});
     }
-    return true;
 }
 
 void Overruns::note_blocked(const void *part, Nanos since, std::string what) {

@@ -27,9 +27,11 @@ class Overruns {
     // for the store begins again, so that it is not canceled just when an outage ends.
     void review(std::span<const Meters::Running> slow);
 
+    // The calls of a method leave only when the earlier steps of its key are stored, so an outage is not its fault.
+    static bool waits_for_store(const Cell &actor);
+
     // Cancels the method of an actor. It fails, whatever it returns. is_waiting: for a future, and on no thread.
-    // Returns false if it has spared the method, whose time then begins again.
-    bool cancel(Cell &actor, TypeId type, bool is_waiting) MOTET_OUTWARD;
+    void cancel(Cell &actor, TypeId type, bool is_waiting) MOTET_OUTWARD;
 
     // Note that canceled runs block all that a part of the node can do from a time on, and that this has ended.
     void note_blocked(const void *part, Nanos since, std::string what);
