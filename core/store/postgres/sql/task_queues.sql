@@ -9,8 +9,6 @@
 -- transaction that changes tasks leaves a note instead, which the next exchange adds to the queue and deletes. Triggers
 -- write the notes, so no statement can make a count wrong, or hide a task below a floor.
 
-CREATE TYPE motet.task_tally AS (kind text, state text, is_failing bool, alarm bigint, count bigint);
-
 -- The lowest bigint, for the later columns of a floor.
 CREATE FUNCTION motet.lowest() RETURNS bigint IMMUTABLE RETURN -9223372036854775807 - 1;
 
@@ -27,37 +25,30 @@ BEGIN
     END IF;
 END $$;
 
+-- `changed` has the rows that a statement has added or removed, and the argument is their sign. An update does both.
 CREATE FUNCTION motet.note_tasks() RETURNS trigger LANGUAGE plpgsql AS $$
 DECLARE
-    tallies motet.task_tally[];
+    sign int := TG_ARGV[0];
 BEGIN
-    IF TG_OP <> 'DELETE' THEN
-        tallies := ARRAY(SELECT (kind, state, failures > 0, min(alarm), count(*))::motet.task_tally FROM new_tasks
-            GROUP BY kind, state, failures > 0 ORDER BY kind);
-    END IF;
     IF TG_OP = 'INSERT' THEN
-        PERFORM motet.add_task_kind(kind) FROM unnest(tallies);
-    ELSE
-        tallies := tallies || ARRAY(SELECT (kind, state, failures > 0, NULL, -count(*))::motet.task_tally FROM old_tasks
-            GROUP BY kind, state, failures > 0);
+        PERFORM motet.add_task_kind(c.kind) FROM changed c
+            WHERE (SELECT true FROM motet.task_kinds WHERE kind = c.kind) IS NULL ORDER BY c.kind;
     END IF;
-    IF cardinality(tallies) > 0 THEN
-        INSERT INTO motet.task_notes AS own (kind, xid, alarm, waiting, delayed, running, failing, parked)
-            SELECT kind, pg_current_xact_id(), min(alarm), sum(count * (state IN ('new', 'ready'))::int),
-                sum(count * (state = 'delayed')::int), sum(count * (state = 'running')::int),
-                sum(count * (is_failing AND state <> 'parked')::int), sum(count * (state = 'parked')::int)
-            FROM unnest(tallies) GROUP BY kind
-            ON CONFLICT (kind, xid) DO UPDATE SET alarm = least(own.alarm, excluded.alarm),
-                waiting = own.waiting + excluded.waiting, delayed = own.delayed + excluded.delayed,
-                running = own.running + excluded.running, failing = own.failing + excluded.failing,
-                parked = own.parked + excluded.parked;
-    END IF;
+    INSERT INTO motet.task_notes AS own (kind, xid, alarm, waiting, delayed, running, failing, parked)
+        SELECT kind, pg_current_xact_id(), min(alarm) FILTER (WHERE sign > 0), sum(sign * (state IN ('new', 'ready'))::int),
+            sum(sign * (state = 'delayed')::int), sum(sign * (state = 'running')::int),
+            sum(sign * (failures > 0 AND state <> 'parked')::int), sum(sign * (state = 'parked')::int)
+        FROM changed GROUP BY kind
+        ON CONFLICT (kind, xid) DO UPDATE SET alarm = least(own.alarm, excluded.alarm),
+            waiting = own.waiting + excluded.waiting, delayed = own.delayed + excluded.delayed,
+            running = own.running + excluded.running, failing = own.failing + excluded.failing,
+            parked = own.parked + excluded.parked;
     RETURN NULL;
 END $$;
-CREATE TRIGGER inserts AFTER INSERT ON motet.tasks REFERENCING NEW TABLE new_tasks EXECUTE FUNCTION motet.note_tasks();
-CREATE TRIGGER updates AFTER UPDATE ON motet.tasks REFERENCING OLD TABLE old_tasks NEW TABLE new_tasks
-    EXECUTE FUNCTION motet.note_tasks();
-CREATE TRIGGER deletes AFTER DELETE ON motet.tasks REFERENCING OLD TABLE old_tasks EXECUTE FUNCTION motet.note_tasks();
+CREATE TRIGGER inserts AFTER INSERT ON motet.tasks REFERENCING NEW TABLE changed EXECUTE FUNCTION motet.note_tasks(1);
+CREATE TRIGGER updates_from AFTER UPDATE ON motet.tasks REFERENCING OLD TABLE changed EXECUTE FUNCTION motet.note_tasks('-1');
+CREATE TRIGGER updates_to AFTER UPDATE ON motet.tasks REFERENCING NEW TABLE changed EXECUTE FUNCTION motet.note_tasks(1);
+CREATE TRIGGER deletes AFTER DELETE ON motet.tasks REFERENCING OLD TABLE changed EXECUTE FUNCTION motet.note_tasks('-1');
 
 -- Returns a queue with all notes added that this snapshot sees, and their places. Further notes can only come from the
 -- transactions that it does not see. In another era, as after a restore, those ids mean nothing.

@@ -19,7 +19,6 @@ CREATE TYPE motet.ended_task AS (place tid, path text, key bytea, count int, nam
     label bytea, type bytea, data bytea, origin bytea);
 CREATE TYPE motet.task_offer AS (kind text, room int, places int, cluster_limit int, spacing bigint, is_failing bool,
     group_limit int, release text, unused_starts int, groups bigint[]);
-CREATE TYPE motet.due_task AS (place tid, serial bigint, is_barred bool, is_late bool, size int);
 CREATE TYPE motet.met_group AS (place tid, id bigint, barred text, first bigint, next bigint, running int, number int);
 CREATE TYPE motet.found_task AS (serial bigint, kind text, path text, key bytea, count int, name bytea, started bigint,
     due bigint, deadline bigint, type bytea, data bytea, trace bytea, terms bytea, on_failure bytea, node text, run bigint,
@@ -64,10 +63,17 @@ END $$;
 CREATE FUNCTION motet.change_tasks(changes motet.task_change[], now bigint) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     lead bigint := motet.clock_lead(now);
-    labels bytea[] := ARRAY(SELECT motet.label_of(path, key, name, true) FROM unnest(changes));
-    ended bigint[] := ARRAY(SELECT serial FROM motet.tasks WHERE label = ANY (labels))
-        || ARRAY(SELECT motet.tasks_of(path, key) FROM unnest(changes) WHERE name IS NULL);
+    c motet.task_change;
+    labels bytea[];
+    ended bigint[];
 BEGIN
+    FOREACH c IN ARRAY changes LOOP
+        labels := labels || motet.label_of(c.path, c.key, c.name, true);
+        IF c.name IS NULL THEN
+            ended := ended || ARRAY(SELECT motet.tasks_of(c.path, c.key));
+        END IF;
+    END LOOP;
+    ended := ended || ARRAY(SELECT serial FROM motet.tasks WHERE label = ANY (labels));
     IF cardinality(ended) > 0 THEN
         PERFORM motet.cancel_tasks(ended);
     END IF;
@@ -106,14 +112,33 @@ BEGIN
 END $$;
 
 -- The ends after which a task stays are one statement, so that they write one note. It has the first end of each run.
-CREATE FUNCTION motet.end_tasks(x motet.exchange, ends motet.task_end[]) RETURNS void LANGUAGE plpgsql AS $$
+-- `locked` has further tasks that the exchange will change, and so must lock together with these.
+CREATE FUNCTION motet.end_tasks(x motet.exchange, ends motet.task_end[], locked bigint[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
+    one motet.task_end;
+    all_serials bigint[];
+    are_silent bool := true;
+    has_stays bool := false;
     stays motet.task_end[];
     serials bigint[];
     ended motet.ended_task[];
 BEGIN
-    SELECT array_agg(e), array_agg(e.serial) INTO stays, serials FROM unnest(ends) e WHERE e.next IN ('waits', 'parks', 'returns')
-        AND (SELECT run = e.run AND state = 'running' FROM motet.tasks WHERE serial = e.serial);
+    FOREACH one IN ARRAY ends LOOP
+        all_serials := all_serials || one.serial;
+        are_silent := are_silent AND one.next = 'succeeds' AND one.type IS NULL;
+        has_stays := has_stays OR one.next NOT IN ('succeeds', 'fails');
+    END LOOP;
+    IF NOT are_silent OR cardinality(locked || all_serials) > 1 THEN  -- a single delete needs no order
+        PERFORM motet.lock_tasks(locked || all_serials);
+    END IF;
+    IF are_silent THEN
+        DELETE FROM motet.tasks WHERE serial = ANY (all_serials) AND state <> 'canceled';
+        RETURN;
+    END IF;
+    IF has_stays THEN
+        SELECT array_agg(e), array_agg(e.serial) INTO stays, serials FROM unnest(ends) e WHERE e.next NOT IN ('succeeds', 'fails')
+            AND (SELECT run = e.run AND state = 'running' FROM motet.tasks WHERE serial = e.serial);
+    END IF;
     IF serials IS NOT NULL THEN
         UPDATE motet.tasks t SET node = NULL, run = NULL, (state, due, barred, deadline, attempts, crashes, failures, error) = (
                 SELECT CASE WHEN e.next = 'parks' THEN 'parked' WHEN e.due > x.now THEN 'delayed' ELSE 'new' END,
@@ -304,21 +329,21 @@ DECLARE
     seen record := motet.read_queue(o.kind, x.era);
     q motet.task_queues := seen.q;
     hosts motet.task_lease[] := motet.next_hosts(x, o, q.hosts, '{}');
+    rings motet.task_ring[] := motet.rings_for(q.rings, o.release);
     paused bool;
     room bigint;
     allowed bigint;
     gap bigint;  -- this and the next are microseconds
     first_start bigint;
-    due_tasks motet.due_task[];
+    found_due record;
     late_serials bigint[];
-    due_bytes bigint;
     most_of_group int;
     chosen tid[] := '{}';
     groups bigint[] := '{}';
     served motet.met_group[];
     is_cut_short bool;
 BEGIN
-    has_more := cardinality(motet.rings_for(q.rings, o.release)) > 0;
+    has_more := cardinality(rings) > 0;
     IF seen.notes IS NULL AND (NOT has_more OR o.room = 0) AND coalesce(o.unused_starts, 0) = 0
             AND hosts @> q.hosts AND hosts <@ q.hosts THEN
         q := motet.raise_alarm_floor(q, horizon);
@@ -334,43 +359,52 @@ BEGIN
     SELECT is_paused INTO paused FROM motet.task_kinds WHERE kind = o.kind FOR NO KEY UPDATE;
     at := x.now + motet.clock_lead(x.now);  -- it can have waited, and the rate needs times in the order of the lock
     horizon := at + motet.foresight(o.room IS NOT NULL);
-    seen := motet.read_queue(o.kind, x.era);
-    q := seen.q;
+    LOOP  -- it reads the queue again only if another exchange has replaced it before the lock
+        DELETE FROM motet.task_queues WHERE (kind, version) = (q.kind, q.version);
+        EXIT WHEN FOUND;
+        seen := motet.read_queue(o.kind, x.era);
+        q := seen.q;
+        hosts := motet.next_hosts(x, o, q.hosts, '{}');
+        rings := motet.rings_for(q.rings, o.release);
+        EXIT WHEN q.version = 0;
+    END LOOP;
     DELETE FROM motet.task_notes WHERE ctid = ANY (seen.notes);
 
-    hosts := motet.next_hosts(x, o, q.hosts, '{}');
     SELECT CASE WHEN paused OR o.room IS NULL THEN 0 ELSE greatest(least(o.room, min(nullif(cluster_limit, 0)) - sum(places)), 0) END,
         coalesce(max(spacing), 0), min(nullif(group_limit, 0)) INTO room, gap, most_of_group FROM unnest(hosts);
     q.last_start := least(q.last_start, at * 1000) - gap * coalesce(o.unused_starts, 0);  -- a clock can step back
     first_start := greatest(q.last_start + gap, at * 1000 - motet.rate_slack());
     allowed := CASE WHEN gap = 0 THEN room ELSE least(room, (at * 1000 - first_start + gap) / gap) END;
 
-    due_tasks := ARRAY(SELECT (ctid, serial, barred <> '', (deadline <= at) IS TRUE, length(data))::motet.due_task
-        FROM motet.tasks WHERE kind = o.kind AND (alarm, serial) >= (q.alarm, q.alarm_serial) AND alarm <= at
-        ORDER BY alarm, serial LIMIT most FOR UPDATE SKIP LOCKED);
-    IF cardinality(due_tasks) > 0 THEN
-        SELECT array_agg(serial) FILTER (WHERE is_late), sum(size) INTO late_serials, due_bytes FROM unnest(due_tasks);
-        IF late_serials IS NOT NULL THEN
-            late_tasks := ARRAY(SELECT motet.as_found(t, NULL, x.lead) FROM motet.tasks t
-                WHERE serial = ANY (late_serials) ORDER BY serial);
-            -- A parked task loses its deadline, so that a retry can run it.
-            UPDATE motet.tasks SET state = 'parked', turn = NULL, deadline = NULL,
-                error = coalesce(error, 'it has reached its timeout') WHERE serial = ANY (late_serials) AND on_failure IS NULL;
-            late_serials := ARRAY(SELECT serial FROM unnest(late_tasks) WHERE on_failure IS NOT NULL);
-            PERFORM motet.fail_tasks(late_serials, x.failure_type, NULL, x.now, x.nonce);
-        END IF;
-        IF cardinality(due_tasks) <= allowed AND due_bytes < bytes AND most_of_group IS NULL
-                AND cardinality(motet.rings_for(q.rings, o.release)) = 0 AND NOT EXISTS (SELECT FROM unnest(due_tasks) WHERE is_barred) THEN
+    SELECT count(*), sum(size) AS size, bool_or(barred <> '') AS has_barred, array_agg(serial) FILTER (WHERE is_late) AS late,
+            array_agg(place) FILTER (WHERE NOT is_late) AS places, sum(size) FILTER (WHERE NOT is_late) AS size_in_time
+        INTO found_due FROM (SELECT ctid AS place, serial, barred, (deadline <= at) IS TRUE AS is_late, length(data) AS size
+            FROM motet.tasks WHERE kind = o.kind AND (alarm, serial) >= (q.alarm, q.alarm_serial) AND alarm <= at
+            ORDER BY alarm, serial LIMIT most FOR UPDATE SKIP LOCKED) due;
+    late_serials := found_due.late;
+    IF late_serials IS NOT NULL THEN
+        late_tasks := ARRAY(SELECT motet.as_found(t, NULL, x.lead) FROM motet.tasks t
+            WHERE serial = ANY (late_serials) ORDER BY serial);
+        -- A parked task loses its deadline, so that a retry can run it.
+        UPDATE motet.tasks SET state = 'parked', turn = NULL, deadline = NULL,
+            error = coalesce(error, 'it has reached its timeout') WHERE serial = ANY (late_serials) AND on_failure IS NULL;
+        late_serials := ARRAY(SELECT serial FROM unnest(late_tasks) WHERE on_failure IS NOT NULL);
+        PERFORM motet.fail_tasks(late_serials, x.failure_type, NULL, x.now, x.nonce);
+    END IF;
+    IF found_due.places IS NOT NULL THEN
+        IF found_due.count <= allowed AND found_due.size < bytes AND most_of_group IS NULL AND cardinality(rings) = 0
+                AND NOT found_due.has_barred THEN
             -- All can run at once, so their groups need no turns.
-            SELECT coalesce(array_agg(place), '{}'), bytes - coalesce(sum(size), 0) INTO chosen, bytes
-                FROM unnest(due_tasks) WHERE NOT is_late;
+            chosen := found_due.places;
+            bytes := bytes - coalesce(found_due.size_in_time, 0);
         ELSE
-            q := motet.make_ready(q, ARRAY(SELECT place FROM unnest(due_tasks) WHERE NOT is_late));
+            q := motet.make_ready(q, found_due.places);
+            rings := motet.rings_for(q.rings, o.release);
         END IF;
     END IF;
-    IF allowed > 0 AND cardinality(motet.rings_for(q.rings, o.release)) > 0 THEN
+    IF allowed > 0 AND cardinality(rings) > 0 THEN
         SELECT * INTO bytes, chosen, served, is_cut_short
-            FROM motet.choose_tasks(o.kind, motet.rings_for(q.rings, o.release), hosts, allowed, most_of_group, bytes);
+            FROM motet.choose_tasks(o.kind, rings, hosts, allowed, most_of_group, bytes);
     END IF;
     IF cardinality(chosen) > 0 THEN
         WITH begun AS (UPDATE motet.tasks t SET state = 'running', turn = NULL, node = x.node, run = x.nonce, runs = runs + 1
@@ -380,19 +414,18 @@ BEGIN
     END IF;
     IF cardinality(served) > 0 THEN
         q := motet.move_back(q, served);
+        rings := motet.rings_for(q.rings, o.release);
     END IF;
-
-    has_more := NOT paused AND cardinality(motet.rings_for(q.rings, o.release)) > 0;
+    has_more := NOT paused AND cardinality(rings) > 0;
 
     -- This read also finds the tasks that were skipped, whose cancel can still roll back.
     q := motet.raise_alarm_floor(q, horizon);
     next_due := least(CASE WHEN is_cut_short THEN x.now + x.lead END,
-        CASE WHEN q.alarm > at THEN nullif(q.alarm, horizon) WHEN cardinality(due_tasks) = most THEN x.now + x.lead
+        CASE WHEN q.alarm > at THEN nullif(q.alarm, horizon) WHEN found_due.count = most THEN x.now + x.lead
             ELSE at + 20 END,
         CASE WHEN has_more AND allowed < room AND cardinality(chosen) = allowed
             THEN (first_start + gap * cardinality(chosen) + 999) / 1000 END);
     q.hosts := motet.next_hosts(x, o, q.hosts, groups);
-    DELETE FROM motet.task_queues WHERE (kind, version) = (q.kind, q.version);
     q.version := q.version + 1;
     INSERT INTO motet.task_queues SELECT q.*;
 END $$;
@@ -408,7 +441,6 @@ DECLARE
     x motet.exchange;
     o motet.task_offer;
     part record;
-    whole text[] := CASE WHEN leaves THEN ARRAY[its_node] ELSE '{}' END;
 BEGIN
     CALL motet.enter();
     IF motet.has_moved() THEN
@@ -416,14 +448,12 @@ BEGIN
     END IF;
     LOCK motet_private.write_lock IN ROW SHARE MODE;
     x := (its_node, now, motet.clock_lead(now), its_nonce, lasts, renews, '{}'::text[], failure_type, motet.era());
-    IF cardinality(ends) > 0 OR leaves THEN
-        PERFORM motet.lock_tasks(ARRAY(SELECT serial FROM unnest(ends))
-            || ARRAY(SELECT serial FROM motet.tasks WHERE node = ANY (whole)));
-        PERFORM motet.end_tasks(x, ends);
-    END IF;
     IF leaves THEN
+        PERFORM motet.end_tasks(x, ends, ARRAY(SELECT serial FROM motet.tasks WHERE node = its_node));
         UPDATE motet.tasks SET state = 'new', due = now + x.lead, node = NULL, run = NULL
             WHERE node = its_node AND state = 'running';
+    ELSIF cardinality(ends) > 0 THEN
+        PERFORM motet.end_tasks(x, ends, '{}');
     END IF;
     canceled := motet.forget_canceled(ARRAY[its_node]);
     IF cardinality(lost) > 0 THEN
@@ -441,7 +471,10 @@ BEGIN
             HAVING bool_or(node = ANY (x.forgotten) OR (renews AND node = its_node))
                 OR (tends AND bool_or(expires > now + x.lead) IS NOT TRUE));
     END IF;
-    FOR o IN SELECT * FROM unnest(offers) ORDER BY kind COLLATE "C" LOOP
+    IF cardinality(offers) > 1 THEN
+        offers := ARRAY(SELECT one FROM unnest(offers) one ORDER BY kind COLLATE "C");
+    END IF;
+    FOREACH o IN ARRAY offers LOOP
         part := motet.exchange_kind(x, o, bytes);
         bytes := part.bytes;
         taken := taken || part.taken;
