@@ -160,6 +160,20 @@ TEST(Tasks, RunBesideTheirEntityAndHaveOneOutcome) {
     EXPECT_EQ(tasks.stored(), 0);
 }
 
+TEST(Tasks, SuccessWithoutDoneSharesTheNextExchangeUnlessTasksWaitForItsPlace) {
+    Tasks tasks;
+    tasks.has_callbacks = false;
+    tasks.serve();
+    tasks.start(2);
+    tasks.jobs.at(0).reply("ok");
+    tasks.notes.run_for(10 * kMillisecond);
+    tasks.jobs.at(1).reply("ok");
+    tasks.notes.run_for(10 * kMillisecond);
+    EXPECT_EQ(tasks.stored(), 1);
+    tasks.notes.run_for(20 * kMillisecond);
+    EXPECT_EQ(tasks.stored(), 0);
+}
+
 // The server has made no commit, so no error tells it.
 TEST(Tasks, OneWhoseEndTheStoreHasLostRunsAgainSoon) {
     for (const uint8_t server : {1, 2}) {

@@ -22,6 +22,10 @@ using TaskThen = store::TaskEnd::Then;
 // For so long after a cancel, an attempt keeps its place, so that one which stops in order does not exceed the limits.
 constexpr Nanos kGraceOfAttempt = 5 * kSecond;
 
+// No entity waits for a success without a call `done`. So it can wait this long for the exchange that takes the next
+// task, which halves the exchanges of a steady flow.
+constexpr Nanos kWaitOfSilentEnd = 20 * kMillisecond;
+
 // Returns what the call `done` gets for the reply of a handler.
 Result<store::Message> result_of_task(const Envelope *reply) {
     if (reply && reply->type() >= types::first_user) {
@@ -362,8 +366,9 @@ void TaskAttempts::add_end(const store::Task &task, store::TaskEnd end) {
     }
     end.serial = task.serial;
     end.run = task.run;
+    const bool is_silent = end.then == TaskThen::succeeds && end.type.empty();
+    ends_due_ = std::min(ends_due_, is_silent ? system_.clock().mono() + kWaitOfSilentEnd : 0);
     ends_.push_back({std::move(end), partition_of_task(task)});
-    on_news_();
 }
 
 void TaskAttempts::erase(Attempt &attempt) {
@@ -397,6 +402,7 @@ void TaskAttempts::reconcile(std::span<const store::ExchangedTasks::Own> stored)
             found->second.task.run = run;
         } else {
             ends_.push_back({{TaskThen::waits, serial, run}, {}});
+            ends_due_ = 0;
         }
     }
     for (auto next = all_.begin(); next != all_.end();) {
@@ -449,6 +455,7 @@ void TaskAttempts::confirm_ends(size_t count, std::set<PartitionId> &posted) {
             posted.insert(std::move(ends_.front().partition));
         }
     }
+    ends_due_ = ends_.empty() ? INT64_MAX : 0;
 }
 
 void TaskAttempts::log(LogLevel level, const store::Task &task, const std::string &what) {

@@ -54,6 +54,9 @@ class TaskAttempts {
     bool is_idle() const { return all_.empty(); }
     bool has_ends() const { return !ends_.empty(); }
 
+    // Returns when the ends need an exchange of their own, or INT64_MAX if there are none.
+    Nanos ends_due() const { return ends_due_; }
+
     // The store has that many of them. Adds the partitions that have got outcomes.
     void confirm_ends(size_t count, std::set<PartitionId> &posted);
 
@@ -102,6 +105,7 @@ class TaskAttempts {
     ProgressFeeds feeds_;
     std::map<int64_t, Attempt> all_;  // by serial
     std::deque<End> ends_;
+    Nanos ends_due_ = INT64_MAX;
     ProgressFeeds::Number last_number_ = 0;
     std::set<int64_t> hanging_;  // the serials of those that have exceeded tasks.attempt-timeout, until they return
     Random random_;

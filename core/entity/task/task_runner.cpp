@@ -95,9 +95,10 @@ Nanos TaskRunner::exchange_time() const {
         return INT64_MAX;
     }
     const bool lacks_hosts = wakes_.is_wanted && hosts_.is_older(kSecond, system_.clock().mono());
-    const bool has_work = attempts_.has_ends() || (is_serving() && has_news_);
+    const bool needs_ends = attempts_.is_closing || !backlogged_.empty();  // waiting tasks get the free places
+    const bool has_work = (needs_ends && attempts_.has_ends()) || (is_serving() && has_news_);
     const Nanos planned = leave_.is_wanted ? poll_at_ : std::min(poll_at_, tending_.at);
-    return std::max(lacks_hosts || has_work ? 0 : planned, link_.retry_at);
+    return std::max(lacks_hosts || has_work ? 0 : std::min(planned, attempts_.ends_due()), link_.retry_at);
 }
 
 // An exchange can be about to bring the nodes that must be woken.
