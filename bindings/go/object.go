@@ -229,8 +229,6 @@ func (o *object) unfit(reason error) error {
 }
 
 // run runs code of the instance with the fields of the present state, and saves them if it succeeds. answer may be nil.
-//
-// If the state of a durable entity cannot be loaded or saved, its step is dropped, which tells the caller. A restart would not help.
 func (o *object) run(ctx *Context, code, answer func() error) error {
 	if o.class.isTasks() {
 		if err := code(); err != nil || answer == nil {
@@ -238,22 +236,27 @@ func (o *object) run(ctx *Context, code, answer func() error) error {
 		}
 		return answer()
 	}
-	err := o.load(ctx)
-	if err == nil {
-		o.dirty, o.isSeen = true, true
-		for _, t := range o.layout.tables { // each time, because a method can have assigned to the whole struct
-			o.fields.FieldByIndex(t.index).Addr().Interface().(rowField).bind(t)
-		}
-		if failure := code(); failure != nil {
-			return failure
-		}
-		err = o.save(ctx, answer)
+	if err := o.load(ctx); err != nil {
+		return ctx.stateFailed(err)
 	}
-	if err != nil && ctx.step != nil {
-		ctx.step.drop(err.Error())
-		return nil
+	o.dirty, o.isSeen = true, true
+	for _, t := range o.layout.tables { // each time, because a method can have assigned to the whole struct
+		o.fields.FieldByIndex(t.index).Addr().Interface().(rowField).bind(t)
 	}
-	return err
+	if err := code(); err != nil {
+		return err
+	}
+	return o.save(ctx, answer)
+}
+
+// stateFailed returns the result of a handler whose state cannot be loaded or saved. A durable entity only drops its step, which tells
+// the caller. A restart would not help.
+func (c *Context) stateFailed(err error) error {
+	if c.step == nil {
+		return err
+	}
+	c.step.drop(err.Error())
+	return nil
 }
 
 // load undoes what an earlier method has changed in vain. The engine can also drop a step after its method has succeeded.
@@ -324,18 +327,19 @@ func (o *object) decodeStored(ctx *Context, number int, data []byte) error {
 func (o *object) save(ctx *Context, answer func() error) error {
 	data, err := o.encode()
 	if err != nil {
-		return err
+		return ctx.stateFailed(err)
 	}
 	defer data.free()
 	changed := !bytes.Equal(data.Bytes(), o.saved) || o.lacksDefault && !ctx.streams
 	if step := ctx.step; step != nil && (changed || raw.Step_must_save(step.actor.handle, step.number) != 0) {
-		err = takeError(raw.Step_save(step.actor.handle, step.number, o.number, data.Bytes()))
+		if err := takeError(raw.Step_save(step.actor.handle, step.number, o.number, data.Bytes())); err != nil {
+			return ctx.stateFailed(err)
+		}
 	}
-	if err == nil && answer != nil {
-		err = answer()
-	}
-	if err != nil {
-		return err
+	if answer != nil {
+		if err := answer(); err != nil {
+			return err
+		}
 	}
 	if changed {
 		o.saved, o.lacksDefault = append(o.saved[:0], data.Bytes()...), false
