@@ -157,6 +157,20 @@ struct Subject : motet::Entity {
         co_await context().system().entity("nobodies", "bob").ask<Ping>(Ping{}, 1h);
     }
 
+    motet::Coroutine<> relay(const std::string &words) {
+        ++total;
+        co_await context().system().entity<Ledger>("ada").call<&Ledger::run>(words).ask();
+    }
+
+    motet::Coroutine<> shield(const std::string &words) {
+        try {
+            co_await relay(words);
+        } catch (const motet::Error &) {  // handled
+        }
+    }
+
+    std::string misfit() { return ++total, "\xff"; }
+
     void got(std::int64_t outcome) { note("got " + std::to_string(outcome)); }
     void ended(std::optional<int> /*outcome*/) { note("ended"); }
     void served(const Dish &outcome) { note("served " + outcome.name); }
@@ -166,8 +180,8 @@ struct Subject : motet::Entity {
         note("lost " + std::string(outcome.is_refusal<NoFunds>() ? "NoFunds" : motet::Error(outcome.code, "").name()));
     }
 
-    MOTET_METHODS(Subject, "subjects", (run, words), (plus, amount), (count), (hang), (got, outcome), (ended, outcome),
-                  (served, outcome), (listed, outcome), (lost, outcome))
+    MOTET_METHODS(Subject, "subjects", (run, words), (plus, amount), (count), (hang), (relay, words), (shield, words),
+                  (misfit), (got, outcome), (ended, outcome), (served, outcome), (listed, outcome), (lost, outcome))
     MOTET_OPTIONS(Subject, .partitions = 1)
 };
 
@@ -369,7 +383,8 @@ class Scenario {
 
     // Returns the result for the log; empty if the command has none.
     std::string send(const std::string &command, const std::string &words) {
-        const auto run = system_->entity<Stored>("ada").call<&Stored::run>(words);
+        const auto ada = system_->entity<Stored>("ada");
+        const auto run = ada.call<&Stored::run>(words);
         if (command == "call" || command == "keyed") {
             run.ask({.idempotency_key = command == "keyed" ? "k" : ""}).get();
         } else if (command == "post") {
@@ -382,7 +397,13 @@ class Scenario {
             const std::string with_currency = std::string("\x81\xa8") + "currency\xa3" + words;
             send_untyped("tills", "tills." + command, words.empty() ? "\x80" : with_currency, false);
         } else if (command == "hang") {
-            system_->entity<Stored>("ada").call<&Stored::hang>().ask({.timeout = 5min}).get();
+            ada.call<&Stored::hang>().ask({.timeout = 5min}).get();
+        } else if (command == "relay") {
+            ada.call<&Stored::relay>(words).ask().get();
+        } else if (command == "shield") {
+            ada.call<&Stored::shield>(words).ask().get();
+        } else if (command == "misfit") {
+            ada.call<&Stored::misfit>().ask().get();
         } else if (command == "listed") {
             return system_->stored_keys(words, {}, patience).get().keys.empty() ? "no" : "yes";
         } else if (command == "next") {

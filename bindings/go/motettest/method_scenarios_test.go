@@ -236,6 +236,21 @@ func (p *player) Hang(ctx *motet.EntityContext) error {
 	return errorOf(motet.Ask[any](limited, motet.NewEntity[*firstTill]("nobodies").Get(ctx.System(), "bob").Ref(), remark{}))
 }
 
+func (p *player) Relay(ctx *motet.EntityContext, given sentence) error {
+	p.Total++
+	return motet.DoWith(ledgers.Get(ctx.System(), "ada"), (*ledger).Run, given).Ask(ctx)
+}
+
+func (p *player) Shield(ctx *motet.EntityContext, given sentence) error {
+	_ = p.Relay(ctx, given)
+	return nil
+}
+
+func (p *player) Misfit(*motet.EntityContext) (string, error) {
+	p.Total++
+	return "\xff", nil
+}
+
 func (p *player) Count(*motet.EntityContext, func(int) error) error   { return p.j.note("count") }
 func (p *player) Ended(*motet.EntityContext, outcome[struct{}]) error { return p.j.note("ended") }
 func (p *player) Got(_ *motet.EntityContext, o outcome[int]) error {
@@ -369,6 +384,12 @@ func (s *methodScenario) send(command, words string) string {
 		ctx, cancel := context.WithTimeout(s.ctx, 5*time.Minute)
 		defer cancel()
 		return nameOfResult(motet.Do(ada, (*player).Hang).Ask(ctx))
+	case "relay":
+		return nameOfResult(motet.DoWith(ada, (*player).Relay, sentence{Words: words}).Ask(s.ctx))
+	case "shield":
+		return nameOfResult(motet.DoWith(ada, (*player).Shield, sentence{Words: words}).Ask(s.ctx))
+	case "misfit":
+		return nameOfResult(errorOf(motet.Call(ada, (*player).Misfit).Ask(s.ctx)))
 	case "pay", "plan", "last":
 		parameters := map[string]string{}
 		if words != "" {

@@ -1,6 +1,7 @@
 """The scenarios of tests/vectors/methods.tsv, which describes the classes and the commands."""
 
 import asyncio
+import contextlib
 import dataclasses
 import pathlib
 from collections.abc import AsyncIterator
@@ -175,6 +176,18 @@ class Subject(motet.Entity):
         self.total += 1
         await self.context.system.entity("nobodies", "bob").ask(NOTE, timeout=3600)
 
+    async def relay(self, words: str) -> None:
+        self.total += 1
+        await self.context.entity(Ledger, "ada").run(words)
+
+    async def shield(self, words: str) -> None:
+        with contextlib.suppress(motet.Error):
+            await self.relay(words)
+
+    async def misfit(self) -> str:
+        self.total += 1
+        return "\ud800"
+
     async def got(self, outcome: int) -> None:
         log.append(f"got {outcome}")
 
@@ -272,6 +285,10 @@ class Scenario:
                 await motet.untyped(ada).ask(Post("", motet.Message(words, {"outcome": 1})))
             case "hang":
                 await motet.call(ada.hang(), timeout=300)
+            case "relay" | "shield":
+                await getattr(ada, command)(words)
+            case "misfit":
+                await ada.misfit()
             case "pay" | "plan" | "last":
                 call = motet.Message(f"tills.{command}", {"currency": words} if words else {})
                 await self.system.entity("tills", "ada").ask(call, timeout=20)

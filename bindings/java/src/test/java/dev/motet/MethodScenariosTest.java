@@ -130,6 +130,12 @@ class MethodScenariosTest {
 
         void hang();
 
+        void relay(String words);
+
+        void shield(String words);
+
+        String misfit();
+
         void got(Long outcome);
 
         void ended(Object outcome);
@@ -236,6 +242,24 @@ class MethodScenariosTest {
         public void hang() {
             total++;
             Invocation.await(system.entity("nobodies", "bob").ask(NOTE, Duration.ofHours(1)));
+        }
+
+        public void relay(String words) {
+            total++;
+            system.entity(Ledger.class, "ada").run(words);
+        }
+
+        public void shield(String words) {
+            try {
+                relay(words);
+            } catch (MotetException handled) {
+                // The method succeeds.
+            }
+        }
+
+        public String misfit() {
+            total++;
+            return "\ud800";
         }
 
         public Stream<Long> count() {
@@ -393,6 +417,9 @@ class MethodScenariosTest {
             case "store" -> Invocation.await(ActorRef.of(ada).ask(new Post("", message), MINUTE));
             case "hang" ->
                 ActorRef.of(ada).as(Subject.class, Duration.ofMinutes(5)).hang();
+            case "relay" -> ada.relay(words);
+            case "shield" -> ada.shield(words);
+            case "misfit" -> ada.misfit();
             case "pay", "plan", "last" -> {
                 Message raw = new Message("tills." + command, words.isEmpty() ? Map.of() : Map.of("currency", words));
                 Invocation.await(system.entity("tills", "ada").ask(raw, Duration.ofSeconds(20)));
