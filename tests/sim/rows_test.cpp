@@ -110,9 +110,20 @@ TEST_F(RowsTest, RowsThatWereReadNeedNoFurtherRequest) {
     EXPECT_EQ(run("read - - -3"), "2=b 3=c 4=d");
     EXPECT_EQ(run("get-user ada"), "ada=2");
     EXPECT_EQ(run("get-user bob"), "");
+    EXPECT_EQ(run("put-user dan 4; get-user dan"), "dan=4");
     const Ptr<Future> unread = notes.ask({"a", "get-user cy"});
     notes.run_for(kSecond);
     EXPECT_FALSE(unread->done());
+}
+
+TEST_F(RowsTest, LargeRowsThatAStepHasReplacedDoNotCountTowardItsRead) {
+    for (const std::string id : {"b", "c", "d", "e", "f"}) {
+        run("put-user " + id + ' ' + std::string(6 << 20, '.'));
+    }
+    run("put-user a 1; put-user g 7");
+    const std::string edits = "erase-user b; put-user c 3; erase-user d; erase-user e; erase-user f; ";
+    EXPECT_EQ(run("read-user - - 10"), "TOO_LARGE");
+    EXPECT_EQ(run(edits + "read-user - - -10"), "a=1 c=3 g=7");
 }
 
 TEST_F(RowsTest, RowsInMemoryAreDroppedWithTheState) {

@@ -38,15 +38,28 @@ std::string check_row(const Question &question, const contract::Schema &schema, 
     return fits.ok() ? "" : fits.message();
 }
 
+// A text has no neighbor, so the rest begins with the last row that was found, which then must not count.
+RowRead rest_of(RowRead read, const store::FoundRows &found) {
+    for (const auto &[id, data] : found.rows) {
+        if (!read.edits.contains(id)) {
+            read.edits[id] = std::make_shared<const store::Row>(store::Row{data, {}});
+        }
+    }
+    (read.range.is_reversed ? read.range.last : read.range.first) = found.rows.back().id;
+    read.range.most_bytes = static_cast<int64_t>(Step::kMaxBytes + found.rows.back().data.size());
+    return read;
+}
+
 }  // namespace
 
-void answer_read(const Question &question, const store::FoundRows &found) {
+bool answer_read(Question &question, const store::FoundRows &found) {
     const RowRead &read = *question.read;
     const auto name = [&range = read.range] {
         return "the " + range.table->collection + " of " + name_in_text({range.table->path, range.key});
     };
     if (!found.error.empty()) {
-        return refuse(question, Code::FAILED, name() + " cannot be read: " + found.error);
+        refuse(question, Code::FAILED, name() + " cannot be read: " + found.error);
+        return true;
     }
     std::map<store::RowId, std::string_view> rows;
     int64_t stored = 0;
@@ -60,8 +73,23 @@ void answer_read(const Question &question, const store::FoundRows &found) {
     while (std::ssize(rows) > read.limit) {
         rows.erase(read.range.is_reversed ? rows.begin() : std::prev(rows.end()));
     }
+    // The store has stopped at its limit, but the edits may have deleted or replaced the large rows.
     if (stored >= read.range.most_bytes && std::ssize(found.rows) < read.range.most) {
-        return refuse(question, Code::TOO_LARGE, name() + ": these rows have more than 16 MiB; read fewer at once");
+        int64_t count = 0, bytes = 0;
+        for (const auto &[id, data] : rows) {
+            if (read.range.is_reversed ? id >= found.rows.back().id : id <= found.rows.back().id) {
+                ++count;
+                bytes += std::ssize(data);
+            }
+        }
+        if (count < read.limit && std::cmp_greater_equal(bytes, Step::kMaxBytes)) {
+            refuse(question, Code::TOO_LARGE, name() + ": these rows have more than 16 MiB; read fewer at once");
+            return true;
+        }
+        if (count < read.limit) {
+            question.read = std::make_shared<const RowRead>(rest_of(read, found));
+            return false;
+        }
     }
     const contract::Schema *schema = row_schema_of(question);
     std::vector<std::string> items;
@@ -72,10 +100,12 @@ void answer_read(const Question &question, const store::FoundRows &found) {
             if (read.unknown) {
                 read.unknown->note_unreadable(error);
             }
-            return refuse(question, Code::TYPE_MISMATCH, error);
+            refuse(question, Code::TYPE_MISMATCH, error);
+            return true;
         }
     }
     answer(question, question.message->type(), make_page(items));
+    return true;
 }
 
 Code RowReader::deliver(Envelope *envelope) {
@@ -89,9 +119,7 @@ Code RowReader::deliver(Envelope *envelope) {
     }
     hold_ask(*envelope);
     const auto question = std::make_shared<Question>(Question{OwnedEnvelope(envelope), {}, {}, read_});
-    if (cached_) {
-        answer_read(*question, *cached_);
-    } else {
+    if (!cached_ || !answer_read(*question, *cached_)) {
         queue_.push({.kind = Request::Kind::question, .cell = actor_, .question = question});
     }
     return Code::OK;

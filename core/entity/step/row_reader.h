@@ -30,7 +30,8 @@ class RowReader final : public ActorRef {
     const std::optional<store::FoundRows> cached_;
 };
 
-// Lays RowRead::edits over the rows, and sends the page.
-void answer_read(const Question &question, const store::FoundRows &found) MOTET_OUTWARD;
+// Lays RowRead::edits over the rows, and sends the page. Returns false if that needs further rows, which the question
+// then asks for.
+bool answer_read(Question &question, const store::FoundRows &found) MOTET_OUTWARD;
 
 }  // namespace motet::durable

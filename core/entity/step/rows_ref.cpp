@@ -223,6 +223,9 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
     }
     const bool is_cleared = add_edits(read.edits, step, index_, range);
     range.most = count_needed(read);
+    const auto is_edited = [&] {
+        return range.first && range.first == range.last && read.edits.contains(*range.first);
+    };
     std::optional<store::FoundRows> cached;
     if (const RowCache *cache = open.state().rows.get(); is_cleared || read.limit == 0) {
         cached.emplace();
@@ -237,6 +240,9 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
         }
         read.edits.insert(read.unconfirmed.begin(), read.unconfirmed.end());
         range.most = count_needed(read);
+        if (is_edited() && step && !actor_.is_void(read.load)) {
+            cached.emplace();
+        }
     }
     return Ref::adopt(new RowReader(actor_.open_step(), std::move(read), std::move(cached)));
 }

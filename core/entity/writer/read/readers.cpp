@@ -220,8 +220,9 @@ void Readers::take_rows(Round &round, Work &work, const store::Scan &request, st
             }
         } else if (const auto read = next_read++; !is_lost(*read)) {
             DurableActor::of(read->cell.get())->open_step().keep_rows(*read->question->read, found[at]);
-            answer_read(*read->question, found[at]);
-            work.reads.erase(read);
+            if (answer_read(*read->question, found[at])) {
+                work.reads.erase(read);
+            }
         }
     }
 }
