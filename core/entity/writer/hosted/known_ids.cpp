@@ -34,17 +34,22 @@ bool KnownIds::add(const std::string &key, const std::string &once) {
            (found->second.stage == OfKey::Stage::complete || once == found->second.absent);
 }
 
-// Returns whether the hash is new.
+// Returns whether the hash is new. It moves only the few after the last full run, so a long list is no slower.
 bool KnownIds::insert(OfKey &ids, uint32_t hash) {
-    constexpr int64_t kMaxOfKey = 65'536, kMaxOfNode = int64_t{8} << 20;
-    if (std::ssize(ids.hashes) >= kMaxOfKey || total_ >= kMaxOfNode) {
+    constexpr int64_t kOfRun = 1024, kMaxOfNode = int64_t{8} << 20;
+    if (total_ >= kMaxOfNode) {
         give_up(ids);
     }
-    const auto place = std::ranges::lower_bound(ids.hashes, hash);
-    if (ids.stage == OfKey::Stage::too_many || (place != ids.hashes.end() && *place == hash)) {
+    std::vector<uint32_t> &all = ids.hashes;
+    const auto rest = all.end() - std::ssize(all) % kOfRun, place = std::lower_bound(rest, all.end(), hash);
+    if (ids.stage == OfKey::Stage::too_many || (place != all.end() && *place == hash) ||
+        std::binary_search(all.begin(), rest, hash)) {
         return false;
     }
-    ids.hashes.insert(place, hash);
+    all.insert(place, hash);
+    if (std::ssize(all) % kOfRun == 0) {
+        std::inplace_merge(all.begin(), all.end() - kOfRun, all.end());
+    }
     ++total_;
     return true;
 }

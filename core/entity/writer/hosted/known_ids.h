@@ -26,7 +26,7 @@ class KnownIds {
     // Returns the id after which the next page of a key begins; nullptr if it needs none.
     const std::string *next_page(const std::string &key) const;
 
-    // It has no effect unless the key needs a page. absent: an id that the store has not had. If the store has too
+    // It has no effect unless the key needs a page. absent: an id that the store has not had. If the node has too
     // many, each post of the key needs a question.
     void add_page(const std::string &key, const store::ListedIds &page, std::string_view absent = {});
 
@@ -39,7 +39,7 @@ class KnownIds {
   private:
     struct OfKey {
         enum class Stage : uint8_t { lacks_stored, complete, too_many } stage = Stage::lacks_stored;
-        std::vector<uint32_t> hashes;  // sorted
+        std::vector<uint32_t> hashes;  // in two sorted parts, the first of which has the full runs
         std::string listed = {};       // the last id of the pages so far
         std::string absent = {};
     };
