@@ -476,7 +476,8 @@ void DurableActor::end(Code code, std::string_view text) {
         log_attempt(cell_, *step);
     }
     if (!lost.empty()) {
-        const std::string why = cell_.public_path() + " lost its claim while the method ran";
+        const std::string why =
+            cell_.public_path() + " lost its claim, or a step that this one depends on, while the method ran";
         lost.front().lose(cell_, Code::NOT_STORED, why);
         restart(cell_, Code::NOT_STORED, why);  // an instance that was starting has ignored that of lose()
     } else if (step) {
