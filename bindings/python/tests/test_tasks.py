@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from conftest import PATIENCE
+from conftest import PATIENCE, until
 
 import motet
 from motet import Code, ProgressEvent
@@ -246,9 +246,10 @@ def test_the_log_names_the_oldest_task_when_none_has_ended_for_five_minutes(capl
             await asyncio.sleep(290)
             assert "wait for a place" not in caplog.text
             await asyncio.sleep(30)
-            assert 'for 5 minutes: the task "oldest" of orders/ada has run for' in caplog.text
 
     TestKit(1).run(whole())
+    wanted = 'for 5 minutes: the task "oldest" of orders/ada has run for'
+    asyncio.run(until(lambda: wanted in caplog.text, "the warning"))  # another thread brings the log
 
 
 @pytest.mark.parametrize("quota", [{"cluster_limit": 1}, {"rate": 0.1}, {"group_limit": 1}])
