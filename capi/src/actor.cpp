@@ -27,12 +27,18 @@ Result<std::unique_ptr<motet::Behavior>> make_behavior(const Ptr<Handler> &handl
     void *state = handler->state;
     if (handler->create != nullptr) {
         motet_context c_context(context, nullptr, nullptr);
+        const std::string key = handler->of_class ? motet::classes::key_of(context.self()) : "";
+        c_context.key = key.c_str();
         state = nullptr;
         Code code = contained(c_context, [&] { return handler->create(&c_context, handler->argument, &state); });
         if (code != Code::OK) {
             std::string failure = context.self().state().take_explanation();
             return Status(code, failure.empty() ? "the state of the actor could not be made" : std::move(failure));
         }
+    }
+    if (handler->of_class) {
+        const auto destroy = [handler](void *own) { handler->destroy != nullptr ? handler->destroy(own) : void(); };
+        return motet::classes::make_behavior({handler->of_class, std::shared_ptr<void>(state, destroy)});
     }
     return std::unique_ptr<motet::Behavior>(new CBehavior(*handler, state));
 }
@@ -43,16 +49,6 @@ motet::Props &change(motet_props_t &description) {
         description.props = description.props->copy();
     }
     return *description.props;
-}
-
-void handle_with(motet_props_t &description, Ptr<Handler> handler) {
-    motet::Props &props = change(description);
-    description.handler = handler;
-    props.is_from_program = true;
-    props.make_behavior = nullptr;
-    if (handler->receive != nullptr) {
-        props.make_behavior = [handler](motet::Context &context) { return make_behavior(handler, context); };
-    }
 }
 
 Status spawn_below(Cell &parent, const motet_props_t *props, const char *name, const uint8_t *trace, size_t trace_size,
@@ -81,7 +77,7 @@ int32_t keep(motet::Context &context, const Status &status) {
 
 // Runs a function that only a handler can call. A state that is destroyed after the end of its actor has no context.
 template <typename Call> auto in_handler(const motet_context_t *context, Call &&call) -> decltype(call()) {
-    return guard_number([&]() -> decltype(call()) { return context == nullptr ? MOTET_E_INVALID_STATE : call(); });
+    return guard_number([&]() -> decltype(call()) { return is_in_turn(context) ? call() : MOTET_E_INVALID_STATE; });
 }
 
 // Does the same for a function that answers or diverts the message, which a method must not do.
@@ -107,6 +103,23 @@ int32_t start_timer(motet_context_t *of, int64_t key, const motet::TimerPlan &pl
 }
 
 }  // namespace
+
+void motet::capi::handle_with(motet_props_t &description, Ptr<Handler> handler) {
+    motet::Props &props = change(description);
+    description.handler = handler;
+    props.is_from_program = true;
+    props.make_behavior = nullptr;
+    if (handler->receive != nullptr || handler->of_class) {
+        props.make_behavior = [handler](motet::Context &context) { return make_behavior(handler, context); };
+    }
+}
+
+bool motet::capi::is_in_turn(const motet_context *context) {
+    return context != nullptr &&
+           (context->run == nullptr || context->run->is_in_turn() ||
+            context->run->note({Code::INVALID_STATE, "only the functions that Motet calls can use the actor beneath; "
+                                                     "a deferred call has those of motet/method.h"}) == Code::OK);
+}
 
 Code motet::capi::thrown(motet::Context &context) {
     try {
@@ -153,6 +166,7 @@ void motet_props_state(motet_props_t *props, motet_create_fn create, motet_destr
         }
         auto handler = motet::make_counted<Handler>();
         handler->receive = props->handler->receive;
+        handler->of_class = props->handler->of_class;
         handler->state = props->handler->state;
         handler->create = create;
         handler->destroy = destroy;
@@ -341,6 +355,9 @@ int32_t motet_context_reply(motet_context_t *context, motet_type_t type, const u
 }
 
 int64_t motet_context_publish(motet_context_t *context, motet_type_t type, const uint8_t *data, size_t size) {
+    if (context != nullptr && !is_in_turn(context)) {
+        return MOTET_E_INVALID_STATE;
+    }
     return motet_system_publish(motet_context_system(context), motet_context_self(context), type, data, size,
                                 motet_context_trace(context), motet::TraceContext::kSize);
 }
@@ -379,6 +396,12 @@ int32_t motet_context_unbecome(motet_context_t *context) {
 }
 
 int32_t motet_context_fail(motet_context_t *context, int32_t code, const char *message) {
+    const bool declines = code == MOTET_E_UNHANDLED || code == MOTET_E_TYPE_MISMATCH;
+    if (context != nullptr && context->run != nullptr && (context->run->is_method() || !declines)) {
+        return guard_number([&] {
+            return to_number(context->run->note({static_cast<Code>(code), message ? message : ""}));
+        });
+    }
     return in_handler(context, [&] {
         context->context.fail(static_cast<Code>(code), message == nullptr ? "" : message);
         return code;

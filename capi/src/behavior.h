@@ -26,6 +26,7 @@ struct motet_context {
     motet::capi::CBehavior *behavior;          // NULL while its state is created, and for a function without an actor
     const motet_message *message;              // NULL while its state is created
     motet::classes::MethodRun *run = nullptr;  // in a function of a class
+    const char *key = "";                      // while the state of an entity is created
 
     motet_context(motet::Context &of, motet::capi::CBehavior *by, const motet_message *with)
         : context(of), trace(of.trace()), behavior(by), message(with) {}
@@ -36,6 +37,9 @@ namespace motet::capi {
 // Returns the failure of a function that threw an exception or returned an unknown code. Call it only in a catch block.
 Code thrown(Context &context);
 Code no_code(Context &context, int32_t returned);
+
+// Returns whether the caller may use the actor itself. A call that is deferred can use its context on any thread.
+bool is_in_turn(const motet_context *context);
 
 // Runs a function of the program with this context. An exception from C++ is a failure.
 template <typename Call> inline Code contained(const motet_context &context, Call &&call) {

@@ -39,8 +39,8 @@ int32_t motet_event_loop_then(motet_system_t *system, const char *name, motet_fu
         }
         const Ptr<motet::System> owner(&node.value()->system());
         motet::EventLoop *loop = owner->dispatchers().find_loop(name);
-        if (loop == nullptr) {
-            return MOTET_E_NOT_FOUND;
+        if (loop == nullptr || loop->is_closed()) {
+            return loop == nullptr ? MOTET_E_NOT_FOUND : MOTET_E_CLOSED;
         }
         future->check();
         future->future->then([owner, loop, reply, argument](motet::Future &done) {

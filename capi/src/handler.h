@@ -4,12 +4,19 @@
 
 #include <motet/actor.h>
 
+#include <memory>
+
 #include "core/base/ref_counted.h"
+
+namespace motet::classes {
+class Class;
+}
 
 namespace motet::capi {
 
 struct Handler final : RefCounted {
     motet_receive_fn receive = nullptr;
+    std::shared_ptr<const classes::Class> of_class;  // in place of that
     void *state = nullptr;
     motet_create_fn create = nullptr;
     motet_destroy_fn destroy = nullptr;
@@ -22,5 +29,8 @@ struct Handler final : RefCounted {
         }
     }
 };
+
+// Makes props run this handler.
+void handle_with(motet_props_t &description, Ptr<Handler> handler);
 
 }  // namespace motet::capi

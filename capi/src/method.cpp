@@ -15,17 +15,18 @@ using motet::Code;
 using motet::Ptr;
 using motet::Result;
 using motet::Status;
-using motet::classes::Body;
 using motet::classes::Class;
 using motet::classes::Declarations;
 using motet::classes::MethodRun;
 using motet::classes::Request;
 using motet::classes::Value;
+using motet::classes::Waits;
 using motet::durable::RowsRef;
 using namespace motet::capi;
 
 struct motet_request : OfProcess {
     const Ptr<Request> request;
+    std::shared_ptr<void> data;
 
     explicit motet_request(Ptr<Request> of) : request(std::move(of)) {}
 };
@@ -34,17 +35,60 @@ namespace {
 
 using TakenRequest = std::unique_ptr<motet_request_t, void (*)(motet_request_t *)>;
 
-Body to_body(motet_method_fn function) {
-    if (function == nullptr) {
-        return nullptr;
-    }
-    return [function](MethodRun &run) {
-        motet_message message(run.context().envelope(), run.context().trace());
-        motet_context context(run.context(), nullptr, &message);
+struct MethodContext {
+    motet_message message;
+    motet_context context;
+
+    explicit MethodContext(MethodRun &run)
+        : message(run.context().envelope(), run.context().trace()), context(run.context(), nullptr, &message) {
         context.run = &run;
-        return contained(context, [&] {
-            return function(&context, to_handle(&run.fields()), to_handle(&run.arguments()), to_handle(&run.result()));
-        });
+    }
+};
+
+motet_context_t *context_of(MethodRun &run) {
+    if (!run.handle) {
+        run.handle = std::make_shared<MethodContext>(run);
+    }
+    return &static_cast<MethodContext *>(run.handle.get())->context;
+}
+
+std::shared_ptr<void> owned(void *data, motet_release_fn release) {
+    return {data, [release](void *own) { release != nullptr ? release(own) : void(); }};
+}
+
+Class::Member to_member(const motet_member_t &member) {
+    Class::Member made{nullptr, owned(member.user_data, member.release)};
+    if (member.function != nullptr) {
+        made.body = [function = member.function](MethodRun &run, Value &out) {
+            motet_context_t *context = context_of(run);
+            return contained(*context, [&] {
+                return function(context, to_handle(&run.fields()), to_handle(&run.arguments()), to_handle(&out));
+            });
+        };
+    }
+    return made;
+}
+
+// Calls a function of the program that returns nothing. An exception from C++ fails the method.
+void call_back(MethodRun &run, const auto &function) {
+    try {
+        function();
+    } catch (...) {
+        run.note({Code::FAILED, "a function of the method has thrown an exception"});
+    }
+}
+
+Waits::Resume to_resume(MethodRun &run, motet_resume_fn function, std::shared_ptr<void> argument) {
+    return [&run, function, argument](Code code) {
+        call_back(run, [&] { function(context_of(run), to_number(code), argument.get()); });
+    };
+}
+
+Request::Deliver to_deliver(motet_request_t *request, motet_result_fn function, void *argument) {
+    return [=](Result<Value *> value) {
+        const std::unique_ptr<motet_error_t, void (*)(motet_error_t *)> error(to_error(value.status()),
+                                                                              motet_error_free);
+        function(request, error.get(), value.ok() ? to_handle(value.value()) : nullptr, argument);
     };
 }
 
@@ -116,55 +160,56 @@ template <typename Add>
 int32_t add_to_step(motet_context_t *context, motet_request_t *handle, Arguments required, bool calls_itself,
                     const Add &add) {
     const TakenRequest taken(handle, motet_request_free);
-    if (context == nullptr) {
-        return MOTET_E_INVALID_STATE;
-    }
-    const std::unique_ptr<motet_error_t, void (*)(motet_error_t *)> error(
-        in_step(motet_context_self(context), MOTET_STEP_CURRENT, handle == nullptr ? "request" : nullptr,
-                [&](const StepRef &step) {
-                    Request &request = *handle->request;
-                    request.note(first_missing(required));
-                    request.note(context->run ? request.check_own(context->run->class_name(), calls_itself) : Status());
-                    return add(request, step);
-                }),
-        motet_error_free);
-    return !error ? MOTET_OK : guard_number([&] {
-        const Code code = static_cast<Code>(motet_error_code(error.get()));
-        if (context->run != nullptr) {
-            context->run->note({code, motet_error_message(error.get())});
-        }
-        return to_number(context->context.fail(code, motet_error_message(error.get())));
+    return use_step(context, {{"request", handle}}, [&](const StepRef &step) {
+        Request &request = *handle->request;
+        request.note(first_missing(required));
+        request.note(request.check_own(context->run->class_name(), calls_itself));
+        return add(request, step);
     });
 }
 
 }  // namespace
 
+// A later version can have a larger member, whose new fields are then zero for an older program.
 motet_error_t *motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members,
-                                          void *user_data, motet_props_t **out) {
+                                          size_t member_size, motet_props_t **out) {
     if (out != nullptr) {
         *out = nullptr;
     }
-    return on_node(system, {{"name", name}, {"members", members}}, [&](motet::Node &node) -> Status {
+    return guard({{"members", members}}, [&]() -> Status {
+        if (member_size != sizeof(motet_member_t)) {
+            return {Code::INVALID, "member_size is " + std::to_string(member_size) +
+                                       ", but must be sizeof(motet_member_t) of this or an earlier version of Motet"};
+        }
         std::vector<std::string_view> texts;
-        std::vector<Body> bodies;
+        std::vector<Class::Member> own;
+        std::vector<bool> has_function;
         for (const motet_member_t *member = members; member->declaration != nullptr; ++member) {
+            own.push_back(to_member(*member));
             texts.emplace_back(member->declaration);
-            bodies.push_back(to_body(member->function));
+            has_function.push_back(member->function != nullptr);
         }
-        Result<Declarations> declared = Declarations::parse(name, texts);
+        Result<Ptr<motet::Node>> node = name == nullptr ? null_argument("name") : find_node(system);
+        Result<Declarations> declared =
+            node.ok() ? Declarations::parse(name, texts, std::move(has_function)) : std::move(node.status());
         if (!declared.ok() || out == nullptr) {
-            return declared.ok() ? declare_class(node.system(), declared.value(), false) : std::move(declared.status());
+            return declared.ok() ? declare_class(node.value()->system(), declared.value(), false)
+                                 : std::move(declared.status());
         }
-        auto made = Class::make(std::move(declared.value()), std::move(bodies), user_data);
+        auto made = Class::make(std::move(declared.value()), std::move(own));
         Status status =
-            made.ok() ? declare_class(node.system(), made.value()->declared, true) : std::move(made.status());
-        const Ptr<motet::Props> props = motet::make_counted<motet::Props>();
-        if (status.ok()) {
-            status = Class::describe(made.value(), *props, [&](const std::string &key, const std::string &value) {
-                return motet::set_property(*props, key, value);
-            });
+            made.ok() ? declare_class(node.value()->system(), made.value()->declared, true) : std::move(made.status());
+        if (!status.ok()) {
+            return status;
         }
-        *out = status.ok() ? new motet_props_t{props} : nullptr;
+        motet_props_t props{motet::make_counted<motet::Props>()};
+        const Ptr<Handler> handler = motet::make_counted<Handler>();
+        handler->of_class = made.value();
+        handle_with(props, handler);
+        status = handler->of_class->describe([&](const std::string &key, const std::string &value) {
+            return motet::set_property(*props.props, key, value);
+        });
+        *out = status.ok() ? new motet_props_t(std::move(props)) : nullptr;
         return status;
     });
 }
@@ -172,15 +217,27 @@ motet_error_t *motet_system_declare_class(motet_system_t *system, const char *na
 // ---- In a method
 
 void *motet_context_user_data(const motet_context_t *context) {
+    return in_method<void *>(context, {}, nullptr, [](MethodRun &run) { return run.user_data(); });
+}
+
+void *motet_context_state(const motet_context_t *context) {
     return in_method<void *>(context, {}, nullptr, [](MethodRun &run) { return run.state(); });
 }
 
-void *motet_context_memory(motet_context_t *context, size_t size) {
-    return in_method<void *>(context, {}, nullptr, [&](MethodRun &run) { return run.memory(size); });
+motet_value_t *motet_context_fields(motet_context_t *context) {
+    return to_handle(in_method<Value *>(context, {}, nullptr, [](MethodRun &run) { return &run.fields(); }));
+}
+
+const motet_value_t *motet_context_in(const motet_context_t *context) {
+    return to_handle(in_method<Value *>(context, {}, nullptr, [](MethodRun &run) { return &run.arguments(); }));
+}
+
+motet_value_t *motet_context_out(motet_context_t *context) {
+    return to_handle(in_method<Value *>(context, {}, nullptr, [](MethodRun &run) { return &run.result(); }));
 }
 
 const char *motet_context_key(const motet_context_t *context) {
-    return in_method(context, {}, "", [](MethodRun &run) { return run.key().c_str(); });
+    return in_method(context, {}, context ? context->key : "", [](MethodRun &run) { return run.key().c_str(); });
 }
 
 const char *motet_context_task_id(const motet_context_t *context) {
@@ -188,11 +245,15 @@ const char *motet_context_task_id(const motet_context_t *context) {
 }
 
 const char *motet_context_call_id(const motet_context_t *context) {
-    return motet_step_message_id(motet_context_self(context), MOTET_STEP_CURRENT);
+    return in_method(context, {}, "", [](MethodRun &run) { return run.call_id(); });
 }
 
 int64_t motet_context_now(const motet_context_t *context) {
-    return motet_step_now(motet_context_self(context), MOTET_STEP_CURRENT);
+    const int64_t step = in_method(context, {}, int64_t{MOTET_STEP_CURRENT}, [](MethodRun &run) {
+        const Result<StepRef> own = run.step();
+        return own.ok() ? own.value().number() : MOTET_STEP_CURRENT;
+    });
+    return motet_step_now(motet_context_self(context), step);
 }
 
 int32_t motet_context_attempt(const motet_context_t *context) {
@@ -209,7 +270,7 @@ int32_t motet_context_refuse(motet_context_t *context, const char *refusal, cons
     const int size = vasprintf(&text, format, values);
     va_end(values);
     if (size < 0) {
-        return MOTET_E_NO_MEMORY;
+        return motet_context_fail(context, MOTET_E_NO_MEMORY, nullptr);
     }
     const int32_t code = guard_number([&] {
         return motet_context_fail(context, MOTET_E_REFUSAL, (refusal + std::string(size ? ": " : "") + text).c_str());
@@ -218,8 +279,9 @@ int32_t motet_context_refuse(motet_context_t *context, const char *refusal, cons
     return code;
 }
 
-int32_t motet_context_retry_after(motet_context_t *context, int64_t delay_ms) {
-    return motet_context_refuse(context, "RetryAfter", "%lldms", static_cast<long long>(delay_ms));
+int32_t motet_context_retry_after(motet_context_t *context, int64_t delay_ns) {
+    const long long delay_ms = delay_ns / motet::kMillisecond + (delay_ns % motet::kMillisecond > 0 ? 1 : 0);
+    return motet_context_refuse(context, "RetryAfter", "%lldms", delay_ms);
 }
 
 const char *motet_error_refusal(const motet_error_t *error, const char *refusal) {
@@ -236,23 +298,22 @@ int32_t motet_context_delete_state(motet_context_t *context) {
     return code_in_method(context, {}, [](MethodRun &run) { return run.delete_state(); });
 }
 
-int32_t motet_context_yield(motet_context_t *context, motet_method_fn then) {
-    return code_in_method(context, {{"then", then}}, [&](MethodRun &run) { return run.yield(to_body(then)); });
-}
-
 motet_value_t *motet_context_new_row(motet_context_t *context, const char *collection) {
     return to_handle(in_method<Value *>(context, {{"collection", collection}}, nullptr,
                                         [&](MethodRun &run) { return run.new_row(collection); }));
 }
 
-int64_t motet_context_append(motet_context_t *context, const motet_value_t *row) {
-    return in_method(context, {}, int64_t{MOTET_E_INVALID_STATE},
-                     [&](MethodRun &run) { return run.put_row(to_value(row), std::nullopt); });
+int32_t motet_context_append(motet_context_t *context, const motet_value_t *row, int64_t *number) {
+    int64_t unused = 0;
+    int64_t &own = number != nullptr ? *number : unused;
+    own = 0;
+    return code_in_method(context, {}, [&](MethodRun &run) { return run.put_row(to_value(row), std::nullopt, own); });
 }
 
 int32_t motet_context_put(motet_context_t *context, const char *id, const motet_value_t *row) {
+    int64_t unused = 0;
     return code_in_method(context, {{"id", id}},
-                          [&](MethodRun &run) { return static_cast<Code>(run.put_row(to_value(row), id)); });
+                          [&](MethodRun &run) { return run.put_row(to_value(row), id, unused); });
 }
 
 int32_t motet_context_delete_row(motet_context_t *context, const char *collection, const char *id) {
@@ -302,6 +363,16 @@ void motet_request_free(motet_request_t *request) {
     }
 }
 
+void motet_request_keep(motet_request_t *request, void *data, motet_release_fn release) {
+    guard_or(false, [&] {
+        std::shared_ptr<void> own = owned(data, release);
+        if (request != nullptr) {
+            request->data.swap(own);
+        }
+        return true;
+    });
+}
+
 motet_value_t *motet_request_arguments(motet_request_t *request) {
     return to_handle(on_request<Value *>(request, {}, nullptr, [](Request &own) { return own.arguments(); }));
 }
@@ -341,13 +412,9 @@ motet_error_t *motet_request_wait(motet_request_t *request, const motet_value_t 
 }
 
 int32_t motet_request_next(motet_request_t *request, const char *loop, motet_result_fn function, void *argument) {
-    const auto deliver = [=](Result<Value *> value) {
-        motet_error_t *error = to_error(value.status());
-        function(request, error, value.ok() ? to_handle(value.value()) : nullptr, argument);
-        motet_error_free(error);
-    };
-    return to_number(on_request(request, {{"loop", loop}, {"function", function}}, Code::INVALID,
-                                [&](Request &own) { return own.deliver_in(loop, deliver); }));
+    return to_number(on_request(request, {{"loop", loop}, {"function", function}}, Code::INVALID, [&](Request &own) {
+        return own.deliver_in(loop, to_deliver(request, function, argument));
+    }));
 }
 
 // ---- Requests in a method
@@ -380,26 +447,45 @@ int32_t motet_context_cancel_task(motet_context_t *context, const char *name) {
 }
 
 const char *motet_context_started_task_id(const motet_context_t *context, const char *name) {
-    return name && *name ? motet_step_task_id(motet_context_self(context), MOTET_STEP_CURRENT, name) : "";
+    return in_method(context, {}, "",
+                     [&](MethodRun &run) { return run.started_task_id(optional_text(name).value_or("")); });
 }
 
 const char *motet_context_error(const motet_context_t *context) {
-    const motet::ColdState *cold = context == nullptr ? nullptr : context->context.self().state().cold_if_any();
-    return cold == nullptr ? "" : cold->explanation.c_str();
+    return in_method(context, {}, "", [](MethodRun &run) { return run.error(); });
 }
 
-int32_t motet_context_call(motet_context_t *context, motet_request_t *request, motet_method_fn then) {
-    const std::unique_ptr<motet_request_t> taken(request);
-    return code_in_method(context, {{"request", request}, {"then", then}},
-                          [&](MethodRun &run) { return run.call(request->request, to_body(then)); });
+// ---- Waiting
+
+int32_t motet_context_call(motet_context_t *context, motet_request_t *request, motet_result_fn function,
+                           void *argument) {
+    return code_in_method(context, {{"request", request}, {"function", function}}, [&](MethodRun &run) {
+        return run.call(request->request,
+                        [&run, deliver = to_deliver(request, function, argument)](Result<Value *> value) {
+                            call_back(run, [&] { deliver(std::move(value)); });
+                        });
+    });
 }
 
-const motet_value_t *motet_context_result(motet_context_t *context, motet_error_t **error) {
-    Status failure;
-    Value *result = in_method<Value *>(context, {}, nullptr,
-                                       [&](MethodRun &run) { return run.called(error ? &failure : nullptr); });
-    if (error != nullptr) {
-        *error = to_error(failure);
-    }
-    return to_handle(result);
+void motet_request_catch(motet_request_t *request) {
+    on_request(request, {}, false, [](Request &own) { return own.set_caught(), true; });
+}
+
+int32_t motet_context_yield(motet_context_t *context, motet_resume_fn function, void *argument) {
+    return code_in_method(context, {}, [&](MethodRun &run) {
+        return run.yield(function == nullptr ? nullptr : to_resume(run, function, owned(argument, nullptr)));
+    });
+}
+
+int32_t motet_context_defer(motet_context_t *context, motet_resume_fn abandoned, void *argument,
+                            motet_release_fn release) {
+    return guard_number([&] {
+        const std::shared_ptr<void> own = owned(argument, release);
+        return code_in_method(context, {{"abandoned", abandoned}},
+                              [&](MethodRun &run) { return run.defer(to_resume(run, abandoned, own)); });
+    });
+}
+
+void motet_context_finish(motet_context_t *context) {
+    in_method(context, {}, false, [](MethodRun &run) { return run.finish(), true; });
 }

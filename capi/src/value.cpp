@@ -52,8 +52,16 @@ template <typename Set> int32_t set_from_bytes(motet_value_t *handle, const char
 
 }  // namespace
 
+const char *motet_value_type(const motet_value_t *value, const char *name) {
+    return read_part(value, name, "", [](Value &part) { return part.type_name(); });
+}
+
 int64_t motet_value_int(const motet_value_t *value, const char *name) {
     return read_part(value, name, int64_t{0}, [](Value &part) { return part.integer(); });
+}
+
+uint64_t motet_value_uint(const motet_value_t *value, const char *name) {
+    return read_part(value, name, uint64_t{0}, [](Value &part) { return part.natural(); });
 }
 
 double motet_value_float(const motet_value_t *value, const char *name) {
@@ -76,6 +84,10 @@ int32_t motet_value_set_int(motet_value_t *value, const char *name, int64_t numb
     return set_part(value, name, [&](Value &part) { return part.set_integer(number); });
 }
 
+int32_t motet_value_set_uint(motet_value_t *value, const char *name, uint64_t number) {
+    return set_part(value, name, [&](Value &part) { return part.set_natural(number); });
+}
+
 int32_t motet_value_set_float(motet_value_t *value, const char *name, double number) {
     return set_part(value, name, [&](Value &part) { return part.set_real(number); });
 }
@@ -90,11 +102,15 @@ int32_t motet_value_set_bytes(motet_value_t *value, const char *name, const uint
 
 int32_t motet_value_set(motet_value_t *value, const char *name, const motet_value_t *from) {
     return set_part(value, name, [source = to_value(from)](Value &part) {
-        return source == nullptr || source->is_nil() ? part.set_nil() : part.set_packed(source->packed());
+        return source == nullptr || source->is_nil() ? part.set_nil() : part.set_packed(source->whole());
     });
 }
 
-motet_value_t *motet_value_part(const motet_value_t *value, const char *name) {
+const motet_value_t *motet_value_part(const motet_value_t *value, const char *name) {
+    return motet_value_edit(to_handle(to_value(value)), name);
+}
+
+motet_value_t *motet_value_edit(motet_value_t *value, const char *name) {
     return to_handle(
         on_value<Value *>(value, nullptr, [&](Value &whole) { return name == nullptr ? &whole : whole.part(name); }));
 }
@@ -103,7 +119,11 @@ size_t motet_value_count(const motet_value_t *value) {
     return on_value(value, size_t{0}, [](Value &whole) { return whole.count(); });
 }
 
-motet_value_t *motet_value_at(const motet_value_t *value, size_t index) {
+const motet_value_t *motet_value_at(const motet_value_t *value, size_t index) {
+    return motet_value_edit_at(to_handle(to_value(value)), index);
+}
+
+motet_value_t *motet_value_edit_at(motet_value_t *value, size_t index) {
     return to_handle(on_value<Value *>(value, nullptr, [&](Value &whole) { return whole.at(index); }));
 }
 
@@ -121,7 +141,7 @@ int32_t motet_value_remove(motet_value_t *collection, const motet_value_t *part)
 }
 
 const uint8_t *motet_value_msgpack(const motet_value_t *value, size_t *size) {
-    const auto packed = [](Value &whole) { return std::string_view(whole.packed()); };
+    const auto packed = [](Value &own) { return std::string_view(own.whole()); };
     return give_with_size(on_value(value, std::string_view(), packed), size);
 }
 

@@ -42,12 +42,12 @@ class TableWriter {
         }
         return "\n// For motet_system_declare_class(), with the name " + literal(of.hosted_as) +
                ".\nstatic const motet_member_t " + styled(of.hosted_as, Style::snake) + "_members[] = {\n" + members +
-               "    {NULL, NULL},\n};\n";
+               "    {.declaration = NULL},\n};\n";
     }
 
   private:
     static std::string member(const Texts &notes, const std::string &declaration) {
-        return comment(notes, "    // ") + "    {" + literal(declaration) + ", NULL},\n";
+        return comment(notes, "    // ") + "    {.declaration = " + literal(declaration) + "},\n";
     }
 
     static std::string name(const std::string &given) {

@@ -186,8 +186,8 @@ void give_default(Json &field) {
     }
     if (!numbers.contains(word) && word != "bool" && word != "text" && word != "list" && word != "set" &&
         word != "map" && word != "record") {
-        throw BadDeclaration{"a new entity would have no value for this field; make it optional, or give it a default. "
-                             "A time, bytes and a ref can have none"};
+        throw BadDeclaration{"a new entity would have no value for this field; make it optional, or give it a default "
+                             "or a function that computes one. A time, bytes and a ref have no default in JSON"};
     }
     field["default"] = numbers.contains(word)            ? Json(0)
                        : word == "bool"                  ? Json(false)
@@ -242,7 +242,9 @@ std::string option_of(std::string_view property) {
 
 class ClassReader {
   public:
-    explicit ClassReader(std::string_view name) { made_.name = name; }
+    ClassReader(std::string_view name, std::vector<bool> has_function) : has_function_(std::move(has_function)) {
+        made_.name = name;
+    }
 
     // Records come first, so that a member can use one that is declared after it.
     Declarations read(std::span<const std::string_view> members) {
@@ -301,9 +303,17 @@ class ClassReader {
                 made_.collections.push_back({name, is_list, schema_with(row, only_value(reader.type_after("of")))});
             } else {
                 fields_.push_back(reader.with_type(std::move(field)));
-                give_default(fields_.back());
+                has_function_[index] ? note_computed(name, index) : give_default(fields_.back());
             }
         }
+    }
+
+    void note_computed(const std::string &name, size_t index) {
+        if (fields_.back().contains("default")) {
+            throw BadDeclaration{"a field has either a default or a function that computes it"};
+        }
+        fields_.back()["computed-default"] = true;
+        made_.computed.emplace_back(name, index);
     }
 
     void read_option(MemberReader &reader) {
@@ -383,6 +393,7 @@ class ClassReader {
         return parsed;
     }
 
+    const std::vector<bool> has_function_;
     Declarations made_;
     std::optional<std::string_view> member_;  // that is being read
     std::map<std::string, Json> records_{{MemberReader::kFailure, MemberReader("code: i32, error: text)").fields()}};
@@ -407,8 +418,10 @@ bool Declarations::is_durable() const {
     return !is_of_tasks && (found == properties.end() || parse_boolean(found->second).value_or(true));
 }
 
-Result<Declarations> Declarations::parse(std::string_view name, std::span<const std::string_view> members) {
-    ClassReader reader(name);
+Result<Declarations> Declarations::parse(std::string_view name, std::span<const std::string_view> members,
+                                         std::vector<bool> has_function) {
+    has_function.resize(members.size());
+    ClassReader reader(name, std::move(has_function));
     try {
         if (const Status valid = TypeTable::check(name); !valid.ok() || printable(name) != name) {
             throw BadDeclaration{valid.ok() ? "its name is not printable text" : printable(valid.message())};

@@ -37,13 +37,15 @@ struct Declarations {
     contract::Schema state;
     std::vector<Method> methods;
     std::vector<Collection> collections;
+    std::vector<std::pair<std::string, size_t>> computed;  // the fields whose members compute their defaults
     std::vector<std::string> indexes;
     std::map<std::string, std::string> properties;  // that its options stand for
     bool is_of_tasks = false;
     std::optional<size_t> receive;  // the position of that member
 
-    // Errors: INVALID, with the member and what is accepted in it.
-    static Result<Declarations> parse(std::string_view name, std::span<const std::string_view> members);
+    // has_function: for the first members. Errors: INVALID, with the member and what is accepted in it.
+    static Result<Declarations> parse(std::string_view name, std::span<const std::string_view> members,
+                                      std::vector<bool> has_function = {});
 
     bool is_durable() const;
     bool has_fields() const { return !state.records[state.type.record].fields.empty(); }

@@ -2,162 +2,117 @@
 
 #include "core/base/text.h"
 #include "core/entity/step/rows_ref.h"
-#include "core/features/contract/contracts.h"
 #include "core/features/contract/payload_check.h"
 #include "core/local/actor/ask/continuations.h"
-#include "core/local/actor/path.h"
 #include "core/local/message/fields.h"
 
 namespace motet::classes {
 
-namespace {
-
 using durable::RowsRef;
 
-class ClassBehavior final : public Behavior {
-  public:
-    explicit ClassBehavior(std::shared_ptr<const Class> of) : instance_{std::move(of)} {}
-
-    Code receive(Context &context, const Envelope &envelope) override {
-        return MethodRun::receive(instance_, context, envelope);
-    }
-
-  private:
-    ClassInstance instance_;
-};
-
 // The arguments and the result of "receive".
-const contract::Schema &without_fields() {
+static const contract::Schema &without_fields() {
     static const contract::Schema &schema = *new contract::Schema(Declarations::parse("receive", {}).value().state);
     return schema;
 }
 
-Status check_all_of(Document &document) { return check_payload(document.schema(), bytes_in(document.payload())); }
-
-}  // namespace
-
-// ---- Class
-
-Status declare_class(System &system, const Declarations &declared, bool is_host) {
-    std::vector<const contract::Schema *> schemas;
-    if (declared.has_fields() || (is_host && declared.is_durable())) {
-        schemas.push_back(&declared.state);
-    }
-    for (const Declarations::Method &method : declared.methods) {
-        schemas.insert(schemas.end(), {&method.reply, &method.call});
-    }
-    for (const Declarations::Collection &collection : declared.collections) {
-        schemas.push_back(&collection.row);
-    }
-    for (const contract::Schema *schema : schemas) {
-        if (Status added = Contracts::of(system).declare(schema->json); !added.ok()) {
-            return added;
-        }
-    }
-    if (declared.is_of_tasks) {
-        Contracts::of(system).set_tasks(declared.name, true);
-    }
-    return {};
-}
-
-Result<std::shared_ptr<const Class>> Class::make(Declarations declared, std::vector<Body> bodies, void *state) {
-    const auto made = std::make_shared<Class>(Class{std::move(declared), std::move(bodies), state, {}, {}});
-    const std::string place = "the class " + excerpt(made->declared.name);
-    FirstError errors;
-    const auto type_of = [&](const contract::Schema &schema) {
-        Result<TypeId> type = TypeTable::of_process().intern(schema.name);
-        errors.note(std::move(type.status()));
-        return type.ok() ? type.value() : 0;
-    };
-    std::vector<std::string> names(made->bodies.size());  // of the members that need a function
-    if (made->declared.receive) {
-        names[*made->declared.receive] = "receive";
-    }
-    for (const Declarations::Method &method : made->declared.methods) {
-        names[method.member] = method.name;
-        made->methods.push_back({&method, type_of(method.call), type_of(method.reply)});
-    }
-    for (size_t member = 0; member < names.size(); ++member) {
-        if (names[member].empty() != !made->bodies[member]) {
-            errors.note({Code::INVALID, names[member].empty()
-                                            ? place + " has a function for its member " + std::to_string(member + 1) +
-                                                  ", which is not a method; write its parameters, also if they are ()"
-                                            : place + " has no function for " + names[member] +
-                                                  "; only a program that makes no props can leave that out"});
-        }
-    }
-    for (const Declarations::Collection &collection : made->declared.collections) {
-        made->row_types.push_back(type_of(collection.row));
-    }
-    made->state_type = type_of(made->declared.state);
-    return errors.ok() ? Result<std::shared_ptr<const Class>>(made) : errors.status();
-}
-
-Status Class::describe(const std::shared_ptr<const Class> &of, Props &props, const SetProperty &set) {
-    props.is_from_program = true;
-    props.make_behavior = [of](Context &) { return std::unique_ptr<Behavior>(new ClassBehavior(of)); };
-    std::vector<std::string> lists, maps;
-    for (const Declarations::Collection &collection : of->declared.collections) {
-        (collection.is_list ? lists : maps).push_back(collection.name);
-    }
-    FirstError errors;
-    errors.note(set("class", of->declared.name));
-    errors.note(set("durable", of->declared.is_durable() ? "on" : "off"));
-    errors.note(set("durable.row-lists", joined(lists)));
-    errors.note(set("durable.row-maps", joined(maps)));
-    errors.note(set("durable.indexes", joined(of->declared.indexes, ";")));
-    for (const auto &[key, value] : of->declared.properties) {
-        errors.note(set(key, value));
-    }
-    return errors.ok() ? Status()
-                       : Status(errors.status().code(),
-                                "the class " + excerpt(of->declared.name) + ": " + errors.status().message());
-}
-
 // ---- The course of a call
 
+// The engine drops it without a run if the instance ends, or the method has exceeded its time limit.
 class MethodRun::Resumption final : public Continuation {
   public:
     explicit Resumption(MethodRun &run) : run_(&run) {}
+    ~Resumption() override {
+        if (run_) {
+            run_->abandon({Code::STOPPED, "its actor has stopped or restarted, or it has exceeded its time limit"});
+        }
+    }
 
-    Code run(Context &context, const Future &future) override { return run_->resume(context, future); }
+    Code run(Context &, const Future &) override {
+        const Ptr<MethodRun> own = std::move(run_);
+        return own->in_turn([&] { return own->go_on(); });
+    }
 
   private:
-    const Ptr<MethodRun> run_;
+    Ptr<MethodRun> run_;
 };
 
-MethodRun::~MethodRun() {
-    if (awaited_) {
-        awaited_->cancel();
-    }
-}
+MethodRun::MethodRun(std::shared_ptr<ClassInstance> instance, const Class::Method *method, const Context &turn,
+                     durable::OwnedEnvelope message)
+    : instance_(std::move(instance)), method_(method), actor_(&turn.self()), message_(std::move(message)),
+      trace_(turn.trace()) {}
 
-Code MethodRun::receive(ClassInstance &instance, Context &context, const Envelope &message) {
-    const Class &of = *instance.of;
+Code MethodRun::receive(const std::shared_ptr<ClassInstance> &instance, Context &turn, const Envelope &message) {
+    const Class &of = *instance->of;
     const auto found = std::ranges::find(of.methods, message.type(), &Class::Method::call);
     const Class::Method *method = found == of.methods.end() ? nullptr : &*found;
-    if (!method && !of.declared.receive) {
+    const bool is_start = message.type() == types::pre_start || message.type() == types::post_restart;
+    if (!method && !of.declared.receive && (!is_start || of.declared.computed.empty())) {
         return Code::UNHANDLED;
     }
-    const Ptr<MethodRun> run = make_counted<MethodRun>(instance, method);
-    if (const Status loaded = run->load(context, message); !loaded.ok()) {
-        // The engine has dropped the step of a state that it cannot read, and decides whether the call waits.
-        const bool is_dropped = run->step_ && run->step_->state().status().code() == Code::TYPE_MISMATCH;
-        return is_dropped ? Code::OK : context.fail(loaded.code(), loaded.message());
+    durable::OwnedEnvelope shared(Envelope::share(message.message(), message.sender(), turn.trace()));
+    if (!shared) {
+        return Code::NO_MEMORY;
     }
-    return run->run(context, of.bodies[method ? method->declared->member : *of.declared.receive]);
+    const Ptr<MethodRun> run = make_counted<MethodRun>(instance, method, turn, std::move(shared));
+    return run->in_turn([&] { return run->begin(); });
 }
 
-Status MethodRun::load(Context &context, const Envelope &message) {
-    const contract::Schema &of_state = instance_.of->declared.state;
-    Bytes stored = bytes_in(instance_.fields);
-    if (durable::DurableActor *actor = durable::DurableActor::of(&context.self())) {
-        Result<std::shared_ptr<const store::State>> state = step_.emplace(*actor).state();
+template <typename Work> Code MethodRun::in_turn(const Work &work) {
+    turn_thread_ = std::this_thread::get_id();
+    Code code = Code::NO_MEMORY;
+    try {
+        code = work();
+    } catch (const std::bad_alloc &) {
+    }
+    turn_thread_ = std::thread::id();
+    if (code != Code::OK) {
+        abandon({is_given_up(code) ? code : Code::CANCELED, "the method has failed"});
+    }
+    return code;
+}
+
+void MethodRun::abandon(const Status &why) {
+    note({why.code(), why.message()});
+    if (waits_) {
+        waits_->abandon(why);
+    }
+}
+
+bool MethodRun::is_last_hook() const {
+    return message_->type() == types::post_stop || message_->type() == types::pre_restart;
+}
+
+Code MethodRun::begin() {
+    if (const Status loaded = load(); !loaded.ok()) {
+        // The engine has dropped the step of a state that it cannot read, and decides whether the call waits.
+        const bool is_dropped = step_ && step_->state().status().code() == Code::TYPE_MISMATCH;
+        return is_dropped ? Code::OK : context_.fail(loaded.code(), loaded.message());
+    }
+    compute_defaults(!is_stream() && !is_last_hook());
+    const std::optional<size_t> member = method_ ? method_->declared->member : instance_->of->declared.receive;
+    const Code code = member && errors_->ok() ? run_member(*member, result()) : Code::OK;
+    const bool is_start = message_->type() == types::pre_start || message_->type() == types::post_restart;
+    if (method_) {
+        code == Code::UNHANDLED ? void(check_may_answer("leave its call unhandled"))
+                                : note_returned(code, method_->declared->call.name);
+    } else if (errors_->ok() && code != Code::OK && !(is_start && code == Code::UNHANDLED)) {
+        return code;
+    }
+    return go_on();
+}
+
+Status MethodRun::load() {
+    const contract::Schema &of_state = instance_->of->declared.state;
+    Bytes stored = bytes_in(instance_->fields);
+    if (durable::DurableActor *actor = durable::DurableActor::of(actor_.get())) {
+        Result<std::shared_ptr<const store::State>> state =
+            step_.emplace(*actor, actor->open_step().last_step()).state();
         if (!state.ok()) {
             return std::move(state.status());
         }
         stored = state.value() ? bytes_in(state.value()->data) : Bytes();
-        if (state.value() && state.value() != instance_.checked) {
+        if (state.value() && state.value() != instance_->checked) {
             const Status fits = state.value()->type == of_state.name
                                     ? check_payload(of_state, stored)
                                     : Status(Code::TYPE_MISMATCH, "it is not a state of " + of_state.name +
@@ -166,104 +121,95 @@ Status MethodRun::load(Context &context, const Envelope &message) {
                 return step_->reject_state(fits.message());
             }
         }
-        instance_.checked = std::move(state.value());
+        instance_->checked = std::move(state.value());
     }
-    const Bytes payload = method_ ? message.payload() : Bytes();
+    const Bytes payload = method_ ? message_->payload() : Bytes();
     const contract::Schema &of_call = method_ ? method_->declared->call : without_fields();
     if (Status fits = check_payload(of_call, payload); !fits.ok()) {
         return fits;
     }
-    fields_.emplace(of_state, errors_, stored);
-    arguments_.emplace(of_call, errors_, payload);
-    renew_result();
+    fields_.emplace(of_state, *errors_, stored);
+    arguments_.emplace(of_call, *errors_, payload);
+    result_.emplace(method_ ? method_->declared->reply : without_fields(), *errors_);
     return {};
 }
 
-void MethodRun::renew_result() { result_.emplace(method_ ? method_->declared->reply : without_fields(), errors_); }
-
-// A refusal of a method that this one has called is passed on, and so is the news that the caller has left. Any other
-// error is a bug of this method, whatever its code says.
-Code MethodRun::fail(const Status &status) {
-    const bool is_passed_on = status.code() == Code::REFUSAL || is_given_up(status.code());
-    return context_->fail(is_passed_on ? status.code() : Code::FAILED,
-                          status.message().empty() ? code_text(status.code()) : status.message());
+// A default that is stored never changes again. Only a stream, or the end of the instance, cannot store it.
+void MethodRun::compute_defaults(bool counts_as_change) {
+    const bool had_changed = fields_->has_changed();
+    for (const auto &[name, member] : instance_->of->declared.computed) {
+        if (Value *field = fields().find(name); field && field->is_missing()) {
+            const Class::Member *const outer = member_;
+            note_returned(run_member(member, *field), "the function for the default of " + name);
+            member_ = outer;
+            if (field->packed().empty()) {
+                field->fail(Code::TYPE_MISMATCH, "the function for its default has not set it");
+            }
+            fields_->set_changed(counts_as_change || had_changed);
+        }
+    }
 }
 
-// A noted error comes before the code of the function, because that may have been computed from a wrong 0.
-Code MethodRun::run(Context &context, const Body &body) {
-    context_ = &context;
-    const Code code = body(*this);
-    if (code == Code::UNHANDLED) {
-        (void)check_may_answer("leave its call unhandled");
+Code MethodRun::run_member(size_t member, Value &out) {
+    member_ = &instance_->of->members[member];
+    return member_->body(*this, out);
+}
+
+// A function of C can fail with any number, such as -errno, so that says nothing about the call.
+void MethodRun::note_returned(Code code, const std::string &name) {
+    if (code != Code::OK && errors_->ok()) {
+        const std::string why = actor_->state().take_explanation();
+        note({is_given_up(code) ? code : Code::FAILED,
+              !why.empty() ? why : name + " has returned " + std::to_string(static_cast<int32_t>(code))});
     }
-    for (const Ptr<Request> &request : answered_) {
-        note(request->unreported_error());
-    }
-    if (!errors_.ok() || code != Code::OK) {
-        return errors_.ok() ? code : fail(errors_.status());
-    }
-    return !next_  ? finish()
-           : item_ ? await(Future::change_of(*context.envelope()->sender(), Call::Until::writable))
-                   : await(awaited_->next());
 }
 
 // Other messages must wait if they could see or replace the fields. The gates of a durable actor see to that.
-Code MethodRun::await(Result<Ptr<Future>> future) {
-    if (!future.ok() && item_) {
-        return fail(future.status());
+Code MethodRun::go_on() {
+    constexpr int kOfTurn = 64;  // functions, after which other actors get the thread
+    for (int count = 0; waits_ && count < kOfTurn && waits_->run_next(); ++count) {
     }
-    if (!future.ok() || !future.value()) {
-        return continue_with_answer();
+    const bool is_done = !waits_ || waits_->is_empty();
+    if (!is_done && is_last_hook()) {
+        note({Code::INVALID_STATE, "the last hook of an instance cannot wait; use a post or a task"});
     }
-    Cell &actor = context_->self();
-    const bool waits_alone = step_ || instance_.of->declared.has_fields();
-    if (waits_alone && !item_ && future.value()->depends_on(actor)) {
-        return fail({Code::INVALID_STATE, "a method cannot wait for a call of its own entity; call the C function"});
+    if (is_done || !errors_->ok()) {
+        return errors_->ok() ? complete() : fail();
     }
     std::unique_ptr<Continuation> resumption = std::make_unique<Resumption>(*this);
-    const Code added = actor.continuations().add(future.value(), *context_, resumption, waits_alone && !step_);
-    return added == Code::OK ? added : fail(Status(added));
+    note(Status(actor_->continuations().add(waits_->next_change(), context_, resumption, waits_alone() && !step_)));
+    return resumption ? fail() : Code::OK;
 }
 
-Code MethodRun::continue_with_answer() {
-    answer_ = awaited_->take();
-    answered_.push_back(std::exchange(awaited_, nullptr));
-    return run(*context_, std::exchange(next_, nullptr));
+// A refusal is passed on, also that of a method which this one has called, and so is the news that the caller has left.
+// Any other error is a bug of this method, whatever its code says.
+Code MethodRun::fail() {
+    const Status status = errors_->status();
+    const Call *call = Call::of(message_->sender());
+    const bool is_passed_on =
+        status.code() == Code::REFUSAL || (is_given_up(status.code()) && call && is_given_up(call->status()));
+    return context_.fail(is_passed_on ? status.code() : Code::FAILED,
+                         status.message().empty() ? code_text(status.code()) : status.message());
 }
 
-Code MethodRun::resume(Context &context, const Future &future) {
-    context_ = &context;
-    if (!item_) {
-        return continue_with_answer();
+Code MethodRun::complete() {
+    if (waits_) {
+        waits_->abandon(Status(Code::CANCELED));  // which only ends its watch of the caller
     }
-    const ActorRef &reader = *context.envelope()->sender();
-    const Code sent = future.status().ok()
-                          ? Call::of(&reader)->send(method_->reply, bytes_in(*item_), &context.self(), context.trace())
-                          : future.status().code();
-    if (sent != Code::OK) {
-        return sent == Code::QUEUE_FULL ? await(Future::change_of(reader, Call::Until::writable)) : fail(Status(sent));
-    }
-    item_.reset();
-    renew_result();
-    return run(context, std::exchange(next_, nullptr));
-}
-
-Code MethodRun::finish() {
-    Context &context = *context_;
-    const bool has_changed = fields_->has_changed() && context.envelope()->type() != types::pre_restart;
+    const bool has_changed = fields_->has_changed() && message_->type() != types::pre_restart;
     const bool has_result = method_ && !is_stream();
-    note(has_changed ? check_all_of(*fields_) : Status());
-    note(has_result ? check_all_of(*result_) : Status());
-    if (errors_.ok() && step_ && (has_changed || step_->must_save())) {
-        note(step_->save(instance_.of->state_type, bytes_in(fields_->payload())));
+    note(has_changed ? fields_->check() : Status());
+    note(has_result ? result_->check() : Status());
+    if (errors_->ok() && step_ && (has_changed || step_->must_save())) {
+        note(step_->save(instance_->of->state_type, bytes_in(fields_->payload())));
     }
-    if (!errors_.ok()) {
-        return fail(errors_.status());
+    if (!errors_->ok()) {
+        return fail();
     }
     if (has_changed && !step_) {
-        instance_.fields = fields_->payload();
+        instance_->fields = fields_->payload();
     }
-    const ActorRef *asker = context.envelope()->sender();
+    const ActorRef *asker = message_->sender();
     if (is_stream()) {
         return Call::of(asker) ? Call::of(asker)->finish() : Code::OK;
     }
@@ -272,13 +218,13 @@ Code MethodRun::finish() {
     }
     const Bytes result = bytes_in(result_->payload());
     if (!step_) {
-        return context.reply(method_->reply, result);
+        return context_.reply(method_->reply, result);
     }
-    const Code sent = step_->reply(asker, method_->reply, result, context.trace());
+    const Code sent = step_->reply(asker, method_->reply, result, trace_);
     return asker ? sent : Code::OK;  // a result that cannot be stored has dropped the step, with a better reason
 }
 
-// ---- For the function that runs
+// ---- For the program
 
 Code MethodRun::check_may_answer(std::string_view act) {
     return !method_
@@ -294,44 +240,34 @@ Result<durable::StepRef> MethodRun::step() const {
     return *step_;
 }
 
-const std::string &MethodRun::key() {
-    if (const std::string path = context_->self().lasting_path(); key_.empty() && !path.empty()) {
-        key_ = unescape_name(std::string_view(path).substr(path.rfind('/') + 1));
-    }
-    return key_;
-}
+const std::string &MethodRun::key() { return key_.empty() ? key_ = key_of(*actor_) : key_; }
+
+const char *MethodRun::keep(const char *text) { return texts_.emplace(text).first->c_str(); }
 
 const char *MethodRun::task_id() {
-    if (task_id_.empty()) {
-        task_id_ = step_ ? step_->task_id("") : find_folded_field(context_->envelope()->payload(), "$task").bytes;
-    }
-    return task_id_.c_str();
+    return keep(step_ ? step_->task_id("")
+                      : std::string(find_folded_field(message_->payload(), "$task").bytes).c_str());
 }
+
+const char *MethodRun::started_task_id(std::string_view name) {
+    return step_ && !name.empty() ? keep(step_->task_id(name)) : "";
+}
+
+const char *MethodRun::call_id() { return step_ ? keep(step_->message_id()) : ""; }
 
 int32_t MethodRun::attempt() const {
-    return step_ ? step_->attempt()
-                 : static_cast<int32_t>(find_folded_field(context_->envelope()->payload(), "$attempt").integer);
-}
-
-void *MethodRun::memory(size_t size) {
-    const size_t units = size / sizeof(std::max_align_t) + 1;
-    if (memory_.empty()) {
-        memory_.resize(units);
-        std::memset(memory_.data(), 0, units * sizeof(std::max_align_t));
-    } else if (units > memory_.size()) {
-        note({Code::INVALID, "the memory of a call cannot grow; ask for the same size each time"});
-        return nullptr;
-    }
-    return memory_.data();
+    return step_ ? step_->attempt() : static_cast<int32_t>(find_folded_field(message_->payload(), "$attempt").integer);
 }
 
 Code MethodRun::delete_state() {
-    fields_->reset(!step_);
+    fields_->reset();
+    fields_->set_changed(!step_);
+    compute_defaults(!step_);
     return note(step_ ? step_->save(std::nullopt, {}) : Status());
 }
 
 Result<size_t> MethodRun::find_collection(std::string_view name) const {
-    const std::vector<Declarations::Collection> &all = instance_.of->declared.collections;
+    const std::vector<Declarations::Collection> &all = instance_->of->declared.collections;
     const auto found = std::ranges::find_if(all, [&](const auto &each) { return equal_folded(each.name, name); });
     if (found == all.end()) {
         const std::string names = joined(all, ", ", [](const auto &each) { return each.name; });
@@ -346,27 +282,28 @@ Value *MethodRun::new_row(std::string_view collection) {
     if (note(std::move(index.status())) != Code::OK) {
         return nullptr;
     }
-    return &new_rows_.emplace_front(index.value(), instance_.of->declared.collections[index.value()].row, errors_)
+    return &new_rows_.emplace_front(index.value(), instance_->of->declared.collections[index.value()].row, *errors_)
                 .document.content();
 }
 
 // A class with rows cannot be spawned unless it is durable, so it has a step.
-int64_t MethodRun::put_row(const Value *row, std::optional<std::string_view> id) {
+Code MethodRun::put_row(const Value *row, std::optional<std::string_view> id, int64_t &appended) {
     const auto made = std::ranges::find_if(new_rows_, [&](NewRow &each) { return &each.document.content() == row; });
     if (made == new_rows_.end() || !step_) {
         note({Code::INVALID, "a row must be the result of motet_context_new_row() in the same call"});
     } else {
-        note(check_all_of(made->document));
+        note(made->document.check());
     }
-    if (!errors_.ok()) {
-        return static_cast<int64_t>(errors_.status().code());
+    if (!errors_->ok()) {
+        return errors_->status().code();
     }
-    Result<RowsRef> rows = RowsRef::of(*step_, instance_.of->declared.collections[made->collection].name);
+    Result<RowsRef> rows = RowsRef::of(*step_, instance_->of->declared.collections[made->collection].name);
     Status put =
-        rows.ok() ? rows.value().put(id, instance_.of->row_types[made->collection], bytes_in(made->document.payload()))
+        rows.ok() ? rows.value().put(id, instance_->of->row_types[made->collection], bytes_in(made->document.payload()))
                   : std::move(rows.status());
     Result<int64_t> number = !put.ok() ? std::move(put) : id ? Result<int64_t>(0) : rows.value().last_number();
-    return number.ok() ? number.value() : static_cast<int64_t>(note(std::move(number.status())));
+    appended = number.ok() ? number.value() : 0;
+    return note(std::move(number.status()));
 }
 
 Ptr<Request> MethodRun::read_rows(std::string_view collection) {
@@ -375,51 +312,50 @@ Ptr<Request> MethodRun::read_rows(std::string_view collection) {
     }
     Result<size_t> index = find_collection(collection);
     return index.ok() && step_
-               ? Request::rows(*step_, collection, &instance_.of->declared.collections[index.value()].row)
-               : Request::failed(&context_->system(), std::move(index.status()));
+               ? Request::rows(*step_, collection, &instance_->of->declared.collections[index.value()].row)
+               : Request::failed(&context_.system(), std::move(index.status()));
 }
 
-Status MethodRun::set_next(Body then) {
-    if (next_) {
-        return {Code::INVALID_STATE, "a function can yield or call only once; do the rest in the next function"};
+// The first wait begins in a turn, since the program has the run only there until it defers.
+Waits &MethodRun::waits() {
+    if (!waits_) {
+        waits_ = std::make_shared<Waits>(*actor_, message_->sender(), errors_);
     }
-    next_ = std::move(then);
-    return {};
+    return *waits_;
 }
 
-Code MethodRun::yield(Body then) {
-    if (!is_stream() || !Call::of(context_->envelope()->sender())) {
+Code MethodRun::call(const Ptr<Request> &request, Request::Deliver then) {
+    const Sender sender{step_, message_->sender(), is_in_turn() ? CurrentTrace::get() : trace_};
+    return note(waits().call(request, sender, waits_alone(), std::move(then)));
+}
+
+Code MethodRun::yield(Waits::Resume then) {
+    if (!is_stream() || !Call::of(message_->sender())) {
         return note({Code::INVALID_STATE, "only a method that is declared with a stream as its result can yield"});
     }
-    if (const Code code = note(check_all_of(*result_)); code != Code::OK) {
-        return code;
-    }
-    item_ = result_->payload();
-    return note(set_next(std::move(then)));
+    const Code checked = note(result_->check());
+    const Code code = checked != Code::OK
+                          ? checked
+                          : note(waits().yield(method_->reply, result_->payload(), trace_, std::move(then)));
+    result_->renew_content();
+    return code;
 }
 
-Code MethodRun::call(Ptr<Request> request, Body then) {
-    if (request->is_stream()) {
-        return note({Code::INVALID, "a method can wait for one result, but not for a stream; start that as a task"});
-    }
-    const Code code = note(set_next(std::move(then)));
-    if (code == Code::OK) {
-        awaited_ = std::move(request);
+Code MethodRun::defer(Waits::Resume abandoned) {
+    retain();
+    const Code code = note(waits().defer(std::move(abandoned)));
+    if (code != Code::OK) {
+        release();
     }
     return code;
 }
 
-Value *MethodRun::called(Status *error) {
-    if (!answer_) {
-        note({Code::INVALID_STATE, "only the function that follows motet_context_call() has a result to read"});
-    } else if (answer_->ok()) {
-        return answer_->value();
-    } else if (Status failure(answer_->status().code(), answer_->status().message()); error) {
-        *error = std::move(failure);
+void MethodRun::finish() {
+    if (waits_ && std::shared_ptr(waits_)->finish()) {
+        release();
     } else {
-        note(std::move(failure));
+        note({Code::INVALID_STATE, "only a call that is deferred can be finished"});
     }
-    return nullptr;
 }
 
 }  // namespace motet::classes

@@ -2,77 +2,41 @@
 // do for their languages: it gives the function its fields and arguments as values, and turns what that has left into
 // the state and the reply.
 //
-// The fields are a fresh document for each call, so a rollback only has to forget it. A method can continue with
-// further functions, after a result or an item, and the run lasts until the last of them has returned.
+// The fields are a fresh document for each call, so a rollback only has to forget it. The call ends when its function
+// has returned and it waits for nothing more, or at its first error. The program can use the run on another thread, and
+// after that end. So it names its step by a number, and only the turns of the actor touch the actor itself.
 #pragma once
 
-#include <functional>
-#include <list>
-#include <memory>
-#include <vector>
+#include <thread>
 
-#include "core/classes/declarations.h"
-#include "core/classes/request.h"
+#include "core/classes/class.h"
+#include "core/classes/waits.h"
 
 namespace motet::classes {
 
-class MethodRun;
-
-// A function of the program. It returns the same codes as Behavior::receive().
-using Body = std::function<Code(MethodRun &)>;
-
-// A class with its functions. All its actors share it.
-class Class {
-  public:
-    // bodies: one for each member, which is empty unless that is a method or "receive".
-    // Errors: INVALID if one is missing or has no use, and those of TypeTable::intern().
-    static Result<std::shared_ptr<const Class>> make(Declarations declared, std::vector<Body> bodies, void *state);
-
-    // Makes props run the methods of a class. They get its options.
-    using SetProperty = std::function<Status(const std::string &key, const std::string &value)>;
-    static Status describe(const std::shared_ptr<const Class> &of, Props &props, const SetProperty &set);
-
-    struct Method {
-        const Declarations::Method *declared;
-        TypeId call;
-        TypeId reply;
-    };
-
-    Declarations declared;
-    std::vector<Body> bodies;
-    void *state;  // of the program
-    std::vector<Method> methods;
-    std::vector<TypeId> row_types;  // of declared.collections
-    TypeId state_type = 0;
-};
-
-// Adds the schemas of a class to a system. A caller that lists no fields says nothing about the state.
-Status declare_class(System &system, const Declarations &declared, bool is_host);
-
-// What one actor keeps from call to call.
-struct ClassInstance {
-    const std::shared_ptr<const Class> of;
-    std::string fields = {};                           // if it is not durable
-    std::shared_ptr<const store::State> checked = {};  // the last state that has been found to fit
-};
-
 class MethodRun final : public RefCounted {
   public:
-    static Code receive(ClassInstance &instance, Context &context, const Envelope &message);
+    static Code receive(const std::shared_ptr<ClassInstance> &instance, Context &turn, const Envelope &message);
 
     // method: nullptr for another message.
-    MethodRun(ClassInstance &instance, const Class::Method *method) : instance_(instance), method_(method) {}
-    ~MethodRun() override;
+    MethodRun(std::shared_ptr<ClassInstance> instance, const Class::Method *method, const Context &turn,
+              durable::OwnedEnvelope message);
 
-    // ---- For the function that runs. motet/method.h describes these.
+    // ---- For the program. motet/method.h describes these.
 
-    Context &context() const { return *context_; }
-    const std::string &class_name() const { return instance_.of->declared.name; }
-    void *state() const { return instance_.of->state; }
+    std::shared_ptr<void> handle;  // by which it knows the run
+
+    Context &context() { return context_; }
+    bool is_in_turn() const { return turn_thread_.load() == std::this_thread::get_id(); }
+    bool is_method() const { return method_ != nullptr; }
+    const std::string &class_name() const { return instance_->of->declared.name; }
+    void *state() const { return instance_->state.get(); }
+    void *user_data() const { return member_ ? member_->user_data.get() : nullptr; }
     Value &fields() { return fields_->root(); }
     Value &arguments() { return arguments_->root(); }
     Value &result() { return result_->content(); }
-    Code note(Status status) { return errors_.note(std::move(status)); }
+    Code note(Status status) { return errors_->note(std::move(status)); }
+    const char *error() const { return errors_->text(); }
 
     // Fails a method that tries to answer or divert its call, because its caller must get the result. Only "receive"
     // may do that. act: what it tries, for the error.
@@ -81,19 +45,19 @@ class MethodRun final : public RefCounted {
     Result<durable::StepRef> step() const;  // Errors: INVALID_STATE if the class is not durable
     const std::string &key();
     const char *task_id();
+    const char *started_task_id(std::string_view name);
+    const char *call_id();
     int32_t attempt() const;
-    void *memory(size_t size);
     Code delete_state();
 
     Value *new_row(std::string_view collection);
-    // id: none appends it. Returns the last number of a list, or a code.
-    int64_t put_row(const Value *row, std::optional<std::string_view> id);
+    Code put_row(const Value *row, std::optional<std::string_view> id, int64_t &appended);
     Ptr<Request> read_rows(std::string_view collection);
 
-    Code yield(Body then);
-    Code call(Ptr<Request> request, Body then);
-    // Of the last call(). error: nullptr if the failure of that is one of this run too.
-    Value *called(Status *error);
+    Code call(const Ptr<Request> &request, Request::Deliver then);
+    Code yield(Waits::Resume then);
+    Code defer(Waits::Resume abandoned);  // the run then exists at least until finish()
+    void finish();
 
   private:
     class Resumption;
@@ -106,33 +70,38 @@ class MethodRun final : public RefCounted {
     };
 
     bool is_stream() const { return method_ && method_->declared->call.is_stream; }
-    Status load(Context &context, const Envelope &message);
-    void renew_result();
+    bool is_last_hook() const;
+    bool waits_alone() const { return step_ || instance_->of->declared.has_fields(); }
+    Waits &waits();
+    const char *keep(const char *text);
     Result<size_t> find_collection(std::string_view name) const;
-    Status set_next(Body then);
-    Code run(Context &context, const Body &body);
-    Code resume(Context &context, const Future &future);
-    Code await(Result<Ptr<Future>> future);
-    Code continue_with_answer();
-    Code finish();
-    Code fail(const Status &status);
 
-    ClassInstance &instance_;
+    template <typename Work> Code in_turn(const Work &work);
+    Code begin();
+    Status load();
+    void compute_defaults(bool counts_as_change);
+    Code run_member(size_t member, Value &out);
+    void note_returned(Code code, const std::string &name);
+    Code go_on();
+    Code complete();
+    Code fail();
+    void abandon(const Status &why);
+
+    const std::shared_ptr<ClassInstance> instance_;
     const Class::Method *const method_;
-    Context *context_ = nullptr;  // of the present turn
+    const Class::Member *member_ = nullptr;
+    const Ptr<Cell> actor_;
+    const durable::OwnedEnvelope message_;
+    const TraceContext trace_;
+    Context context_{*actor_, message_.get(), trace_};
+    std::atomic<std::thread::id> turn_thread_;
     std::optional<durable::StepRef> step_;
-    FirstError errors_;
+    const std::shared_ptr<FirstError> errors_ = std::make_shared<FirstError>();
     std::optional<Document> fields_, arguments_, result_;
     std::list<NewRow> new_rows_;
     std::string key_;
-    std::string task_id_;
-    std::vector<std::max_align_t> memory_;
-
-    Body next_;                           // empty: the present function is the last one
-    std::optional<std::string> item_;     // that is sent before next_ runs
-    Ptr<Request> awaited_;                // whose result next_ gets
-    std::vector<Ptr<Request>> answered_;  // earlier results stay valid too
-    std::optional<Result<Value *>> answer_;
+    std::set<std::string> texts_;   // that the program has got from the step, which can end before the run
+    std::shared_ptr<Waits> waits_;  // nullptr: it has never waited
 };
 
 }  // namespace motet::classes

@@ -81,6 +81,8 @@ std::string id_in(Value &arguments, std::string_view name) {
 
 }  // namespace
 
+Sender Sender::of_this_thread() { return {StepRef::of_this_thread(), CurrentCall::get(), CurrentTrace::get()}; }
+
 Ptr<Request> Request::failed(System *system, Status why) {
     Ptr<Request> request = make_counted<Request>(system);
     request->note(std::move(why));
@@ -149,7 +151,7 @@ Ptr<Request> Request::rows(const StepRef &step, std::string_view collection, con
     request->call_.type = page.value();
     request->call_.arguments.emplace(row ? BuiltIn::get().rows : BuiltIn::get().progress, request->errors_);
     request->reader_ = Ptr<Cell>(&step.actor().open_step().cell);
-    request->step_ = step.actor().open_step().last_step();
+    request->step_ = step.number();
     request->collection_ = row ? collection : "";
     request->made_schema_ = row ? with_ids(*row, true) : nullptr;
     request->result_schema_ = row ? request->made_schema_.get() : &BuiltIn::get().untyped;
@@ -280,7 +282,7 @@ Status Request::read_options(SendOptions &options) const {
                 return bad_option(option, value, "a duration above 0, such as 500ms or 2h");
             }
         } else if (option == "traceparent") {
-            options.trace = TraceContext::from_traceparent(value).value_or(TraceContext());
+            options.sender.trace = TraceContext::from_traceparent(value).value_or(TraceContext());
         } else if (option == "idempotency-key" && is_single) {
             options.idempotency_key = value;
         } else if (option == "wait" && is_single) {
@@ -314,16 +316,16 @@ Status Request::find_reader() {
 }
 
 Status Request::ask(TypeId type, Bytes payload, const SendOptions &options) {
-    OutputGate *gate = CurrentGate::get();
-    const Ref target = gate ? gate->ask_target(*target_) : target_;
-    AskOptions asking(options.timeout, CurrentCall::get());
+    const auto &[step, call, trace] = options.sender;
+    const Ref target = step ? step->actor().ask_target(*target_) : target_;
+    AskOptions asking(options.timeout, call);
     if (is_stream()) {
         asking.window = kItemsAhead;
-        Result<Ptr<Stream>> opened = Stream::open(*target, type, payload, std::move(asking), options.trace);
+        Result<Ptr<Stream>> opened = Stream::open(*target, type, payload, std::move(asking), trace);
         stream_ = opened.ok() ? std::move(opened.value()) : nullptr;
         return std::move(opened.status());
     }
-    Result<Ptr<Future>> asked = Future::ask(*target, type, payload, asking, options.trace);
+    Result<Ptr<Future>> asked = Future::ask(*target, type, payload, asking, trace);
     future_ = asked.ok() ? std::move(asked.value()) : nullptr;
     return std::move(asked.status());
 }
@@ -332,20 +334,20 @@ Status Request::send_call(const SendOptions &options) {
     const Schema &method = call_.arguments->schema();
     const Bytes payload = bytes_in(call_.arguments->payload());
     const bool has_key = !options.idempotency_key.empty();
-    OutputGate *gate = CurrentGate::get();
+    const auto &[step, call, trace] = options.sender;
     const Schema *reply = options.wait == Wait::result ? Contracts::of(*system_).reader_of(method.reply) : nullptr;
     result_schema_ = reply ? reply : &BuiltIn::get().untyped;
     if (options.wait == Wait::none) {
         if (has_key) {
             return {Code::INVALID, "an idempotency key needs the option wait = result or stored"};
         }
-        const Code code = gate ? gate->send(target_.get(), Envelope::make(call_.type, payload, nullptr, options.trace))
-                               : target_->tell(call_.type, payload, nullptr, options.trace);
+        const Code code = step ? step->tell(*target_, Envelope::make(call_.type, payload, nullptr, trace))
+                               : target_->tell(call_.type, payload, nullptr, trace);
         return code == Code::OK ? Status()
                                 : Status(code, method.name + " cannot be sent to " + target_->public_path() + ": " +
                                                    code_text(code));
     }
-    if (options.wait == Wait::stored && !has_key && gate) {
+    if (options.wait == Wait::stored && !has_key && step) {
         return {Code::INVALID_STATE, "this call of " + method.name + " is not a part of the step, so it would take " +
                                          "effect with each attempt; use motet_context_post(), or an idempotency key"};
     }
@@ -356,11 +358,11 @@ Status Request::send_call(const SendOptions &options) {
     return ask(types::post, encode_post(post), options);
 }
 
-Status Request::send() {
+Status Request::send(const Sender &sender) {
     if (Status ready = prepare("a request that is sent", false); !ready.ok()) {
         return ready;
     }
-    SendOptions options{kind_ != Kind::call ? kEndless : is_stream() ? 60 * kSecond : 30 * kSecond};
+    SendOptions options{kind_ != Kind::call ? kEndless : is_stream() ? 60 * kSecond : 30 * kSecond, sender};
     if (Status valid = read_options(options); !valid.ok()) {
         return valid;
     }
@@ -377,19 +379,20 @@ Status Request::send() {
     return kind_ == Kind::call ? send_call(options) : ask(call_.type, bytes_in(call_.arguments->payload()), options);
 }
 
-Result<Ptr<Future>> Request::next() {
+// Sends it unless that has happened. Returns the future of its result or next item, if there is anything to wait for.
+Ptr<Future> Request::next(const Sender &sender) {
     if (!is_sent_) {
-        note(send());
+        note(send(sender));
     }
     if (errors_.ok() && stream_ && !future_) {
         Result<Ptr<Future>> item = stream_->next();
         future_ = item.ok() ? std::move(item.value()) : nullptr;
         note(std::move(item.status()));
     }
-    is_reported_ = !errors_.ok();
-    return errors_.ok() ? Result<Ptr<Future>>(future_) : errors_.status();
+    return errors_.ok() ? future_ : nullptr;
 }
 
+// REQUIRES: the future of next() is complete.
 Result<Value *> Request::take() {
     const Ptr<Future> done = errors_.ok() ? std::exchange(future_, nullptr) : nullptr;
     const Envelope *reply = done ? done->reply() : nullptr;
@@ -408,7 +411,7 @@ Result<Value *> Request::take() {
     if (!has_value) {
         return nullptr;
     }
-    Document &result = result_.emplace(*result_schema_, errors_, payload);
+    Document &result = result_.emplace(*result_schema_, of_method_ ? *of_method_ : errors_, payload);
     return kind_ == Kind::follow ? &result.root()
            : kind_ == Kind::rows ? result.root().part("value")
                                  : &result.content();
@@ -416,54 +419,76 @@ Result<Value *> Request::take() {
 
 Result<Value *> Request::wait() {
     if (is_awaited_) {
-        return Status(Code::INVALID_STATE, "a function in an event loop already waits for this request");
+        return Status(Code::INVALID_STATE, "a function already waits for this request");
     }
-    Result<Ptr<Future>> future = next();
-    if (future.ok() && future.value()) {
-        if (Status waited = future.value()->wait(); !future.value()->done()) {
+    if (const Ptr<Future> future = next(Sender::of_this_thread())) {
+        if (Status waited = future->wait(); !future->done()) {
             return waited;
         }
     }
-    return future.ok() ? take() : std::move(future.status());
+    return take();
 }
 
-Code Request::deliver_in(std::string_view name, Deliver deliver) {
-    EventLoop *loop = system_ ? system_->dispatchers().find_loop(std::string(name)) : nullptr;
-    if (!loop) {
-        return system_ ? Code::NOT_FOUND : errors_.status().code();
+Code Request::await(const Sender &sender, std::function<void()> ready) {
+    if (is_awaited_) {
+        return Code::INVALID_STATE;
     }
-    if (loop->is_closed() || is_awaited_) {
-        return is_awaited_ ? Code::INVALID_STATE : Code::CLOSED;
-    }
-    Result<Ptr<Future>> future = next();
+    const Ptr<Future> future = next(sender);
+    Future::Use use = [self = Ptr<Request>(this)](Future &) { self->signal(); };
     is_awaited_ = true;
-    auto call_in_loop = [loop, self = Ptr<Request>(this), deliver = std::move(deliver)] {
-        loop->call([self, deliver] {
-            if (!self->is_canceled_.load()) {
-                self->is_awaited_ = false;
-                deliver(self->take());
-            }
-        });
-    };
-    if (future.ok() && future.value()) {
-        future.value()->then([call_in_loop](Future &) { call_in_loop(); });
-    } else {
-        call_in_loop();
+    {
+        const std::lock_guard lock(mutex_);
+        ready_ = std::move(ready);
     }
+    future ? future->then(std::move(use)) : signal();
     return Code::OK;
 }
 
-// A mistake in reading the last result has no later use that could report it, and would only show as a wrong 0.
-void Request::cancel() {
-    is_canceled_.store(true);
+void Request::signal() {
+    std::unique_lock lock(mutex_);
+    const std::function<void()> ready = std::exchange(ready_, nullptr);
+    lock.unlock();
+    ready ? ready() : void();
+}
+
+void Request::deliver(const Deliver &function) {
+    if (!is_canceled_.load()) {
+        is_awaited_ = false;
+        function(take());
+    }
+}
+
+Code Request::deliver_in(std::string_view name, Deliver function) {
+    EventLoop *loop = system_ ? system_->dispatchers().find_loop(std::string(name)) : nullptr;
+    if (!loop || loop->is_closed()) {
+        return loop ? Code::CLOSED : system_ ? Code::NOT_FOUND : errors_.status().code();
+    }
+    return await(Sender::of_this_thread(), [loop, self = Ptr<Request>(this), function = std::move(function)] {
+        loop->call([self, function] { self->deliver(function); });
+    });
+}
+
+void Request::stop() {
     if (future_) {
         future_->cancel();
     }
     if (stream_) {
         stream_->cancel();
     }
-    if (const Status mistake = unreported_error(); result_ && !mistake.ok()) {
-        system_->log().error("the program has read a result wrongly: " + mistake.message());
+    signal();
+}
+
+void Request::abort(Status why) {
+    note(std::move(why));
+    stop();
+}
+
+// A mistake in reading the last result has no later use that could report it, and would only show as a wrong 0.
+void Request::cancel() {
+    is_canceled_.store(true);
+    stop();
+    if (result_ && !errors_.ok() && !is_reported_) {
+        system_->log().error("the program has read a result wrongly: " + errors_.status().message());
     }
 }
 

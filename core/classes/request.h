@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 
@@ -17,6 +18,15 @@
 #include "core/local/actor/context.h"
 
 namespace motet::classes {
+
+// On whose behalf a request is sent.
+struct Sender {
+    std::optional<durable::StepRef> step;
+    const ActorRef *call = nullptr;  // see CurrentCall
+    TraceContext trace;
+
+    static Sender of_this_thread();
+};
 
 class Request final : public RefCounted {
   public:
@@ -52,25 +62,31 @@ class Request final : public RefCounted {
 
     // ---- With results
 
-    // Sends the request unless that has happened, and returns the future of its result or next item. Returns nullptr if
-    // there is nothing to wait for.
-    Result<Ptr<Future>> next();
-
-    // Returns the value of that future, or nullptr after the last one. It is valid until the next call.
-    // REQUIRES: the future of next() is complete.
-    Result<Value *> take();
-
+    // Sends the request unless that has happened, and waits for its result or next item; nullptr after the last one.
+    // The value is valid until the next one is taken.
     Result<Value *> wait();
 
-    // Does the same as wait(), but lets an event loop call the function, unless cancel() comes first.
-    // Errors: NOT_FOUND (the loop), CLOSED, INVALID_STATE (a function still waits).
+    // Does the same as wait() in two parts. Any thread calls `ready` once, when deliver() may follow. That calls its
+    // function, unless cancel() has come first. Errors: INVALID_STATE (the last deliver() has not come yet).
     using Deliver = std::function<void(Result<Value *>)>;
-    Code deliver_in(std::string_view loop, Deliver deliver);
+    Code await(const Sender &sender, std::function<void()> ready);
+    void deliver(const Deliver &function);
 
-    // Returns a mistake in reading its last result, unless it has been returned before.
-    Status unreported_error() {
-        return errors_.ok() || std::exchange(is_reported_, true) ? Status() : errors_.status();
-    }
+    // Lets an event loop call deliver(). Further errors: NOT_FOUND (the loop), CLOSED.
+    Code deliver_in(std::string_view loop, Deliver function);
+
+    // ---- For a method that awaits it
+
+    // A mistake in reading a result is then an error of the method.
+    void report_to(std::shared_ptr<FirstError> errors) { of_method_ = std::move(errors); }
+    bool depends_on(const ActorRef &actor) const { return future_ && future_->depends_on(actor); }
+
+    // Ends it with this error.
+    void abort(Status why);
+
+    // The program handles its failure, which is therefore not that of the method.
+    bool is_caught() const { return is_caught_; }
+    void set_caught() { is_caught_ = true; }
 
     void cancel();
 
@@ -84,9 +100,9 @@ class Request final : public RefCounted {
     };
     struct SendOptions {
         Nanos timeout;
+        Sender sender;
         std::string_view idempotency_key = {};
         Wait wait = Wait::result;
-        TraceContext trace = CurrentTrace::get();
     };
 
     void describe_call(Call &call, std::string_view method);
@@ -96,13 +112,18 @@ class Request final : public RefCounted {
     Status prepare_stored(const char *use, bool has_callbacks);
     durable::StepRef::Callbacks callbacks();
     Status read_options(SendOptions &options) const;
-    Status send();
+    Ptr<Future> next(const Sender &sender);
+    Result<Value *> take();
+    void signal();
+    void stop();
+    Status send(const Sender &sender);
     Status send_call(const SendOptions &options);
     Status find_reader();
     Status ask(TypeId type, Bytes payload, const SendOptions &options);
 
     const Ptr<System> system_;  // nullptr only after an error
     FirstError errors_;
+    std::shared_ptr<FirstError> of_method_;
     Kind kind_ = Kind::call;
     Call call_, done_, failed_;
     Ref target_;
@@ -120,8 +141,12 @@ class Request final : public RefCounted {
     bool is_sent_ = false;
     bool has_result_ = false;   // that was not taken yet, unless it is a stream
     bool is_reported_ = false;  // the program has got the first error
-    bool is_awaited_ = false;   // by deliver_in()
+    bool is_awaited_ = false;   // from await() until deliver()
+    bool is_caught_ = false;
     std::atomic<bool> is_canceled_{false};
+
+    std::mutex mutex_;
+    std::function<void()> ready_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet::classes

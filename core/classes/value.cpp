@@ -1,6 +1,7 @@
 #include "core/classes/value.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include <msgpack.hpp>
 
@@ -104,6 +105,20 @@ std::string key_as_text(const Field &key) {
                                   : std::to_string(key.integer);
 }
 
+// Returns an integer of 64 bits, with or without a sign, in MessagePack; an empty text if these are not its digits.
+std::string packed_digits(std::string_view digits) {
+    uint64_t natural = 0;
+    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), natural);
+    const std::optional<int64_t> number = parse_integer(digits);
+    return number                                                         ? packed_value(*number)
+           : error == std::errc() && end == digits.data() + digits.size() ? packed_value(natural)
+                                                                          : "";
+}
+
+bool has_records(const Type &type) {
+    return type.kind == TypeKind::record || std::ranges::any_of(type.parts, has_records);
+}
+
 const char *noun_for(const Field &found) {
     static constexpr const char *kNouns[] = {"nil",     "text",        "bytes",  "an integer", "a boolean",
                                              "a float", "a reference", "a time", "a list",     "a record or map"};
@@ -114,7 +129,7 @@ const char *noun_for(const Field &found) {
 
 Value::Value(Document &document, const Type &type, Value *parent, std::string name, std::string packed)
     : document_(document), type_(type), parent_(parent), name_(std::move(name)),
-      depth_(parent ? parent->depth_ + 1 : 0), packed_(std::move(packed)) {}
+      depth_(parent ? parent->depth_ + 1 : 0), serial_(document.values_.size()), packed_(std::move(packed)) {}
 
 const Type &Value::own_type() const {
     const Type *type = &type_;
@@ -151,11 +166,12 @@ Code Value::unfit(const std::string &given) const {
 
 Value &Value::adopt(const Type &type, std::string name, std::string packed) {
     parts_.push_back(&document_.values_.emplace_back(document_, type, this, std::move(name), std::move(packed)));
+    parts_.back()->set_indexed(true);
     return *parts_.back();
 }
 
 // Nil opens as an empty value, and stays nil until one of its parts is set. wanted: the shape of nil without a type.
-bool Value::open(Shape wanted) {
+bool Value::open(Shape wanted, bool is_strict) {
     if (shape_ != Shape::closed && (is_edited_ || !is_untyped() || !is_nil())) {
         return true;
     }
@@ -179,22 +195,38 @@ bool Value::open(Shape wanted) {
         fail(Code::TOO_LARGE, "a value has at most " + std::to_string(kMaxValueDepth) + " levels");
     } else {
         shape_ = shape;
-        shape == Shape::record ? open_record(scanner, head.count) : open_collection(scanner, head.count);
+        shape == Shape::record ? open_record(scanner, head.count, is_strict) : open_collection(scanner, head.count);
     }
     return shape_ != Shape::closed;
 }
 
-void Value::open_record(Scanner &scanner, uint32_t count) {
+// Opens all records within it, so that they are written with the fields of their types.
+void Value::open_records(bool is_strict) {
+    if (has_records(type_) && !is_untyped() && !is_nil() && open(Shape::list, is_strict)) {
+        is_edited_ = true;
+        for (Value *part : parts_) {
+            part->open_records(is_strict);
+        }
+    }
+}
+
+// is_strict: the program has set it, so an unknown field is a mistake, and not that of another release.
+void Value::open_record(Scanner &scanner, uint32_t count, bool is_strict) {
     const std::vector<contract::Field> &fields = document_.schema_.records[own_type().record].fields;
     std::vector<std::string_view> found(fields.size());
     for (uint32_t entry = 0; entry < count && !scanner.failed(); ++entry) {
-        const std::string key = folded(head_of(take_whole(scanner)).bytes);
-        const std::string_view value = take_whole(scanner);
+        const std::string_view name = head_of(take_whole(scanner)).bytes, value = take_whole(scanner);
+        const std::string key = folded(name);
+        bool is_known = name.starts_with('$');
         for (size_t index = 0; index < fields.size(); ++index) {
-            if (fields[index].key == key ||
-                (found[index].empty() && std::ranges::binary_search(fields[index].was, key))) {
+            const bool is_former = std::ranges::binary_search(fields[index].was, key);
+            is_known = is_known || is_former || fields[index].key == key;
+            if (fields[index].key == key || (found[index].empty() && is_former)) {
                 found[index] = value;
             }
+        }
+        if (is_strict && !is_known) {
+            fail(Code::NOT_FOUND, "it has no field " + excerpt(name) + ", so it cannot take a copy that has one");
         }
     }
     for (size_t index = 0; index < fields.size(); ++index) {
@@ -209,8 +241,49 @@ void Value::open_collection(Scanner &scanner, uint32_t count) {
     const Type &of_parts = is_untyped() ? any_type() : own_type().parts.back();
     for (uint32_t entry = 0; entry < count && !scanner.failed(); ++entry) {
         const std::string_view key = shape_ == Shape::map ? take_whole(scanner) : "";
-        adopt(of_parts, key_as_text(head_of(key)), std::string(take_whole(scanner))).key_ = key;
+        const std::string_view packed = take_whole(scanner);
+        adopt(of_parts, key_as_text(head_of(is_set() ? packed : key)), std::string(packed)).key_ = key;
     }
+}
+
+// The texts and integers in a set are their own names.
+bool Value::is_named() const {
+    return parent_->shape_ != Shape::list || head_of(packed_).is(Form::text) || head_of(packed_).is(Form::integer);
+}
+
+std::string Value::index_key(std::string_view name) const { return is_untyped() ? folded(name) : std::string(name); }
+
+void Value::set_indexed(bool is_indexed) {
+    if (!parent_ || !parent_->index_ || !is_named()) {
+        return;
+    }
+    auto &index = *parent_->index_;
+    if (std::string key = parent_->index_key(name_); is_indexed) {
+        index.emplace(std::move(key), this);
+    } else {
+        const auto [first, last] = index.equal_range(key);
+        index.erase(std::find_if(first, last, [this](const auto &entry) { return entry.second == this; }));
+    }
+}
+
+Value *Value::look_up(std::string_view name, bool in_any_spelling) {
+    constexpr size_t kFewParts = 16;
+    if (!index_ && shape_ != Shape::record && parts_.size() > kFewParts) {
+        index_ = std::make_unique<std::unordered_multimap<std::string, Value *>>();
+        std::ranges::for_each(parts_, [](Value *part) { part->set_indexed(true); });
+    }
+    std::vector<Value *> indexed;
+    if (index_) {
+        for (auto [each, end] = index_->equal_range(index_key(name)); each != end; ++each) {
+            indexed.push_back(each->second);
+        }
+    }
+    const std::vector<Value *> &candidates = index_ ? indexed : parts_;
+    auto found = std::ranges::find_if(candidates, [&](Value *each) { return each->name_ == name && each->is_named(); });
+    if (found == candidates.end() && in_any_spelling) {
+        found = std::ranges::find_if(candidates, [&](const Value *each) { return equal_folded(each->name_, name); });
+    }
+    return found == candidates.end() ? nullptr : *found;
 }
 
 // A map without a type may be a record of another language, which spells its fields in its own way.
@@ -218,32 +291,29 @@ Value *Value::find(std::string_view name) {
     if (!open(Shape::map)) {
         return nullptr;
     }
-    if (shape_ == Shape::list) {
+    if (shape_ == Shape::list && !is_set()) {
         fail(Code::TYPE_MISMATCH, "it is a list, so its parts have positions, and none has the name " + excerpt(name));
         return nullptr;
     }
-    auto found = std::ranges::find(parts_, name, &Value::name_);
-    if (found == parts_.end() && (shape_ == Shape::record || is_untyped())) {
-        found = std::ranges::find_if(parts_, [&](const Value *each) { return equal_folded(each->name_, name); });
-    }
-    if (found == parts_.end() && shape_ == Shape::record) {
+    Value *found = look_up(name, shape_ == Shape::record || is_untyped());
+    if (!found && shape_ == Shape::record) {
         const std::string names = joined(parts_, ", ", [](const Value *each) { return each->name_; });
         fail(Code::NOT_FOUND,
              "it has no field " + excerpt(name) + (names.empty() ? ", nor any other" : ", only " + names));
     }
-    return found == parts_.end() ? nullptr : *found;
+    return found;
 }
 
 Value *Value::part(std::string_view name) {
     Value *found = find(name);
-    if (!found && shape_ == Shape::map) {
+    if (!found && (shape_ == Shape::map || is_set())) {
         fail(Code::NOT_FOUND, "it has no key " + excerpt(name) + "; test for it first, or add it");
     }
     return found;
 }
 
 Value *Value::place_for(std::string_view name) {
-    return !open(Shape::map) ? nullptr : shape_ == Shape::map ? add(name) : find(name);
+    return !open(Shape::map) ? nullptr : shape_ == Shape::map || is_set() ? add(name) : find(name);
 }
 
 size_t Value::count() { return open(Shape::list) ? parts_.size() : 0; }
@@ -258,41 +328,40 @@ Value *Value::at(size_t index) {
 }
 
 Value *Value::add(std::optional<std::string_view> key) {
-    const Shape wanted = key ? Shape::map : Shape::list;
+    const Shape wanted = key && !is_set() ? Shape::map : Shape::list;
     if (!open(wanted)) {
         return nullptr;
     }
     if (shape_ != wanted) {
-        unfit(key ? "given a key; only a map has keys" : "given a part without a key; only a list or set takes one");
+        unfit(key ? "given a key; only a map or set has keys"
+                  : "given a part without a key; only a list or set takes one");
         return nullptr;
     }
-    std::string name(key.value_or(""));
-    std::string packed_key = key ? packed_value(*key) : "";
-    if (key && !is_untyped() && encoding_of(own_type().parts[0].kind) == Encoding::integer) {
-        const std::optional<int64_t> number = parse_integer(*key);
-        if (!number) {
-            unfit("given the key " + excerpt(*key) + "; write an integer in decimal digits");
-            return nullptr;
-        }
-        name = std::to_string(*number);
-        packed_key = packed_value(*number);
+    const bool is_integer = key && !is_untyped() && encoding_of(own_type().parts[0].kind) == Encoding::integer;
+    std::string packed_key = !key ? "" : is_integer ? packed_digits(*key) : packed_value(*key);
+    if (key && packed_key.empty()) {
+        unfit("given the key " + excerpt(*key) + "; write an integer in decimal digits");
+        return nullptr;
     }
-    if (const auto found = std::ranges::find(parts_, name, &Value::name_); key && found != parts_.end()) {
-        return *found;
+    std::string name = key_as_text(head_of(packed_key));
+    if (Value *found = key ? look_up(name, false) : nullptr) {
+        return found;
     }
     const Type &of_parts = is_untyped() ? any_type() : own_type().parts.back();
-    Value &added = adopt(of_parts, std::move(name), blank_of(document_.schema_, of_parts));
+    Value &added = adopt(of_parts, std::move(name),
+                         key && is_set() ? std::exchange(packed_key, {}) : blank_of(document_.schema_, of_parts));
     added.key_ = std::move(packed_key);
     added.note_change();
     return &added;
 }
 
 Code Value::remove(const Value *part) {
-    const auto found = std::ranges::find(parts_, part);
-    if (found == parts_.end() || shape_ == Shape::record) {
+    if (!part || part->parent_ != this || shape_ == Shape::record) {
         return fail(Code::INVALID, "only a list, set or map can remove a part, and only one of its own");
     }
+    const auto found = std::ranges::lower_bound(parts_, part->serial_, {}, &Value::serial_);
     (*found)->note_change();
+    (*found)->set_indexed(false);
     (*found)->parent_ = nullptr;
     parts_.erase(found);
     return Code::OK;
@@ -311,6 +380,16 @@ Field Value::read(std::initializer_list<Form> accepted, const char *wanted) {
     return {};
 }
 
+// A value without a type gets that of its content.
+const char *Value::type_name() {
+    static constexpr const char *kOfForm[] = {"any", "text", "bytes", "int",  "bool",
+                                              "f64", "ref",  "time",  "list", "map"};
+    const TypeKind kind = own_type().kind;
+    return is_untyped()                      ? kOfForm[static_cast<size_t>(head_of(packed()).kind)]
+           : kind == TypeKind::numbered_enum ? "int"
+                                             : word_of(kind).data();
+}
+
 int64_t Value::integer() {
     const Field found = read({Form::integer, Form::boolean, Form::extension}, "an integer");
     if (found.is(Form::extension)) {
@@ -323,10 +402,18 @@ int64_t Value::integer() {
         return static_cast<int64_t>(nanoseconds);
     }
     if (!found.negative && found.integer > INT64_MAX) {
-        fail(Code::TYPE_MISMATCH, std::to_string(found.integer) + " does not fit an int64_t; read it as MessagePack");
+        fail(Code::TYPE_MISMATCH, std::to_string(found.integer) + " does not fit an int64_t; use motet_value_uint()");
         return 0;
     }
     return static_cast<int64_t>(found.integer);
+}
+
+uint64_t Value::natural() {
+    const Field found = read({Form::integer}, "an unsigned integer");
+    if (found.negative) {
+        fail(Code::TYPE_MISMATCH, key_as_text(found) + " does not fit a uint64_t; use motet_value_int()");
+    }
+    return found.negative ? 0 : found.integer;
 }
 
 double Value::real() {
@@ -355,6 +442,11 @@ const std::string &Value::packed() {
         write(packed_);
     }
     return packed_;
+}
+
+const std::string &Value::whole() {
+    open_records(false);
+    return packed();
 }
 
 // A value that was never set is left out of a record, and is nil in a collection. Document::check() then names it.
@@ -387,7 +479,6 @@ void Value::note_change() {
     }
     if (top == &document_.root()) {
         document_.has_changed_ = true;
-        document_.is_set_as_whole_ = top == this;
     }
 }
 
@@ -398,7 +489,15 @@ Code Value::assign(std::string bytes) {
     for (Value *part : std::exchange(parts_, {})) {
         part->parent_ = nullptr;
     }
-    packed_ = std::move(bytes);
+    index_.reset();
+    if (parent_ && parent_->is_set()) {
+        set_indexed(false);
+        packed_ = std::move(bytes);
+        name_ = key_as_text(head_of(packed_));
+        set_indexed(true);
+    } else {
+        packed_ = std::move(bytes);
+    }
     shape_ = Shape::closed;
     is_edited_ = false;
     note_change();
@@ -419,6 +518,14 @@ Code Value::set_integer(int64_t number) {
     const bool fits = range ? number >= range->least && (number < 0 || static_cast<uint64_t>(number) <= range->most)
                             : is_untyped() || encoding_of(kind) == Encoding::integer;
     return fits ? assign(packed_value(number)) : unfit("set to the integer " + std::to_string(number));
+}
+
+Code Value::set_natural(uint64_t number) {
+    const TypeKind kind = own_type().kind;
+    return number <= INT64_MAX ? set_integer(static_cast<int64_t>(number))
+           : is_untyped() || kind == TypeKind::u64 || kind == TypeKind::integer
+               ? assign(packed_value(number))
+               : unfit("set to the integer " + std::to_string(number));
 }
 
 // The library would pack a whole number as an integer.
@@ -464,9 +571,9 @@ Code Value::set_packed(std::string_view packed) {
     if (!valid.ok()) {
         return fail(valid.code(), printable(valid.message()));
     }
-    const Code code = assign(std::string(packed));
-    document_.is_set_as_whole_ = this == &document_.root() && !is_edited_;
-    return code;
+    assign(std::string(packed));
+    open_records(true);
+    return document_.errors_.status().code();
 }
 
 // ---- Document
@@ -483,19 +590,25 @@ Value &Document::content() {
     return has_value ? *root().parts_[0] : root();
 }
 
-void Document::reset(bool counts_as_change) {
-    root().assign(blank_of(schema_, schema_.type));
-    has_changed_ = counts_as_change;
-    is_set_as_whole_ = false;
+void Document::reset() { root().assign(blank_of(schema_, schema_.type)); }
+
+// The content is the first part that was opened.
+void Document::renew_content() {
+    Value &kept = content();
+    kept.is_missing_ = true;
+    kept.assign(blank_of(schema_, kept.type_));
+    while (&values_.back() != &kept) {
+        values_.pop_back();
+    }
 }
 
 const std::string &Document::payload() {
-    if (!is_set_as_whole_ && schema_.type.kind == TypeKind::record && root().open(Value::Shape::record)) {
+    if (schema_.type.kind == TypeKind::record && root().open(Value::Shape::record)) {
         root().is_edited_ = true;
     }
     return root().packed();
 }
 
-Status Document::check() { return is_set_as_whole_ ? Status() : check_payload(schema_, bytes_in(payload())); }
+Status Document::check() { return check_payload(schema_, bytes_in(payload())); }
 
 }  // namespace motet::classes

@@ -7,10 +7,14 @@
 // Reading can therefore change a document, and only one thread may use it at a time.
 #pragma once
 
+#include <atomic>
 #include <deque>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "core/features/contract/schema.h"
@@ -22,23 +26,29 @@ namespace motet::classes {
 inline Bytes bytes_in(std::string_view text) { return {reinterpret_cast<const uint8_t *>(text.data()), text.size()}; }
 inline std::string_view text_in(Bytes bytes) { return {reinterpret_cast<const char *>(bytes.data()), bytes.size()}; }
 
-// Keeps the first of several errors, so that a program need not check each call.
+// Keeps the first of several errors, so that a program need not check each call. Any thread can use it.
 class FirstError {
   public:
     // Returns the code of the given status.
     Code note(Status status) {
         const Code code = status.code();
-        if (first_.ok()) {
-            first_ = std::move(status);
+        if (code != Code::OK) {
+            if (const std::lock_guard lock(mutex_); ok()) {
+                first_ = std::move(status);
+                is_ok_ = false;
+            }
         }
         return code;
     }
 
-    bool ok() const { return first_.ok(); }
-    Status status() const { return {first_.code(), first_.message()}; }
+    bool ok() const { return is_ok_; }
+    Status status() const { return ok() ? Status() : Status(first_.code(), first_.message()); }
+    const char *text() const { return ok() ? "" : first_.message().c_str(); }
 
   private:
-    Status first_;
+    std::mutex mutex_;
+    std::atomic<bool> is_ok_{true};
+    Status first_;  // constant once it is set
 };
 
 class Document;
@@ -48,8 +58,8 @@ class Value {
   public:
     Value(Document &document, const contract::Type &type, Value *parent, std::string name, std::string packed);
 
-    // These return a field of a record or an entry of a map.
-    Value *find(std::string_view name);  // a map may lack the key
+    // These return a field of a record, an entry of a map, or an element of a set.
+    Value *find(std::string_view name);  // a map or set may lack it
     Value *part(std::string_view name);
     Value *place_for(std::string_view name);  // adds the key to a map
 
@@ -57,16 +67,21 @@ class Value {
     Value *at(size_t index);
     Value *add(std::optional<std::string_view> key);
     Code remove(const Value *part);
-    const std::string &name() const { return name_; }  // its field or key; empty in a list
+    const std::string &name() const { return name_; }  // its field, key or element; empty in a list
 
     bool is_nil() const;  // or was never set
+    bool is_missing() const { return is_missing_; }
+    const char *type_name();
     int64_t integer();
+    uint64_t natural();
     double real();
     const char *text();
     std::string_view bytes();
     const std::string &packed();  // empty if it was never set
+    const std::string &whole();   // the same, but with the fields of its own type, and all of them
 
     Code set_integer(int64_t number);
+    Code set_natural(uint64_t number);
     Code set_real(double number);
     Code set_text(std::string_view text);
     Code set_bytes(std::string_view bytes);
@@ -82,8 +97,14 @@ class Value {
 
     const contract::Type &own_type() const;
     bool is_untyped() const;
-    bool open(Shape wanted);
-    void open_record(Scanner &scanner, uint32_t count);
+    bool is_set() const { return own_type().kind == contract::Kind::set; }
+    bool open(Shape wanted, bool is_strict = false);
+    void open_records(bool is_strict);
+    void open_record(Scanner &scanner, uint32_t count, bool is_strict);
+    Value *look_up(std::string_view name, bool in_any_spelling);
+    std::string index_key(std::string_view name) const;
+    bool is_named() const;
+    void set_indexed(bool is_indexed);
     void open_collection(Scanner &scanner, uint32_t count);
     Value &adopt(const contract::Type &type, std::string name, std::string packed);
     void write(std::string &out) const;
@@ -96,11 +117,13 @@ class Value {
     Document &document_;
     const contract::Type &type_;
     Value *parent_;  // nullptr for the root, and after it was removed or replaced
-    const std::string name_;
+    std::string name_;
     const size_t depth_;
-    std::string key_;     // in MessagePack, for an entry of a map
-    std::string packed_;  // out of date if is_edited_
+    const size_t serial_;  // rises along the parts of its parent
+    std::string key_;      // in MessagePack, for an entry of a map
+    std::string packed_;   // out of date if is_edited_
     std::vector<Value *> parts_;
+    std::unique_ptr<std::unordered_multimap<std::string, Value *>> index_;  // of many parts, once one is looked up
     Shape shape_ = Shape::closed;
     bool is_edited_ = false;   // one of its parts has changed
     bool is_missing_ = false;  // its record lacks it, so setting it to its default is a change too
@@ -123,14 +146,16 @@ class Document {
     bool has_changed() const { return has_changed_; }
 
     // Gives all fields their defaults.
-    void reset(bool counts_as_change);
+    void reset();
+    void set_changed(bool has_changed) { has_changed_ = has_changed; }
 
-    // Returns the payload with all fields of the root, also those that still have their defaults. If the program has
-    // set the root as a whole, these are its bytes.
+    // Makes the content new, and frees its parts. REQUIRES: it is not the root.
+    void renew_content();
+
+    // Returns the payload with all fields of the root, also those that still have their defaults.
     const std::string &payload();
 
-    // Returns TYPE_MISMATCH if the payload lacks a required value or breaks another rule of the schema. It trusts a
-    // root that was set as a whole, since that comes from an encoder with its own checks.
+    // Returns TYPE_MISMATCH if the payload lacks a required value or breaks another rule of the schema.
     Status check();
 
   private:
@@ -138,9 +163,8 @@ class Document {
 
     const contract::Schema &schema_;
     FirstError &errors_;
-    std::deque<Value> values_;  // none is freed before the document, so no pointer of the program can dangle
+    std::deque<Value> values_;  // only renew_content() frees any, so that no pointer of the program dangles
     bool has_changed_ = false;
-    bool is_set_as_whole_ = false;
 };
 
 }  // namespace motet::classes

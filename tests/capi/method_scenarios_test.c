@@ -63,11 +63,11 @@ typedef int32_t (*act_fn)(motet_context_t *context, motet_value_t *self, const c
 static int32_t do_words(motet_context_t *context, motet_value_t *self, const motet_value_t *in, act_fn act) {
     char words[128], *rest = NULL;
     snprintf(words, sizeof words, "%s", motet_value_text(in, "words"));
-    int32_t code = MOTET_OK;
+    int32_t code = MOTET_OK; /* a refusal is not returned, and must fail the method all the same */
     for (char *how = strtok_r(words, " ", &rest); how && code == MOTET_OK; how = strtok_r(NULL, " ", &rest)) {
         const char *word = strsep(&how, ":");
         code = IS("delete")   ? motet_context_delete_state(context)
-               : IS("refuse") ? motet_context_refuse(context, "NoFunds", "none")
+               : IS("refuse") ? (motet_context_refuse(context, "NoFunds", "none"), MOTET_OK)
                               : act(context, self, word, how ? how : "");
     }
     return code;
@@ -161,10 +161,29 @@ METHOD(receive) {
                                                                            : MOTET_OK;
 }
 
+static void drop(motet_request_t *request, const motet_error_t *error, const motet_value_t *value, void *argument) {
+    motet_request_free(request);
+}
+
 METHOD(hang) {
     add(self, 1);
     motet_request_t *call = motet_request_new(now.node, "nobodies.pay", "bob");
-    return motet_context_call(context, with_option(call, "timeout", "1h"), run);
+    return motet_context_call(context, with_option(call, "timeout", "1h"), drop, NULL);
+}
+
+static motet_request_t *in_ledger(const char *words) {
+    return with_text(motet_request_new(now.node, "ledgers.run", "ada"), "words", words);
+}
+
+METHOD(relay) {
+    return add(self, 1), motet_context_call(context, in_ledger(motet_value_text(in, "words")), drop, NULL);
+}
+METHOD(misfit) { return add(self, 1), motet_value_set_text(out, NULL, "\xff"), MOTET_OK; }
+
+METHOD(shield) {
+    motet_request_t *call = in_ledger(motet_value_text(in, "words"));
+    motet_request_catch(call);
+    return add(self, 1), motet_context_call(context, call, drop, NULL);
 }
 
 METHOD(count) { return note("count"); }
@@ -182,21 +201,24 @@ METHOD(lost) {
 
 /* The first member is replaced for the class in memory. */
 static motet_member_t subject[] = {
-    {"option followed = state", NULL},
-    {"option partitions = 1", NULL},
-    {"record Dish(name: text)", NULL},
-    {"total: i64", NULL},
+    {"option followed = state"},
+    {"option partitions = 1"},
+    {"record Dish(name: text)"},
+    {"total: i64"},
     {"run(words: text)", run},
     {"plus(amount: i64) -> i64", plus},
     {"count() -> stream of i64", count},
     {"hang()", hang},
+    {"relay(words: text)", relay},
+    {"shield(words: text)", shield},
+    {"misfit() -> text", misfit},
     {"got(outcome: i64)", got},
     {"ended(outcome: any)", ended},
     {"served(outcome: Dish)", served},
     {"listed(outcome: list of Dish)", listed},
     {"lost(outcome: failure)", lost},
     {"receive", receive},
-    {NULL, NULL},
+    {NULL},
 };
 
 /* ---- cooks */
@@ -211,48 +233,48 @@ METHOD(cook) {
     note("cook %d.%d", known + 1, motet_context_attempt(context));
     if (IS("later") && !now.has_put_off) {
         now.has_put_off = true;
-        return motet_context_retry_after(context, 30000);
+        return motet_context_retry_after(context, 30 * SECOND);
     }
     return IS("refuse") ? motet_context_refuse(context, "NoFunds", "none")
            : IS("fail") ? MOTET_E_FAILED
                         : motet_value_set_text(out, "name", "soup");
 }
 
-METHOD(nothing) { return MOTET_OK; }
-METHOD(tea) { return motet_value_set_text(out, "name", "tea"), motet_context_yield(context, nothing); }
-METHOD(recite) { return motet_value_set_text(out, "name", "soup"), motet_context_yield(context, tea); }
+static void tea(motet_context_t *context, int32_t code, void *argument) {
+    motet_value_set_text(motet_context_out(context), "name", "tea");
+    motet_context_yield(context, NULL, NULL);
+}
+
+METHOD(recite) { return motet_value_set_text(out, "name", "soup"), motet_context_yield(context, tea, NULL); }
 
 static const motet_member_t COOK[] = {
-    {"tasks", NULL},
-    {"record Dish(name: text)", NULL},
-    {"cook(how: text) -> Dish", cook},
-    {"recite() -> stream of Dish", recite},
-    {NULL, NULL},
+    {"tasks"}, {"record Dish(name: text)"}, {"cook(how: text) -> Dish", cook}, {"recite() -> stream of Dish", recite},
+    {NULL},
 };
 
 /* ---- ledgers */
 
-METHOD(note_rows) {
-    const bool is_map = strcmp(motet_context_memory(context, 16), "marks") == 0;
-    const motet_value_t *rows = motet_context_result(context, NULL);
-    note("%s", (const char *)motet_context_memory(context, 16));
+static void note_rows(motet_request_t *read, const motet_error_t *error, const motet_value_t *rows, void *word) {
+    const bool is_map = IS("marks");
+    note("%s", (const char *)word);
     for (size_t i = 0; i < motet_value_count(rows); ++i) {
         const motet_value_t *row = motet_value_at(rows, i);
         const int value = (int)motet_value_int(row, "value");
         is_map ? note(" %s=%d", motet_value_text(row, "id"), value)
                : note(" %d=%d", (int)motet_value_int(row, "id"), value);
     }
-    return MOTET_OK;
+    motet_request_free(read);
 }
 
 static int32_t read_rows(motet_context_t *context, const char *word, const char *id) {
     motet_request_t *read = motet_request_rows(context, IS("marks") ? "marks" : "lines");
-    snprintf(motet_context_memory(context, 16), 16, "%s", word);
+    char *kept = strdup(word);
+    motet_request_keep(read, kept, free);
     read = IS("last")   ? with_int(read, "limit", -2)
            : IS("get")  ? with_int(read, "id", atoi(id))
            : IS("page") ? with_int(with_int(read, "after", 1), "limit", 1)
                         : read;
-    return motet_context_call(context, read, note_rows);
+    return motet_context_call(context, read, note_rows, kept);
 }
 
 static motet_value_t *row_of(motet_context_t *context, const char *collection, int64_t value) {
@@ -263,9 +285,10 @@ static motet_value_t *row_of(motet_context_t *context, const char *collection, i
 
 static int32_t act_on_ledger(motet_context_t *context, motet_value_t *self, const char *word, const char *id) {
     if (IS("append")) {
-        const int64_t number = motet_context_append(context, row_of(context, "lines", 10));
+        int64_t number = 0;
+        const int32_t code = motet_context_append(context, row_of(context, "lines", 10), &number);
         CHECK_CODE(number, motet_context_last_row(context, "lines"));
-        return MOTET_OK;
+        return code;
     }
     return IS("put")      ? motet_context_put(context, id, row_of(context, "lines", 20))
            : IS("erase")  ? motet_context_delete_row(context, "lines", id)
@@ -279,8 +302,8 @@ static int32_t act_on_ledger(motet_context_t *context, motet_value_t *self, cons
 METHOD(run_ledger) { return do_words(context, self, in, act_on_ledger); }
 
 static const motet_member_t LEDGER[] = {
-    {"option followed = lines", NULL}, {"option partitions = 1", NULL},  {"lines: row-list of i64", NULL},
-    {"marks: row-map of i64", NULL},   {"run(words: text)", run_ledger}, {NULL, NULL},
+    {"option followed = lines"}, {"option partitions = 1"},        {"lines: row-list of i64"},
+    {"marks: row-map of i64"},   {"run(words: text)", run_ledger}, {NULL},
 };
 
 /* ---- The two releases of tills and cards */
@@ -304,24 +327,24 @@ METHOD(plan) {
 }
 
 static const motet_member_t TILLS[2][7] = {
-    {{"option partitions = 1", NULL}, {"paid: i64", NULL}, {"pay()", pay_euros}},
-    {{"option partitions = 1", NULL},
-     {"paid: i64", NULL},
-     {"currency: text", NULL},
+    {{"option partitions = 1"}, {"paid: i64"}, {"pay()", pay_euros}},
+    {{"option partitions = 1"},
+     {"paid: i64"},
+     {"currency: text"},
      {"pay(currency: text = \"EUR\")", pay},
      {"last()", last},
      {"plan(currency: text)", plan}},
 };
 static const motet_member_t CARDS[2][3] = {
-    {{"tasks", NULL}, {"charge()", charge_euros}},
-    {{"tasks", NULL}, {"charge(currency: text = \"EUR\")", charge}},
+    {{"tasks"}, {"charge()", charge_euros}},
+    {{"tasks"}, {"charge(currency: text = \"EUR\")", charge}},
 };
 
 /* ---- The commands */
 
 static void run_class(const char *name, const motet_member_t *members) {
     motet_props_t *props = NULL;
-    CHECK_OK(motet_system_declare_class(now.node, name, members, NULL, &props));
+    CHECK_OK(motet_system_declare_class(now.node, name, members, sizeof *members, &props));
     if (strcmp(members[0].declaration, "tasks") == 0) {
         CHECK_OK(motet_props_set(props, "tasks", "1"));
         CHECK_OK(motet_system_spawn(now.node, props, name, NULL, 0, NULL));
@@ -345,8 +368,8 @@ static motet_system_t *start_node(int32_t number) {
 static void start(int release) {
     now.node = start_node(1);
     subject[0].declaration = now.is_durable ? "option followed = state" : "option durable = off";
-    CHECK_OK(motet_system_declare_class(now.node, "cooks", COOK, NULL, NULL));
-    CHECK_OK(motet_system_declare_class(now.node, "nobodies", TILLS[0], NULL, NULL));
+    CHECK_OK(motet_system_declare_class(now.node, "cooks", COOK, sizeof *COOK, NULL));
+    CHECK_OK(motet_system_declare_class(now.node, "nobodies", TILLS[0], sizeof(motet_member_t), NULL));
     run_class("subjects", subject);
     run_class("ledgers", LEDGER);
     run_class("tills", TILLS[release]);
@@ -357,8 +380,8 @@ static void start(int release) {
 static void follow(const char *word) {
     if (now.reader == NULL) {
         now.reader = start_node(2);
-        CHECK_OK(motet_system_declare_class(now.reader, "subjects", subject, NULL, NULL));
-        CHECK_OK(motet_system_declare_class(now.reader, "ledgers", LEDGER, NULL, NULL));
+        CHECK_OK(motet_system_declare_class(now.reader, "subjects", subject, sizeof *subject, NULL));
+        CHECK_OK(motet_system_declare_class(now.reader, "ledgers", LEDGER, sizeof *LEDGER, NULL));
     }
     motet_request_free(now.stream);
     motet_request_t *stream = motet_request_follow(now.reader,
@@ -453,7 +476,10 @@ static const char *send_command(const char *word, const char *words) {
     return IS("call")     ? wait_for(run_of("ada", words))
            : IS("keyed")  ? wait_for(with_option(run_of("ada", words), "idempotency-key", "k"))
            : IS("post")   ? wait_for(with_option(run_of("ada", words), "wait", "stored"))
-           : IS("rows")   ? wait_for(with_text(motet_request_new(now.node, "ledgers.run", "ada"), "words", words))
+           : IS("rows")   ? wait_for(in_ledger(words))
+           : IS("relay")  ? wait_for(with_text(motet_request_new(now.node, "subjects.relay", "ada"), "words", words))
+           : IS("shield") ? wait_for(with_text(motet_request_new(now.node, "subjects.shield", "ada"), "words", words))
+           : IS("misfit") ? wait_for(motet_request_new(now.node, "subjects.misfit", "ada"))
            : IS("ask")    ? ask_untyped("subjects", motet_system_type(now.node, words), payload)
            : IS("store")  ? ask_untyped("subjects", MOTET_TYPE_POST, post)
            : IS("listed") ? ask_untyped(words, MOTET_TYPE_LIST_KEYS, "\x81\xa5limit\x0a")

@@ -32,42 +32,46 @@ static int32_t get_note(motet_context_t *context, motet_value_t *self, const mot
     return motet_value_set_text(out, NULL, motet_value_text(self, "note"));
 }
 
-static int32_t count(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
-    int64_t *last = motet_context_memory(context, sizeof *last);
-    if (*last == motet_value_int(in, "amount")) {
-        return MOTET_OK;
+static void count_on(motet_context_t *context, int32_t code, void *argument) {
+    const intptr_t last = (intptr_t)argument;
+    if (code == MOTET_OK && last != motet_value_int(motet_context_in(context), "amount")) {
+        motet_value_set_int(motet_context_out(context), NULL, last + 1);
+        motet_context_yield(context, count_on, (void *)(last + 1));
     }
-    motet_value_set_int(out, NULL, ++*last);
-    return motet_context_yield(context, count);
 }
 
-static int32_t add_result(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
-    motet_error_t *error = NULL;
-    const motet_value_t *left = motet_context_result(context, motet_value_int(in, "catches") ? &error : NULL);
-    motet_value_set_int(out, NULL, error != NULL ? motet_error_code(error) : motet_value_int(left, NULL));
-    motet_error_free(error);
+static int32_t count(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    count_on(context, MOTET_OK, NULL);
     return MOTET_OK;
+}
+
+static void return_result(motet_request_t *request, const motet_error_t *error, const motet_value_t *left, void *out) {
+    motet_value_set_int(out, NULL, error != NULL ? motet_error_code(error) : motet_value_int(left, NULL));
+    motet_request_free(request);
 }
 
 static int32_t ask_other(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     motet_value_set_int(self, "total", 50);
-    return motet_context_call(
-        context, with_amount(motet_context_system(context), "tills.add", "other", motet_value_int(in, "amount")),
-        add_result);
+    motet_request_t *request =
+        with_amount(motet_context_system(context), "tills.add", "other", motet_value_int(in, "amount"));
+    if (motet_value_int(in, "catches")) {
+        motet_request_catch(request);
+    }
+    return motet_context_call(context, request, return_result, out);
 }
 
+static motet_type_t word;
+
 static int32_t receive(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
-    const world_t *world = motet_context_user_data(context);
     const motet_message_t *message = motet_context_message(context);
-    return motet_message_type(message) != world->word ? MOTET_E_UNHANDLED
-                                                      : motet_value_set_text(self, "note", motet_context_key(context));
+    return motet_message_type(message) != word ? MOTET_E_UNHANDLED
+                                               : motet_value_set_text(self, "note", motet_context_key(context));
 }
 
 static int32_t divert(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     const int64_t how = motet_value_int(in, "amount");
-    const world_t *world = motet_context_user_data(context);
     const motet_ref_t *caller = motet_message_sender(motet_context_message(context));
-    CHECK_CODE(MOTET_E_INVALID_STATE, how == 3   ? motet_context_tell(context, caller, world->word, NULL, 0)
+    CHECK_CODE(MOTET_E_INVALID_STATE, how == 3   ? motet_context_tell(context, caller, word, NULL, 0)
                                       : how == 0 ? motet_context_forward(context, motet_context_self(context))
                                       : how == 1 ? motet_context_become(context, NULL, NULL, NULL)
                                                  : MOTET_E_INVALID_STATE);
@@ -79,13 +83,13 @@ static int32_t write_row(motet_context_t *context, motet_value_t *self, const mo
     motet_value_set_int(price, NULL, motet_value_int(in, "amount"));
     motet_context_put(context, "tea", price);
     motet_value_set(sale, "amount", price);
-    return motet_value_set_int(out, NULL, motet_context_append(context, sale));
+    motet_context_append(context, sale, NULL);
+    return motet_value_set_int(out, NULL, motet_context_last_row(context, "sales"));
 }
 
-static int32_t return_first(motet_context_t *context, motet_value_t *self, const motet_value_t *in,
-                            motet_value_t *out) {
-    return motet_value_set_int(out, NULL,
-                               motet_value_int(motet_value_at(motet_context_result(context, NULL), 0), "value"));
+static void return_first(motet_request_t *read, const motet_error_t *error, const motet_value_t *rows, void *out) {
+    motet_value_set_int(out, NULL, motet_value_int(motet_value_at(rows, 0), "value"));
+    motet_request_free(read);
 }
 
 static int32_t send_on(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
@@ -131,37 +135,37 @@ static int32_t work(motet_context_t *context, motet_value_t *self, const motet_v
         return motet_context_fail(context, MOTET_E_FAILED, "not yet");
     }
     asks_for_pause = !asks_for_pause;
-    return asks_for_pause ? motet_context_retry_after(context, 1) : count(context, self, in, out);
+    return asks_for_pause ? motet_context_retry_after(context, 1000000) : count(context, self, in, out);
 }
 
 /* No node hosts these entities, so this waits until its task is canceled. */
-static int32_t wait_long(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+static void wait_long(motet_context_t *context, int32_t code, void *argument) {
     motet_request_t *request = with_amount(motet_context_system(context), "absent.hold", "a", 0);
     motet_request_set(request, "timeout", "1h");
-    return motet_context_call(context, request, do_nothing);
+    motet_context_call(context, request, return_result, NULL);
 }
 
 static int32_t report(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     motet_value_set_int(out, NULL, motet_value_int(in, "amount"));
-    return motet_context_yield(context, wait_long);
+    return motet_context_yield(context, wait_long, NULL);
 }
 
 static int32_t cancel_work(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     motet_request_t *read = motet_request_rows(context, "progress");
     motet_value_set_text(motet_request_arguments(read), "task", "work");
     motet_context_cancel_task(context, "work");
-    return motet_context_call(context, read, return_first);
+    return motet_context_call(context, read, return_first, out);
 }
 
 static const motet_member_t TILL[] = {
-    {"record Sale(amount: i64)", NULL},
-    {"sales: row-list of Sale", NULL},
-    {"prices: row-map of i64", NULL},
+    {"record Sale(amount: i64)"},
+    {"sales: row-list of Sale"},
+    {"prices: row-map of i64"},
     {"got(label: text, outcome: i64)", got},
     {"got_list(label: text, outcome: list of i64)", got_list},
     {"failed(outcome: failure)", failed},
-    {"total was sum: i64", NULL},
-    {"note: text", NULL},
+    {"total was sum: i64"},
+    {"note: text"},
     {"add(amount: i64) -> i64", add},
     {"get_note() -> text", get_note},
     {"no_result(amount: i64) -> i64", do_nothing},
@@ -172,24 +176,25 @@ static const motet_member_t TILL[] = {
     {"send_on(how: text, method: text, amount: i64, option: optional text)", send_on},
     {"cancel_work(amount: i64) -> i64", cancel_work},
     {"receive", receive},
-    {"option followed = state,progress", NULL},
-    {NULL, NULL},
+    {"option followed = state,progress"},
+    {NULL},
 };
 
 static const motet_member_t WORKER[] = {
-    {"tasks", NULL},
-    {"option retired = fax()", NULL},
+    {"tasks"},
+    {"option retired = fax()"},
     {"work(amount: i64) -> stream of i64", work},
     {"rest(amount: i64)", do_nothing},
     {"report(amount: i64) -> stream of i64", report},
-    {NULL, NULL},
+    {NULL},
 };
 
 /* ---- The caller */
 
 static void host(const world_t *world, const motet_member_t *members, const char *dispatcher) {
     motet_props_t *props = NULL;
-    CHECK_OK(motet_system_declare_class(world->system, "tills", members, (void *)world, &props));
+    word = world->word;
+    CHECK_OK(motet_system_declare_class(world->system, "tills", members, sizeof *members, &props));
     CHECK_OK(motet_props_set(props, "dispatcher", dispatcher));
     CHECK_OK(motet_system_host(world->system, "tills", props, NULL));
     motet_props_free(props);
@@ -320,10 +325,10 @@ static int32_t add_later(motet_context_t *context, motet_value_t *self, const mo
 /* The key "a" of the class and the spawned actor both post to that actor. */
 static void spawning(const world_t *world) {
     static const motet_member_t desk[] = {
-        {"total: i64", NULL}, {"add(amount: i64) -> i64", add}, {"add_later(amount: i64)", add_later}, {NULL, NULL}};
+        {"total: i64"}, {"add(amount: i64) -> i64", add}, {"add_later(amount: i64)", add_later}, {NULL}};
     motet_system_t *system = world->system;
     motet_props_t *named = NULL, *by_type = motet_props_of_type("desk", NULL, 0);
-    CHECK_OK(motet_system_declare_class(system, "desks", desk, NULL, &named));
+    CHECK_OK(motet_system_declare_class(system, "desks", desk, sizeof *desk, &named));
     CHECK_OK(motet_system_host(system, "desks", named, NULL));
     CHECK_OK(motet_system_register_actor(system, "desk", named));
     motet_props_t *singleton = motet_props_copy(named);
@@ -361,10 +366,10 @@ static motet_error_t *pass_on(const world_t *world, const char *how, const char 
 
 static void storing_calls(const world_t *world) {
     motet_props_t *workers = NULL;
-    CHECK_OK(motet_system_declare_class(world->system, "workers", WORKER, NULL, &workers));
+    CHECK_OK(motet_system_declare_class(world->system, "workers", WORKER, sizeof *WORKER, &workers));
     CHECK_OK(motet_props_set(workers, "tasks", "2"));
-    CHECK_OK(motet_system_declare_class(world->system, "absent",
-                                        (motet_member_t[]){{"hold(amount: i64)", NULL}, {NULL, NULL}}, NULL, NULL));
+    CHECK_OK(motet_system_declare_class(world->system, "absent", (motet_member_t[]){{"hold(amount: i64)"}, {NULL}},
+                                        sizeof(motet_member_t), NULL));
     host_durable(world);
     CHECK_OK(motet_system_spawn(world->system, workers, "workers", NULL, 0, NULL));
     motet_props_free(workers);
@@ -402,16 +407,16 @@ static void posts_tasks_and_reminders_come_back_as_methods(void) { in_both_world
 
 static void a_state_is_read_by_former_names_or_left_alone(void) {
     static const motet_member_t releases[][3] = {
-        {{"sum: i64 = 20", NULL}, {"note: text", NULL}, {NULL, NULL}},
-        {{"total was sum: i64", NULL}, {"note: text", NULL}, {NULL, NULL}},
-        {{"total: i64", NULL}, {"note: i64", NULL}, {NULL, NULL}},
+        {{"sum: i64 = 20"}, {"note: text"}, {NULL}},
+        {{"total was sum: i64"}, {"note: text"}, {NULL}},
+        {{"total: i64"}, {"note: i64"}, {NULL}},
     };
     char folder[] = "/tmp/motet-XXXXXX", url[100];
     CHECK(mkdtemp(folder) != NULL);
     snprintf(url, sizeof url, "sqlite:%s/store.db", folder);
     for (int i = 0; i < 3; i++) {
         const motet_member_t members[] = {releases[i][0], releases[i][1], TILL[1],  TILL[0],
-                                          TILL[2],        TILL[8],        TILL[14], {NULL, NULL}};
+                                          TILL[2],        TILL[8],        TILL[14], {NULL}};
         const world_t world = {.system =
                                    start_system("cluster.url", url, "remote.enabled", "on", "log.level", "off", NULL)};
         host(&world, members, "default");
@@ -430,8 +435,8 @@ static void a_state_is_read_by_former_names_or_left_alone(void) {
 
 static void duplicate_total(const world_t *world) {
     static const motet_member_t members[] = {
-        {"total: i64", NULL},         {"index was place: i64", NULL},   {"index index, total", NULL},
-        {"index unique total", NULL}, {"add(amount: i64) -> i64", add}, {NULL, NULL}};
+        {"total: i64"},         {"index was place: i64"},         {"index index, total"},
+        {"index unique total"}, {"add(amount: i64) -> i64", add}, {NULL}};
     host(world, members, "default");
     CHECK_CODE(5, number_of(with_amount(world->system, "tills.add", "a", 5)));
     CHECK_ERROR(MOTET_E_REFUSAL, "\"unique total\"", error_of(with_amount(world->system, "tills.add", "b", 5)));

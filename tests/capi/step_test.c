@@ -24,8 +24,8 @@ static motet_error_t *post(const motet_ref_t *actor, const motet_ref_t *target, 
 }
 
 static void declare(const world_t *world) {
-    static const motet_member_t members[] = {{"value: text", NULL}, {"lines: row-list of text", NULL}, {NULL, NULL}};
-    CHECK_OK(motet_system_declare_class(world->system, "accounts", members, NULL, NULL));
+    static const motet_member_t members[] = {{"value: text"}, {"lines: row-list of text"}, {NULL}};
+    CHECK_OK(motet_system_declare_class(world->system, "accounts", members, sizeof *members, NULL));
     state_type = motet_system_type(world->system, "accounts");
     row_type = motet_system_type(world->system, "accounts.lines.row");
 }

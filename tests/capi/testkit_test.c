@@ -663,12 +663,13 @@ static int32_t end_trial(motet_context_t *context, motet_value_t *self, const mo
 }
 
 static void the_next_release_runs_a_reminder_after_a_year(void) {
-    static const motet_member_t releases[2][4] = {
-        {{"plan: text = \"free\"", NULL}, {"begin()", begin_trial}, {"end()", end_trial}, {NULL, NULL}},
-        {{"plan: text = \"free\"", NULL},
+    int64_t ended[2] = {0, 0};
+    const motet_member_t releases[2][4] = {
+        {{"plan: text = \"free\""}, {"begin()", begin_trial}, {"end()", end_trial, &ended[0]}, {NULL}},
+        {{"plan: text = \"free\""},
          {"begin()", begin_trial},
-         {"end(why: text = \"over\")", end_trial},
-         {NULL, NULL}},
+         {"end(why: text = \"over\")", end_trial, &ended[1]},
+         {NULL}},
     };
     const int64_t start = 1893456000 * SECOND, day = 86400 * SECOND;
     char file[] = "/tmp/motet-kit-XXXXXX";
@@ -680,11 +681,10 @@ static void the_next_release_runs_a_reminder_after_a_year(void) {
     motet_config_t *config = quiet("on");
     CHECK_OK(motet_config_set(config, "cluster.url", "sqlite:test.db"));
     motet_system_t *systems[2];
-    int64_t ended[2] = {0, 0};
     for (int i = 0; i < 2; i++) {
         motet_props_t *props = NULL;
         CHECK_OK(motet_testkit_start(kit, 0, config, &systems[i]));
-        CHECK_OK(motet_system_declare_class(systems[i], "trials", releases[i], &ended[i], &props));
+        CHECK_OK(motet_system_declare_class(systems[i], "trials", releases[i], sizeof(motet_member_t), &props));
         CHECK_OK(motet_system_host(systems[i], "trials", props, NULL));
         motet_props_free(props);
     }
@@ -722,14 +722,14 @@ static bool shows_parked_call(motet_system_t *system) {
 }
 
 static void a_parked_reminder_is_a_problem_until_it_is_discarded(void) {
-    static const motet_member_t trial[] = {{"begin()", begin_trial}, {"end()", break_down}, {NULL, NULL}};
+    static const motet_member_t trial[] = {{"begin()", begin_trial}, {"end()", break_down}, {NULL}};
     motet_testkit_t *kit = motet_testkit_new(1);
     motet_config_t *config = quiet("on");
     CHECK_OK(motet_config_set(config, "cluster.url", "sqlite:test.db"));
     motet_system_t *system = NULL;
     motet_props_t *props = NULL;
     CHECK_OK(motet_testkit_start(kit, 0, config, &system));
-    CHECK_OK(motet_system_declare_class(system, "trials", trial, NULL, &props));
+    CHECK_OK(motet_system_declare_class(system, "trials", trial, sizeof *trial, &props));
     CHECK_OK(motet_system_host(system, "trials", props, NULL));
     motet_request_t *request = motet_request_new(system, "trials.begin", "ada");
     const motet_value_t *result = NULL;

@@ -239,9 +239,8 @@ static int32_t order(motet_context_t *context, motet_value_t *self, const motet_
     return count_run(context, self, in, out);
 }
 
-static const motet_member_t ORDER[] = {
-    {"place()", order}, {"note()", count_run}, {"remind()", count_run}, {NULL, NULL}};
-static const motet_member_t MAILER[] = {{"tasks", NULL}, {"send()", count_run}, {NULL, NULL}};
+static const motet_member_t ORDER[] = {{"place()", order}, {"note()", count_run}, {"remind()", count_run}, {NULL}};
+static const motet_member_t MAILER[] = {{"tasks"}, {"send()", count_run}, {NULL}};
 
 /* It waits for a future, and is still one run. */
 static int32_t clerk(motet_context_t *context, const motet_message_t *message, void *state) {
@@ -277,8 +276,8 @@ static void each_run_is_one_span_in_the_trace_of_its_cause(void) {
     motet_ref_t *front = NULL;
     motet_bytes_t *trace = NULL;
     motet_future_t *reply = NULL;
-    CHECK_OK(motet_system_declare_class(system, "orders", ORDER, NULL, &orders));
-    CHECK_OK(motet_system_declare_class(system, "mailers", MAILER, NULL, &mailers));
+    CHECK_OK(motet_system_declare_class(system, "orders", ORDER, sizeof *ORDER, &orders));
+    CHECK_OK(motet_system_declare_class(system, "mailers", MAILER, sizeof *MAILER, &mailers));
     CHECK_OK(motet_props_set(mailers, "tasks", "1"));
     CHECK_OK(motet_system_host(system, "orders", orders, NULL));
     CHECK_OK(motet_system_spawn(system, mailers, "mailers", NULL, 0, NULL));

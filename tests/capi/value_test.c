@@ -3,14 +3,13 @@
 static motet_system_t *node;
 
 static const motet_member_t shapes[] = {
-    {"record Point(x: i32, y: i32 = 7)", NULL},
-    {"record Tree(below: optional Tree)", NULL},
+    {"record Point(x: i32, y: i32 = 7)"},
+    {"record Tree(below: optional Tree)"},
     {"take(small: u8 = 1, large: u64 = 18446744073709551615, flag: bool = true, ratio: f64 = 1, "
      "name: text = \"a, (b)\\\"\", color: enum(dark_red, green) = \"green\", id: optional uuid, data: optional bytes, "
      "at: optional time, span: duration = 5, owner: optional ref, point: optional Point, points: list of Point, "
-     "counts: map of text to i64, names: map of i32 to text, tags: set of text, free: any, tree: optional Tree)",
-     NULL},
-    {NULL, NULL},
+     "counts: map of text to i64, names: map of i32 to text, tags: set of text, free: any, tree: optional Tree)"},
+    {NULL},
 };
 
 static motet_request_t *request;
@@ -49,10 +48,10 @@ static void values_begin_with_their_defaults(void) {
 /* A default that is left out would change with that of a later release. */
 static void a_record_is_written_with_its_defaults(void) {
     motet_value_t *all = fresh();
-    motet_value_t *added = motet_value_add(motet_value_part(all, "points"), NULL);
+    motet_value_t *added = motet_value_add(motet_value_edit(all, "points"), NULL);
     motet_value_set_int(added, "y", 7);
     check_json("[{\"y\":7}]", motet_value_part(all, "points"));
-    motet_value_set_int(motet_value_part(all, "point"), "y", 7);
+    motet_value_set_int(motet_value_edit(all, "point"), "y", 7);
     check_json("{\"y\":7}", motet_value_part(all, "point"));
 }
 
@@ -82,15 +81,15 @@ static void each_single_value_reads_as_it_was_set(void) {
 }
 
 static void parts_change_the_value_that_has_them(void) {
-    motet_value_t *all = fresh(), *points = motet_value_part(all, "points"), *counts = motet_value_part(all, "counts");
-    motet_value_set_int(motet_value_part(all, "point"), "x", 1);
+    motet_value_t *all = fresh(), *points = motet_value_edit(all, "points"), *counts = motet_value_edit(all, "counts");
+    motet_value_set_int(motet_value_edit(all, "point"), "x", 1);
     motet_value_set(motet_value_add(points, NULL), NULL, motet_value_part(all, "point"));
     motet_value_set_int(motet_value_add(points, NULL), "x", 2);
-    motet_value_set_int(motet_value_at(points, 0), "y", 3);
+    motet_value_set_int(motet_value_edit_at(points, 0), "y", 3);
     check_json("[{\"x\":1,\"y\":3},{\"x\":2,\"y\":7}]", points);
     check_json("{\"x\":1,\"y\":7}", motet_value_part(all, "point"));
 
-    motet_value_t *first = motet_value_at(points, 0);
+    motet_value_t *first = motet_value_edit_at(points, 0);
     CHECK_CODE(MOTET_OK, motet_value_remove(points, first));
     motet_value_set_int(first, "x", 9);
     check_json("[{\"x\":2,\"y\":7}]", points);
@@ -104,7 +103,7 @@ static void parts_change_the_value_that_has_them(void) {
     CHECK_TEXT("A", motet_value_name(motet_value_at(counts, 1)));
 
     size_t size = 0;
-    motet_value_set_text(motet_value_part(all, "names"), "-1", "n");
+    motet_value_set_text(motet_value_edit(all, "names"), "-1", "n");
     CHECK(memcmp(motet_value_msgpack(motet_value_part(all, "names"), &size), "\x81\xff\xa1n", 4) == 0 && size == 4);
 
     probe_t *probe = probe_new(node);
@@ -115,8 +114,54 @@ static void parts_change_the_value_that_has_them(void) {
     probe_free(probe);
 }
 
+static void a_value_tells_its_type(void) {
+    motet_value_t *all = fresh();
+    static const char *const types[][2] = {{"small", "u8"},    {"color", "enum"}, {"id", "uuid"},  {"point", "record"},
+                                           {"points", "list"}, {"counts", "map"}, {"tags", "set"}, {"free", "any"}};
+    for (size_t i = 0; i < sizeof types / sizeof *types; i++) {
+        CHECK_TEXT(types[i][1], motet_value_type(all, types[i][0]));
+    }
+    motet_value_set_text(all, "free", "now a text");
+    CHECK_TEXT("text", motet_value_type(all, "free"));
+}
+
+static void all_of_u64_can_be_read_and_set(void) {
+    motet_value_t *all = fresh();
+    CHECK(motet_value_uint(all, "large") == UINT64_MAX);
+    CHECK_CODE(MOTET_OK, motet_value_set_uint(all, "large", UINT64_MAX - 1));
+    check_json("18446744073709551614", motet_value_part(all, "large"));
+    CHECK_CODE(MOTET_E_TYPE_MISMATCH, motet_value_set_uint(all, "small", 256));
+    CHECK_CODE(MOTET_E_TYPE_MISMATCH, motet_value_set_uint(all, "span", UINT64_MAX));
+    motet_value_set_int(fresh(), "span", -1);
+    CHECK_CODE(0, motet_value_uint(motet_request_arguments(request), "span"));
+    CHECK_REPORTED(MOTET_E_TYPE_MISMATCH, "span");
+}
+
+static void a_set_has_each_element_once(void) {
+    motet_value_t *tags = motet_value_edit(fresh(), "tags");
+    CHECK(motet_value_add(tags, "red") == motet_value_add(tags, "red"));
+    motet_value_add(tags, "blue");
+    CHECK(motet_value_has(tags, "red") && !motet_value_has(tags, "green"));
+    CHECK_CODE(MOTET_OK, motet_value_remove(tags, motet_value_part(tags, "red")));
+    CHECK(!motet_value_has(tags, "red"));
+    check_json("[\"blue\"]", tags);
+}
+
+/* A search through all entries for each key would not end within the time of the test. */
+static void a_map_can_have_very_many_keys(void) {
+    enum { KEYS = 200000 };
+    motet_value_t *counts = motet_value_edit(fresh(), "counts");
+    char key[16];
+    for (int i = 0; i < 2 * KEYS; i++) {
+        snprintf(key, sizeof key, "k%d", i % KEYS);
+        motet_value_set_int(counts, key, motet_value_int(counts, key) + i);
+    }
+    CHECK_CODE(KEYS, motet_value_count(counts));
+    CHECK_CODE(KEYS + 14, motet_value_int(counts, "k7"));
+}
+
 static void a_value_without_a_type_takes_any_shape(void) {
-    motet_value_t *untyped = motet_value_part(fresh(), "free");
+    motet_value_t *untyped = motet_value_edit(fresh(), "free");
     CHECK_CODE(0, motet_value_count(untyped));
     motet_value_set_text(untyped, "$type", "Cash");
     motet_value_set_float(motet_value_add(motet_value_add(untyped, "paidSums"), NULL), NULL, 0.5);
@@ -129,7 +174,7 @@ static void a_value_without_a_type_takes_any_shape(void) {
 
 static void the_first_mistake_fails_the_request(void) {
     motet_value_t *all = fresh();
-    CHECK_CODE(MOTET_E_NOT_FOUND, motet_value_set_int(motet_value_part(all, "point"), "z", 1));
+    CHECK_CODE(MOTET_E_NOT_FOUND, motet_value_set_int(motet_value_edit(all, "point"), "z", 1));
     CHECK_CODE(MOTET_E_TYPE_MISMATCH, motet_value_set_int(all, "small", 256));
     CHECK_REPORTED(MOTET_E_NOT_FOUND, "shapes.take.point: it has no field \"z\", only x, y");
     motet_value_set_int(fresh(), "small", 256);
@@ -155,10 +200,14 @@ static void the_first_mistake_fails_the_request(void) {
 }
 
 static void the_whole_payload_is_checked_before_it_leaves(void) {
-    motet_value_add(motet_value_part(fresh(), "points"), NULL);
+    motet_value_add(motet_value_edit(fresh(), "points"), NULL);
     CHECK_REPORTED(MOTET_E_TYPE_MISMATCH, "points[0].x: the field is missing");
     motet_value_set_text(fresh(), "id", "17");
     CHECK_REPORTED(MOTET_E_TYPE_MISMATCH, "a UUID is expected");
+    motet_value_t *all = fresh();
+    CHECK(motet_value_set(all, "point", all) != MOTET_OK);
+    CHECK(motet_value_set_msgpack(fresh(), (const uint8_t *)"\x81\xa1z\x01", 4) != MOTET_OK);
+    CHECK_REPORTED(MOTET_E_NOT_FOUND, "it has no field \"z\"");
 }
 
 static void a_wrong_declaration_is_named_with_what_is_accepted(void) {
@@ -178,17 +227,22 @@ static void a_wrong_declaration_is_named_with_what_is_accepted(void) {
         {"option followed", "= with a value is expected"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        const motet_member_t members[] = {{"getall()", NULL}, {cases[i][0], NULL}, {NULL, NULL}};
-        CHECK_ERROR(MOTET_E_INVALID, cases[i][1], motet_system_declare_class(node, "wrong", members, NULL, NULL));
+        const motet_member_t members[] = {{"getall()"}, {cases[i][0]}, {NULL}};
+        CHECK_ERROR(MOTET_E_INVALID, cases[i][1],
+                    motet_system_declare_class(node, "wrong", members, sizeof *members, NULL));
     }
     motet_props_t *props = NULL;
-    CHECK_ERROR(MOTET_E_INVALID, "no function for take", motet_system_declare_class(node, "b", shapes, NULL, &props));
-    const motet_member_t odd[] = {{"option partitions = 0", NULL}, {"tasks", NULL}, {NULL, NULL}};
-    CHECK_ERROR(MOTET_E_INVALID, "only the option retired", motet_system_declare_class(node, "odd", odd, NULL, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "no function for take",
+                motet_system_declare_class(node, "b", shapes, sizeof *shapes, &props));
+    const motet_member_t odd[] = {{"option partitions = 0"}, {"tasks"}, {NULL}};
+    CHECK_ERROR(MOTET_E_INVALID, "only the option retired",
+                motet_system_declare_class(node, "odd", odd, sizeof *odd, NULL));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "partitions",
-                motet_system_declare_class(node, "odd", (motet_member_t[]){odd[0], odd[2]}, NULL, &props));
-    const motet_member_t other[] = {{"take()", NULL}, {NULL, NULL}};
-    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "shapes.take", motet_system_declare_class(node, "shapes", other, NULL, NULL));
+                motet_system_declare_class(node, "odd", (motet_member_t[]){odd[0], odd[2]}, sizeof *odd, &props));
+    const motet_member_t other[] = {{"take()"}, {NULL}};
+    CHECK_ERROR(MOTET_E_INVALID, "sizeof(motet_member_t)", motet_system_declare_class(node, "c", other, 0, NULL));
+    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "shapes.take",
+                motet_system_declare_class(node, "shapes", other, sizeof *other, NULL));
 }
 
 int main(int argc, char **argv) {
@@ -197,13 +251,17 @@ int main(int argc, char **argv) {
         TEST(each_single_value_reads_as_it_was_set),
         TEST(parts_change_the_value_that_has_them),
         TEST(a_record_is_written_with_its_defaults),
+        TEST(a_value_tells_its_type),
+        TEST(all_of_u64_can_be_read_and_set),
+        TEST(a_set_has_each_element_once),
+        TEST(a_map_can_have_very_many_keys),
         TEST(a_value_without_a_type_takes_any_shape),
         TEST(the_first_mistake_fails_the_request),
         TEST(the_whole_payload_is_checked_before_it_leaves),
         TEST(a_wrong_declaration_is_named_with_what_is_accepted),
     };
     node = start_system(NULL, NULL);
-    CHECK_OK(motet_system_declare_class(node, "shapes", shapes, NULL, NULL));
+    CHECK_OK(motet_system_declare_class(node, "shapes", shapes, sizeof *shapes, NULL));
     const int result = run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
     end_system(node);
     motet_request_free(request);

@@ -29,7 +29,7 @@ int main(void) {
     motet_system_t *system = NULL;
     motet_bytes_t *schemas = NULL;
     motet_error_t *error = motet_system_start(NULL, &system);
-    error = error ? error : motet_system_declare_class(system, "chats", chats_members, NULL, NULL);
+    error = error ? error : motet_system_declare_class(system, "chats", chats_members, sizeof *chats_members, NULL);
     error = error ? error : motet_system_schemas(system, &schemas);
     fputs(error ? motet_error_message(error) : (const char *)motet_bytes_data(schemas), error ? stderr : stdout);
     motet_system_free(system);
@@ -57,7 +57,7 @@ class Tables(unittest.TestCase):
         return self.execute(BUILD / "cli/motet", "types", "--generate", "c", "types.json")
 
     def test_a_generated_table_has_the_schemas_of_its_host(self):
-        rows = "".join(f"{{{json.dumps(member)}, NULL}}, " for member in MEMBERS)
+        rows = "".join(f"{{.declaration = {json.dumps(member)}}}, " for member in MEMBERS)
         original = self.schemas_of(
             f"#include <motet/method.h>\nconst motet_member_t chats_members[] = {{{rows}{{0}}}};\n"
         )

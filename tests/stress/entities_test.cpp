@@ -38,11 +38,11 @@ class Bank {
         motet_config_free(config);
         const motet_member_t members[] = {{"option partitions = 6", nullptr},
                                           {"count: i64", nullptr},
-                                          {"deposit() -> i64", deposit},
+                                          {"deposit() -> i64", deposit, this},
                                           {"read() -> i64", read},
                                           {nullptr, nullptr}};
         motet_props_t *props = nullptr;
-        expect_ok(motet_system_declare_class(system_, "accounts", members, this, &props));
+        expect_ok(motet_system_declare_class(system_, "accounts", members, sizeof *members, &props));
         expect_ok(motet_props_set(props, "entities.passivate-after", "20ms"));
         expect_ok(motet_system_host(system_, "accounts", props, nullptr));
         motet_props_free(props);

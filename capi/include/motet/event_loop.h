@@ -11,11 +11,14 @@
  *         poll(&work, 1, -1); // together with the other descriptors of the program
  *     }
  *
- * A handler in a loop must not wait for a reply, because that would block the loop: motet_future_wait() returns
- * INVALID_STATE there. motet_request_next() and motet_event_loop_then() bring results into the loop instead.
+ * The thread that runs a loop must not wait for a reply, neither in a handler nor in your own callbacks, because that
+ * would freeze the loop. motet_request_wait() and motet_future_wait() return INVALID_STATE there. Use
+ * motet_request_next() and motet_event_loop_then(), which bring results into the loop. Before the first run, a wait
+ * fails only if the loop has had work for a second.
  *
  * The actors of a loop can stop only while it is run. So a close of the system runs the loop itself, if it is called on
- * the thread that ran the loop last, or if that thread has ended. On any other thread, it waits for the loop.
+ * the thread that ran the loop last, or if that thread has ended. On any other thread, it waits for the loop. Each
+ * function that still waits for a result is called before the close returns.
  *
  * Threads: every function may be called from any thread. Only one thread runs the handlers of a loop at a time.
  */
@@ -32,7 +35,8 @@ extern "C" {
 /* Adds a loop to a system. It ends with the system.
  *
  * fd receives a file descriptor. It is readable from the arrival of work until motet_event_loop_run() has found no
- * more, and when the system has closed. It is valid until the system is freed. Do not read from it or close it; pass a
+ * more, and when the system has closed. It is level-triggered, so do not watch it with EPOLLET or EV_ET.
+ * It is valid until the system is freed. Do not read from it or close it; pass a
  * duplicate to a library that closes its descriptors.
  *
  * Errors: INVALID, BAD_NAME (an empty name), ALREADY_EXISTS (a dispatcher has this name), IO, CLOSED, FORKED. Since
@@ -49,8 +53,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_event_loop_add(motet_s
  */
 MOTET_API int64_t motet_event_loop_run(motet_system_t *system, const char *name);
 
-/* Does the same as motet_future_then(), but the function runs in motet_event_loop_run(). It is not called if the system
- * closes before. Returns MOTET_OK or an error of motet_event_loop_run(), after which the ask is canceled. Since 0.1. */
+/* Does the same as motet_future_then(), but the function runs in motet_event_loop_run().
+ * Returns MOTET_OK or an error of motet_event_loop_run(), after which the ask is canceled. Since 0.1. */
 MOTET_API int32_t motet_event_loop_then(motet_system_t *system, const char *name, MOTET_TAKES motet_future_t *future,
                                         motet_reply_fn reply, MOTET_NULLABLE void *argument);
 

@@ -29,4 +29,10 @@
 #define MOTET_TAKES
 #define MOTET_NULLABLE
 
+#if defined(__GNUC__) && !defined(SWIG)
+#define MOTET_PRINTF(text, first) __attribute__((format(printf, text, first)))
+#else
+#define MOTET_PRINTF(text, first)
+#endif
+
 #endif

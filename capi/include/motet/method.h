@@ -12,14 +12,15 @@
  *     }
  *
  *     static const motet_member_t account[] = {
- *         {"balance: i64", NULL},
+ *         {"balance: i64"},
  *         {"deposit(amount: i64) -> i64", deposit},
- *         {NULL, NULL},
+ *         {NULL},
  *     };
  *
  * A request is a call as a value. You fill it, and then wait for it, or give it to an event loop or to a step.
  *
- * Threads: use a context only in its function, and a request in one thread at a time.
+ * Threads: use a context only in the functions that Motet calls with it, unless its call is deferred. Use a request in
+ * one thread at a time.
  */
 #ifndef MOTET_METHOD_H
 #define MOTET_METHOD_H
@@ -35,18 +36,20 @@ extern "C" {
 /* ---- Classes */
 
 /* A method. self has the fields, in has the parameters, and out takes the result. All three are valid until the call
- * has ended, but a stream gets a new out for each item.
+ * has ended. That is when this function has returned and the method waits for nothing more, or at its first failure.
  *
- * It returns MOTET_OK, the result of motet_context_refuse(), or another code for a bug. Only MOTET_OK keeps its
- * changes. It also fails if a function of this header or of motet/value.h has failed in it, so it need not check those.
+ * Every failure sticks, so the method need not check each call. If a function of this header or of motet/value.h has
+ * failed in it, or it has refused, its changes are undone whatever it returns. Any result other than MOTET_OK is a
+ * failure too. The caller gets REFUSAL for a refusal, and FAILED for every other failure.
  *
  * The functions of motet/actor.h reach the actor beneath, and a refusal does not undo their timers or children. Those
- * that would answer or divert the call fail with INVALID_STATE in a method: reply, forward, stash and become.
+ * that would answer or divert the call fail with INVALID_STATE in a method: reply, forward, stash and become. A class
+ * waits with the functions at the end of this header, not with a future.
  */
 typedef int32_t (*motet_method_fn)(motet_context_t *context, motet_value_t *self, const motet_value_t *in,
                                    motet_value_t *out);
 
-/* A member of a class. Only methods and receive have a function.
+/* A member of a class. Leave out what it does not need, since later versions can add fields that are then zero.
  *
  *   status: text = "new"                        a field. Its default is JSON, and capi/README.md says which need one
  *   total was sum: i64                          a field or parameter with a former name
@@ -67,34 +70,49 @@ typedef int32_t (*motet_method_fn)(motet_context_t *context, motet_value_t *self
  * open_to_clients, partitions, role, strategy and family (docs/entities.md). A class of tasks has only retired. */
 typedef struct motet_member {
     const char *declaration;
-    motet_method_fn function;
+    motet_method_fn function; /* of a method, or of receive. That of a field computes its default, and sets it in out */
+    void *user_data;          /* for motet_context_user_data() in this member */
+    motet_release_fn release; /* gets user_data when neither props nor actors of the class are left; can be NULL */
 } motet_member_t;
 
 /* Declares a class, so that this system can call its methods, and compares them with those of other nodes.
  *
- *   members    ends with {NULL, NULL}, and is copied. A program that only calls lists what it uses, without functions
- *   user_data  for motet_context_user_data()
- *   out        receives props that run the class, for motet_system_host() or motet_system_spawn(). They are durable
- *              unless that option is off. Free them with motet_props_free(). NULL if the program only calls
+ *   members      ends with {NULL}, and is copied. A program that only calls lists what it uses, without functions
+ *   member_size  sizeof(motet_member_t), by which a later version of Motet can read the table of an older program
+ *   out          receives props that run the class, for motet_system_host() or motet_system_spawn(). They are durable
+ *                unless that option is off. Free them with motet_props_free(). NULL if the program only calls
  *
  * Errors: INVALID (with the member, and what is accepted there), ALREADY_EXISTS (a member was declared differently
  * before), BAD_VALUE (an option), INCOMPATIBLE (docs/contracts.md), CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members,
-                           MOTET_NULLABLE void *user_data, MOTET_OWNED MOTET_NULLABLE motet_props_t **out);
+motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members, size_t member_size,
+                           MOTET_OWNED MOTET_NULLABLE motet_props_t **out);
 
 /* ---- In a method
  *
  * These functions return MOTET_OK or a code, unless they say otherwise. Outside of a class, they return INVALID_STATE,
  * NULL, 0 or "". */
 
-/* Returns the user_data of motet_system_declare_class(), which is valid as long as the program keeps it. All entities
- * of the class share it, also on several threads, and it is neither stored nor rolled back. Since 0.1. */
+/* Returns the user_data of the member that runs. All entities of the class share it, also on several threads, and it is
+ * neither stored nor rolled back. It is valid until its release. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE void *motet_context_user_data(const motet_context_t *context);
 
-/* Returns memory for what one function of a call leaves to the next. It is zeroed at first, and stays valid until the
- * call has ended. Returns NULL if the size is more than it was at first. Since 0.1. */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE void *motet_context_memory(motet_context_t *context, size_t size);
+/* Returns what the function of motet_props_state() has made for this instance, such as a socket or a model. It is
+ * neither stored nor rolled back. It is valid until the instance and all its calls have ended. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE void *motet_context_state(const motet_context_t *context);
+
+/* Returns self of the method, for a function that continues it. It is valid until the call has ended. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_context_fields(motet_context_t *context);
+
+/* Returns in of the method, which is valid until the call has ended. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE const motet_value_t *motet_context_in(const motet_context_t *context);
+
+/* Returns out of the method, which is valid until the call has ended. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_context_out(motet_context_t *context);
+
+/* Returns the text of the first failure of the method; "" if there is none. It is valid until the call has ended. Since
+ * 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_context_error(const motet_context_t *context);
 
 /* Returns the key of the entity; "" for another actor. It is valid until the call has ended. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_context_key(const motet_context_t *context);
@@ -115,13 +133,15 @@ MOTET_API int64_t motet_context_now(const motet_context_t *context);
 /* Returns the number of this attempt of a task, post or reminder, from 1; 0 for any other call. Since 0.1. */
 MOTET_API int32_t motet_context_attempt(const motet_context_t *context);
 
-/* Returns REFUSAL, which the method returns to say no. Its step is undone, and its caller gets the name of the refusal,
- * such as "NoFunds", and the text, which is formatted as by printf(). Since 0.1. */
-MOTET_API int32_t motet_context_refuse(motet_context_t *context, const char *refusal, const char *format, ...);
+/* Says no to the call, and returns REFUSAL. The step is undone, and the caller gets the name of the refusal, such as
+ * "NoFunds", and the text, which is formatted as by printf(). A language without variadic calls passes REFUSAL and
+ * "NoFunds: text" to motet_context_fail(). Since 0.1. */
+MOTET_API int32_t motet_context_refuse(motet_context_t *context, const char *refusal, const char *format, ...)
+    MOTET_PRINTF(3, 4);
 
-/* Returns the refusal "RetryAfter", which the method of a task returns to run again after a time, as a provider's
- * Retry-After asks. That costs no attempt, so only the timeout of the task limits it. Since 0.1. */
-MOTET_API int32_t motet_context_retry_after(motet_context_t *context, int64_t delay_ms);
+/* Refuses with "RetryAfter", so that a task runs again after a time, as a provider's Retry-After asks. That costs no
+ * attempt, so only the timeout of the task limits it. Since 0.1. */
+MOTET_API int32_t motet_context_retry_after(motet_context_t *context, int64_t delay_ns);
 
 /* Returns the text of a refusal with this name, which is valid as long as the error. Returns NULL for any other error,
  * and for none. Since 0.1. */
@@ -131,18 +151,14 @@ MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_error_refusal(MOTET_NU
 /* Makes the entity new again: its fields get their defaults, and its rows, reminders and tasks go. Since 0.1. */
 MOTET_API int32_t motet_context_delete_state(motet_context_t *context);
 
-/* Sends out as the next item of a stream after this function has returned, and then continues with another function,
- * or the same one. That waits while the reader is behind. The stream ends with the first function that does not yield.
- * Since 0.1. */
-MOTET_API int32_t motet_context_yield(motet_context_t *context, motet_method_fn then);
-
 /* Returns an empty row for a collection of the class. Fill it, and then append or put it. It is valid until the call
  * has ended. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_context_new_row(motet_context_t *context,
                                                                              const char *collection);
 
-/* Appends a copy of a new row to its list, as a part of the step. Returns its number, or a code. Since 0.1. */
-MOTET_API int64_t motet_context_append(motet_context_t *context, const motet_value_t *row);
+/* Appends a copy of a new row to its list, as a part of the step. number receives that of the row. Since 0.1. */
+MOTET_API int32_t motet_context_append(motet_context_t *context, const motet_value_t *row,
+                                       MOTET_NULLABLE int64_t *number);
 
 /* Adds or replaces a row with a copy of a new one. In a list, id has the digits of an appended row. Since 0.1. */
 MOTET_API int32_t motet_context_put(motet_context_t *context, const char *id, const motet_value_t *row);
@@ -184,7 +200,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_request_t *motet_request_follow(motet
                                                                            const char *key);
 
 /* Returns a read of the entity's own rows, for motet_context_call(). Its result is a list of {id, value}. Free it with
- * motet_request_free() if you do not use it.
+ * motet_request_free().
  *
  * Its arguments are id, for one row; or the bounds after and before, which are not included, and limit. That is 100 by
  * default, and reads the last rows if it is negative. The collection "progress" has the items that a task has yielded
@@ -194,6 +210,10 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_request_t *motet_request_rows(motet_c
 
 /* Frees a request with its values, and cancels it unless it has ended. Since 0.1. */
 MOTET_API void motet_request_free(MOTET_TAKES MOTET_NULLABLE motet_request_t *request);
+
+/* Ties data to a request, in place of earlier data: release gets it when the request is freed. Since 0.1. */
+MOTET_API void motet_request_keep(motet_request_t *request, MOTET_NULLABLE void *data,
+                                  MOTET_NULLABLE motet_release_fn release);
 
 /* Returns the arguments for you to set. They are valid as long as the request. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_request_arguments(motet_request_t *request);
@@ -244,7 +264,8 @@ typedef void (*motet_result_fn)(motet_request_t *request, MOTET_NULLABLE const m
 /* Does the same as motet_request_wait() without waiting: motet_event_loop_run() of that loop calls the function once.
  * Call this again for each further item. A reader that is slow to do so holds its stream back.
  *
- * The function is not called if you free the request before, on the thread of the loop, or if the system closes before.
+ * If the system or the loop is closed before, that close calls the function with an error. It is not called if you free
+ * the request before, on the thread of the loop; motet_request_keep() frees an argument in that case too.
  *
  * Returns MOTET_OK; or, without a later call, INVALID, CLOSED, NOT_FOUND (no loop has this name), or INVALID_STATE (the
  * function of an earlier call has not run). Since 0.1. */
@@ -279,10 +300,6 @@ MOTET_API int32_t motet_context_start_task(motet_context_t *context, const char 
 MOTET_API int32_t motet_context_remind(motet_context_t *context, const char *name, const char *schedule,
                                        MOTET_TAKES motet_request_t *request);
 
-/* Returns the text of the error that one of these three has just returned. It belongs to the context, and is valid
- * until the next use of that. Since 0.1. */
-MOTET_API MOTET_BORROWED const char *motet_context_error(const motet_context_t *context);
-
 /* Cancels a reminder, if there is one. It does not run after this step, even if it is due. Since 0.1. */
 MOTET_API int32_t motet_context_cancel_reminder(motet_context_t *context, const char *name);
 
@@ -293,17 +310,58 @@ MOTET_API int32_t motet_context_cancel_task(motet_context_t *context, const char
  * has ended. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_context_started_task_id(const motet_context_t *context, const char *name);
 
-/* Sends a request after this function has returned, and continues the method with another function when the result is
- * there. No thread waits meanwhile. The call is not a part of the step, so use a post for a change. Since 0.1. */
-MOTET_API int32_t motet_context_call(motet_context_t *context, MOTET_TAKES motet_request_t *request,
-                                     motet_method_fn then);
-
-/* Returns the result of that request, which is valid until the call of the method has ended; NULL if it has failed.
+/* ---- Waiting in a method
  *
- * error: receives that failure or NULL, for you to free with motet_error_free(). If you pass NULL, the failure is that
- * of this method too, and a refusal is passed on to its caller. Since 0.1. */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const motet_value_t *
-motet_context_result(motet_context_t *context, MOTET_OWNED MOTET_NULLABLE motet_error_t **error);
+ * A method can wait for any number of requests, for the reader of its stream, and for the program itself, all at once.
+ * No thread waits meanwhile. Its step stays open, so it can use its fields, rows and posts afterwards.
+ *
+ * Motet abandons a call at its first failure, at its time limit, and when its actor or system stops. Each function that
+ * waits is then called with that error, so each is called exactly once, and can free its argument. The functions of one
+ * call never run at the same time. The last hook of an instance, post_stop or pre_restart, cannot wait.
+ *
+ * If one of these returns an error, the method has failed, and its function is not called. */
+
+/* Continues a method. code is MOTET_OK, or says why the call was abandoned. It fails the method as any function does,
+ * by a refusal or with motet_context_fail(). */
+typedef void (*motet_resume_fn)(motet_context_t *context, int32_t code, void *argument);
+
+/* Sends a request unless that has happened, and continues the method in a function when its result or its next item is
+ * there. That function may use the context, and usually frees the request. Call this again for each further item.
+ *
+ * An error of the request fails the method after the function has returned, and a refusal is passed on to its caller.
+ * The request is not a part of the step, so use a post for a change. Since 0.1. */
+MOTET_API int32_t motet_context_call(motet_context_t *context, motet_request_t *request, motet_result_fn function,
+                                     MOTET_NULLABLE void *argument);
+
+/* Says that the method handles an error of this request, which then does not fail it. Call it before
+ * motet_context_call(), or in the function that gets the error. Since 0.1. */
+MOTET_API void motet_request_catch(motet_request_t *request);
+
+/* Sends out as the next item of a stream, and empties it. The function is called when the item has been sent, which
+ * waits while the reader is behind; yield the next item there. It is NULL after the last item. A reader that leaves
+ * abandons the call. Since 0.1. */
+MOTET_API int32_t motet_context_yield(motet_context_t *context, MOTET_NULLABLE motet_resume_fn function,
+                                      MOTET_NULLABLE void *argument);
+
+/* Keeps a call open until motet_context_finish(), so that it can wait for anything in the program's own loop or
+ * threads.
+ *
+ * Until then, the program may use the context with this header and motet/value.h on any thread, but in one at a
+ * time. Functions of motet_context_call() and _yield() still run on the thread of the actor.
+ * So with those, give the class the dispatcher of the program's loop (motet/event_loop.h), or use a lock.
+ *
+ *   abandoned  is called once if the call is abandoned before it is finished, also because its caller has left or its
+ *              task was canceled. Stop the work there. The context stays valid but has no effect, and you must still
+ *              finish it, there or later. It runs on the thread of the actor, or of a close
+ *   release    gets the argument once the call is finished and abandoned has returned; can be NULL
+ *
+ * Further error: INVALID_STATE if it is deferred already. Since 0.1. */
+MOTET_API int32_t motet_context_defer(motet_context_t *context, motet_resume_fn abandoned,
+                                      MOTET_NULLABLE void *argument, MOTET_NULLABLE motet_release_fn release);
+
+/* Ends the wait of motet_context_defer(), on any thread. The call ends unless it waits for more, with the result in out
+ * or with its first failure. Do not use the context afterwards, except in functions that Motet calls. Since 0.1. */
+MOTET_API void motet_context_finish(motet_context_t *context);
 
 #ifdef __cplusplus
 }

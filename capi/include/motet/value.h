@@ -5,10 +5,11 @@
  *     motet_value_set_int(self, "balance", balance);
  *     motet_value_set_int(out, NULL, balance);
  *
- * A name is a field of a record, or a key of a map. NULL stands for the value itself.
+ * A name is a field of a record, a key of a map, or a text or integer in a set. NULL stands for the value itself.
  *
  *   in C     are the types
  *   int      all integers; bool; time and duration, in nanoseconds, of which a time counts from 1970
+ *   uint     the integers without a sign, which only this has for all of u64
  *   float    f32 and f64
  *   text     text, enum, uuid, decimal, date, localtime and localdatetime; ref, as a path such as "accounts/ada"
  *   bytes    bytes
@@ -37,8 +38,15 @@ extern "C" {
 
 typedef struct motet_value motet_value_t;
 
+/* Returns the declared type as one word, such as "i64", "enum", "list" or "record". That of an optional value is the
+ * type inside. One of the type any has that of its content, and "any" if it is nil. Static text. Since 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_value_type(const motet_value_t *value, MOTET_NULLABLE const char *name);
+
 /* Returns an integer, a boolean, a time or a duration. Since 0.1. */
 MOTET_API int64_t motet_value_int(const motet_value_t *value, MOTET_NULLABLE const char *name);
+
+/* Returns an integer that is not negative. Since 0.1. */
+MOTET_API uint64_t motet_value_uint(const motet_value_t *value, MOTET_NULLABLE const char *name);
 
 /* Returns a float, or an integer as one. Since 0.1. */
 MOTET_API double motet_value_float(const motet_value_t *value, MOTET_NULLABLE const char *name);
@@ -51,12 +59,15 @@ MOTET_API MOTET_BORROWED const char *motet_value_text(const motet_value_t *value
 MOTET_API MOTET_BORROWED const uint8_t *motet_value_bytes(const motet_value_t *value, MOTET_NULLABLE const char *name,
                                                           size_t *size);
 
-/* Returns 0 for nil, for a value that was never set and for a key that the map lacks; otherwise 1. Since 0.1. */
+/* Returns 0 for nil, for a value that was never set and for what a map or set lacks; otherwise 1. Since 0.1. */
 MOTET_API int32_t motet_value_has(const motet_value_t *value, MOTET_NULLABLE const char *name);
 
 /* Sets an integer, a boolean, a time or a duration. Like the following functions, it adds a key that a map lacks, and
  * returns MOTET_OK or the error. Since 0.1. */
 MOTET_API int32_t motet_value_set_int(motet_value_t *value, MOTET_NULLABLE const char *name, int64_t number);
+
+/* Sets an integer that is not negative. Since 0.1. */
+MOTET_API int32_t motet_value_set_uint(motet_value_t *value, MOTET_NULLABLE const char *name, uint64_t number);
 
 /* Sets a float. Since 0.1. */
 MOTET_API int32_t motet_value_set_float(motet_value_t *value, MOTET_NULLABLE const char *name, double number);
@@ -69,35 +80,44 @@ MOTET_API int32_t motet_value_set_text(motet_value_t *value, MOTET_NULLABLE cons
 MOTET_API int32_t motet_value_set_bytes(motet_value_t *value, MOTET_NULLABLE const char *name,
                                         MOTET_NULLABLE const uint8_t *data, size_t size);
 
-/* Sets a copy of another value with all its parts. NULL sets an optional value to nil. Whether the copy fits the type
- * is checked when it is stored or sent. Parts that you have got before no longer belong to the value. Since 0.1. */
+/* Sets a copy of another value with all its parts. NULL sets an optional value to nil. A field that the type lacks is
+ * an error at once, and the rest is checked when the value is stored or sent. Parts that you have got before no longer
+ * belong to the value. Since 0.1. */
 MOTET_API int32_t motet_value_set(motet_value_t *value, MOTET_NULLABLE const char *name,
                                   MOTET_NULLABLE const motet_value_t *from);
 
-/* Returns a field of a record, or the entry of a key that a map has. It is valid as long as the value, and changing it
- * changes that. Since 0.1. */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_value_part(const motet_value_t *value,
+/* Returns a field of a record, or what a map or set has under this name. It is valid as long as the value. Since 0.1.
+ */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE const motet_value_t *motet_value_part(const motet_value_t *value,
+                                                                              MOTET_NULLABLE const char *name);
+
+/* Returns the same part for a change, which changes the value. It is valid as long as that. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_value_edit(motet_value_t *value,
                                                                         MOTET_NULLABLE const char *name);
 
 /* Returns the number of parts of a list, set, map or record. Since 0.1. */
 MOTET_API size_t motet_value_count(const motet_value_t *value);
 
 /* Returns one of those parts, from the index 0. It is valid as long as the value. Since 0.1. */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_value_at(const motet_value_t *value, size_t index);
+MOTET_API MOTET_BORROWED MOTET_NULLABLE const motet_value_t *motet_value_at(const motet_value_t *value, size_t index);
+
+/* Returns the same part for a change. It is valid as long as the value. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_value_edit_at(motet_value_t *value, size_t index);
 
 /* Returns the key or field name of a part; "" in a list. An integer key has decimal digits, here and as a name. The
  * text is valid as long as the part. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_value_name(const motet_value_t *part);
 
-/* Returns a new part at the end of a list or set, for which key is NULL. For a map, it returns the entry of the key,
- * and adds that if it is missing. The part is valid as long as the collection. Since 0.1. */
+/* Returns a new part at the end of a list or set, for which key is NULL. With a key, it returns that entry of a map or
+ * element of a set, and adds it if it is missing. The part is valid as long as the collection. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_value_add(motet_value_t *collection,
                                                                        MOTET_NULLABLE const char *key);
 
 /* Removes a part from its list, set or map. Returns MOTET_OK, or INVALID for a part of another value. Since 0.1. */
 MOTET_API int32_t motet_value_remove(motet_value_t *collection, const motet_value_t *part);
 
-/* Returns a whole value in MessagePack, which motet/codec.h converts to JSON. The bytes belong to the value, and are
+/* Returns a whole value in MessagePack, which motet/codec.h converts to JSON. Its records have the fields that this
+ * program has declared, with their defaults. The bytes belong to the value, and are
  * valid until the next use of it. Since 0.1. */
 MOTET_API MOTET_BORROWED const uint8_t *motet_value_msgpack(const motet_value_t *value, size_t *size);
 

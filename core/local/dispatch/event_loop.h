@@ -3,6 +3,7 @@
 // Knows: runnables, the thread that runs them. Must never know: actors, the library of the loop.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <deque>
 #include <functional>
@@ -31,7 +32,7 @@ class EventLoop final : public Dispatcher {
 
     bool is_closed() const { return queue_.closed(); }
 
-    // Lets run() call a function once. After shut_down(), it is destroyed without a call.
+    // Lets run() call a function once. If the loop is not run any more, shut_down() calls it instead, or this thread.
     void call(std::function<void()> function);
 
     // Runs a few slices on the calling thread, and returns their number. It is 0 if nothing is ready, or if another
@@ -41,9 +42,12 @@ class EventLoop final : public Dispatcher {
     // Returns whether no other thread is expected to call run(): the caller is the last one that did, or that thread
     // has ended. Until the first call, the loop belongs to the thread that created it.
     bool depends_on_caller() const;
+    bool is_of_caller() const;
+    bool has_run() const { return has_run_; }
 
-    // Returns whether the caller is inside run() of any loop.
+    // Return whether the caller is inside run() of any loop, and whether it has ever created or run one.
     static bool is_inside();
+    static bool has_caller_had_one();
 
   private:
     // Is scheduled while functions wait.
@@ -54,13 +58,17 @@ class EventLoop final : public Dispatcher {
         EventLoop &loop;
     };
 
+    void call_the_rest() MOTET_OUTWARD;
+
     const Slice slice_;
+    std::atomic<bool> has_run_{false};
     PolledQueue queue_;
     mutable std::mutex mutex_;
     std::condition_variable ended_;
     Caller caller_{*this};
     std::deque<std::function<void()>> functions_ MOTET_GUARDED_BY(mutex_);
     bool is_caller_scheduled_ MOTET_GUARDED_BY(mutex_) = false;
+    bool has_ended_ MOTET_GUARDED_BY(mutex_) = false;  // shut_down() has called the rest
     bool is_running_ MOTET_GUARDED_BY(mutex_) = false;
     std::weak_ptr<const void> thread_ MOTET_GUARDED_BY(mutex_);  // expires when that thread ends
 };

@@ -39,9 +39,9 @@ static int32_t count(motet_context_t *context, motet_value_t *self, const motet_
 }
 
 static const motet_member_t counter[] = {
-    {"total: i64", NULL},
+    {"total: i64"},
     {"count(line: text) -> i64", count},
-    {NULL, NULL},
+    {NULL},
 };
 
 /* It runs in the loop, so it can use the data of the program without a lock. */
@@ -87,7 +87,7 @@ int main(void) {
     motet_props_t *props = NULL;
     check(motet_system_start(NULL, &app.system));
     check(motet_event_loop_add(app.system, "main", &sources[1].fd));
-    check(motet_system_declare_class(app.system, "counters", counter, NULL, &props));
+    check(motet_system_declare_class(app.system, "counters", counter, sizeof *counter, &props));
     check(motet_system_host(app.system, "counters", props, NULL));
     motet_props_free(props);
 

@@ -2,11 +2,11 @@
 #include <stdio.h>
 
 int main(int count, char **names) {
-    motet_member_t customer[] = {{"visit() -> int", NULL}, {NULL, NULL}};
+    motet_member_t customer[] = {{.declaration = "visit() -> int"}, {0}};
     motet_system_t *system = NULL;
     const motet_value_t *visits = NULL;
     motet_error_t *error = motet_system_start(NULL, &system);
-    error = error ? error : motet_system_declare_class(system, "customers", customer, NULL, NULL);
+    error = error ? error : motet_system_declare_class(system, "customers", customer, sizeof *customer, NULL);
     error = error ? error : motet_request_wait(motet_request_new(system, "customers.visit", names[1]), &visits);
     error ? puts(motet_error_message(error)) : printf("visit %d\n", (int)motet_value_int(visits, NULL));
     return motet_system_close(system, 10000) || error;

@@ -8,15 +8,16 @@ static int32_t say(motet_context_t *context, motet_value_t *self, const motet_va
     motet_value_t *line = motet_context_new_row(context, "lines");
     motet_value_set_text(line, "author", motet_value_text(in, "author"));
     motet_value_set_text(line, "text", motet_value_text(in, "text"));
-    return motet_value_set_int(out, NULL, motet_context_append(context, line));
+    motet_context_append(context, line, NULL);
+    return motet_value_set_int(out, NULL, motet_context_last_row(context, "lines"));
 }
 
 static const motet_member_t chat[] = {
-    {"option followed = lines", NULL},
-    {"record Line(author: text, text: text)", NULL},
-    {"lines: row-list of Line", NULL},
+    {"option followed = lines"},
+    {"record Line(author: text, text: text)"},
+    {"lines: row-list of Line"},
     {"say(author: text, text: text) -> i64", say},
-    {NULL, NULL},
+    {NULL},
 };
 
 static void check(motet_error_t *error) {
@@ -38,7 +39,7 @@ int main(void) {
     motet_system_t *system = NULL;
     motet_props_t *props = NULL;
     check(motet_system_start(NULL, &system));
-    check(motet_system_declare_class(system, "chats", chat, NULL, &props));
+    check(motet_system_declare_class(system, "chats", chat, sizeof *chat, &props));
     check(motet_system_host(system, "chats", props, NULL));
     motet_props_free(props);
     speak(system, "ada", "Hello");

@@ -9,11 +9,11 @@ static int32_t deposit(motet_context_t *context, motet_value_t *self, const mote
 }
 
 static const motet_member_t account[] = {
-    {"option publish_state = on", NULL},
-    {"option open_to_clients = deposit", NULL},
-    {"balance: i64", NULL},
+    {"option publish_state = on"},
+    {"option open_to_clients = deposit"},
+    {"balance: i64"},
     {"deposit(amount: i64)", deposit},
-    {NULL, NULL},
+    {NULL},
 };
 
 static void check(motet_error_t *error) {
@@ -46,7 +46,7 @@ int main(void) {
     motet_system_t *system = NULL;
     motet_props_t *props = NULL;
     check(motet_system_start(NULL, &system));
-    check(motet_system_declare_class(system, "accounts", account, NULL, &props));
+    check(motet_system_declare_class(system, "accounts", account, sizeof *account, &props));
     check(motet_props_set(props, "entities.passivate-after", "1m"));
     check(motet_system_host(system, "accounts", props, NULL));
     motet_props_free(props);

@@ -20,10 +20,10 @@ static int32_t withdraw(motet_context_t *context, motet_value_t *self, const mot
 }
 
 static const motet_member_t account[] = {
-    {"balance: i64 = 0", NULL},
+    {"balance: i64 = 0"},
     {"deposit(amount: i64) -> i64", deposit},
     {"withdraw(amount: i64) -> i64", withdraw},
-    {NULL, NULL},
+    {NULL},
 };
 
 static void check(motet_error_t *error) {
@@ -53,7 +53,7 @@ int main(void) {
     motet_system_t *system = NULL;
     motet_props_t *props = NULL;
     check(motet_system_start(NULL, &system));
-    check(motet_system_declare_class(system, "accounts", account, NULL, &props));
+    check(motet_system_declare_class(system, "accounts", account, sizeof *account, &props));
     check(motet_system_host(system, "accounts", props, NULL));
     motet_props_free(props);
     call(system, "accounts.deposit", 100, NULL);

@@ -15,9 +15,9 @@ static int32_t withdraw(motet_context_t *context, motet_value_t *self, const mot
 }
 
 static const motet_member_t wallet[] = {
-    {"balance: i64 = 100", NULL},
+    {"balance: i64 = 100"},
     {"withdraw(amount: i64)", withdraw},
-    {NULL, NULL},
+    {NULL},
 };
 
 static int32_t place(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
@@ -43,12 +43,8 @@ static int32_t get_status(motet_context_t *context, motet_value_t *self, const m
 }
 
 static const motet_member_t order[] = {
-    {"status: text = \"new\"", NULL},
-    {"place(customer: text, price: i64)", place},
-    {"paid()", paid},
-    {"cancel()", cancel},
-    {"get_status() -> text", get_status},
-    {NULL, NULL},
+    {"status: text = \"new\""}, {"place(customer: text, price: i64)", place}, {"paid()", paid},
+    {"cancel()", cancel},       {"get_status() -> text", get_status},         {NULL},
 };
 
 static void check(motet_error_t *error) {
@@ -60,7 +56,7 @@ static void check(motet_error_t *error) {
 
 static void host(motet_system_t *system, const char *name, const motet_member_t *members) {
     motet_props_t *props = NULL;
-    check(motet_system_declare_class(system, name, members, NULL, &props));
+    check(motet_system_declare_class(system, name, members, sizeof *members, &props));
     check(motet_system_host(system, name, props, NULL));
     motet_props_free(props);
 }

@@ -21,11 +21,11 @@ static int32_t get_status(motet_context_t *context, motet_value_t *self, const m
 }
 
 static const motet_member_t seat[] = {
-    {"status: text = \"free\"", NULL},
+    {"status: text = \"free\""},
     {"reserve() -> text", reserve},
     {"release()", release},
     {"get_status() -> text", get_status},
-    {NULL, NULL},
+    {NULL},
 };
 
 static void check(motet_error_t *error) {
@@ -39,7 +39,7 @@ static motet_system_t *start(void) {
     motet_system_t *system = NULL;
     motet_props_t *props = NULL;
     check(motet_system_start(NULL, &system));
-    check(motet_system_declare_class(system, "seats", seat, NULL, &props));
+    check(motet_system_declare_class(system, "seats", seat, sizeof *seat, &props));
     check(motet_system_host(system, "seats", props, NULL));
     motet_props_free(props);
     return system;

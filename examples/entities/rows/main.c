@@ -8,29 +8,29 @@ static int32_t say(motet_context_t *context, motet_value_t *self, const motet_va
     motet_value_t *line = motet_context_new_row(context, "lines");
     motet_value_set_text(line, "author", motet_value_text(in, "author"));
     motet_value_set_text(line, "text", motet_value_text(in, "text"));
-    return motet_value_set_int(out, NULL, motet_context_append(context, line));
+    motet_context_append(context, line, NULL);
+    return motet_value_set_int(out, NULL, motet_context_last_row(context, "lines"));
 }
 
-static int32_t copy_lines(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
-    const motet_value_t *rows = motet_context_result(context, NULL);
+static void copy_lines(motet_request_t *read, const motet_error_t *error, const motet_value_t *rows, void *out) {
     for (size_t i = 0; i < motet_value_count(rows); ++i) {
         motet_value_set(motet_value_add(out, NULL), NULL, motet_value_part(motet_value_at(rows, i), "value"));
     }
-    return MOTET_OK;
+    motet_request_free(read);
 }
 
 static int32_t recent(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     motet_request_t *last = motet_request_rows(context, "lines");
     motet_value_set_int(motet_request_arguments(last), "limit", -motet_value_int(in, "count"));
-    return motet_context_call(context, last, copy_lines);
+    return motet_context_call(context, last, copy_lines, out);
 }
 
 static const motet_member_t chat[] = {
-    {"record Line(author: text, text: text)", NULL},
-    {"lines: row-list of Line", NULL},
+    {"record Line(author: text, text: text)"},
+    {"lines: row-list of Line"},
     {"say(author: text, text: text) -> i64", say},
     {"recent(count: i32) -> list of Line", recent},
-    {NULL, NULL},
+    {NULL},
 };
 
 static void check(motet_error_t *error) {
@@ -55,7 +55,7 @@ int main(void) {
     motet_system_t *system = NULL;
     motet_props_t *props = NULL;
     check(motet_system_start(NULL, &system));
-    check(motet_system_declare_class(system, "chats", chat, NULL, &props));
+    check(motet_system_declare_class(system, "chats", chat, sizeof *chat, &props));
     check(motet_system_host(system, "chats", props, NULL));
     motet_props_free(props);
     speak(system, "ada", "Hello");

@@ -12,9 +12,9 @@ static int32_t send_mail(motet_context_t *context, motet_value_t *self, const mo
 }
 
 static const motet_member_t mailer[] = {
-    {"tasks", NULL},
+    {"tasks"},
     {"send(to: text) -> text", send_mail},
-    {NULL, NULL},
+    {NULL},
 };
 
 static int32_t sign_up(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
@@ -39,9 +39,9 @@ static int32_t get_status(motet_context_t *context, motet_value_t *self, const m
 }
 
 static const motet_member_t signup[] = {
-    {"status: text = \"new\"", NULL},     {"register()", sign_up},
+    {"status: text = \"new\""},           {"register()", sign_up},
     {"mailed(outcome: text)", mailed},    {"gave_up()", gave_up},
-    {"get_status() -> text", get_status}, {NULL, NULL},
+    {"get_status() -> text", get_status}, {NULL},
 };
 
 static void check(motet_error_t *error) {
@@ -69,8 +69,8 @@ int main(void) {
     motet_system_t *system = NULL;
     motet_props_t *signups = NULL, *mailers = NULL;
     check(motet_system_start(NULL, &system));
-    check(motet_system_declare_class(system, "mailers", mailer, NULL, &mailers));
-    check(motet_system_declare_class(system, "signups", signup, NULL, &signups));
+    check(motet_system_declare_class(system, "mailers", mailer, sizeof *mailer, &mailers));
+    check(motet_system_declare_class(system, "signups", signup, sizeof *signup, &signups));
     check(motet_system_host(system, "signups", signups, NULL));
     motet_request_t *request = motet_request_new(system, "signups.register", "ada");
     check(motet_request_wait(request, NULL));

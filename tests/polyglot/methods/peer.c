@@ -27,14 +27,16 @@ static int64_t add(motet_value_t *self, int64_t amount) {
 }
 
 static int32_t add_note(motet_value_t *self, const char *note) {
-    return motet_value_set_text(motet_value_add(motet_value_part(self, "notes"), NULL), NULL, note);
+    return motet_value_set_text(motet_value_add(motet_value_edit(self, "notes"), NULL), NULL, note);
 }
 
 static int64_t add_entry(motet_context_t *context, int64_t amount) {
     motet_value_t *entry = motet_context_new_row(context, "history");
     motet_value_set_int(entry, "amount_paid", amount);
     motet_value_set_int(entry, "made_at", INT64_C(1767323045000000000)); /* 2026-01-02T03:04:05Z */
-    return motet_context_append(context, entry);
+    int64_t number = 0;
+    motet_context_append(context, entry, &number);
+    return number;
 }
 
 static int32_t deposit(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
@@ -61,13 +63,19 @@ static int32_t crash(motet_context_t *context, motet_value_t *self, const motet_
     return motet_context_fail(context, MOTET_E_FAILED, "planted bug");
 }
 
-static int32_t count(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
-    int64_t *last = motet_context_memory(context, sizeof *last);
-    if (*last == motet_value_int(in, "up_to")) {
-        return *last == 2 ? motet_context_refuse(context, "NoFunds", "%s", "") : MOTET_OK;
+static void count_on(motet_context_t *context, int32_t code, void *argument) {
+    const intptr_t last = (intptr_t)argument;
+    if (code == MOTET_OK && last < motet_value_int(motet_context_in(context), "up_to")) {
+        motet_value_set_int(motet_context_out(context), NULL, last + 1);
+        motet_context_yield(context, count_on, (void *)(last + 1));
+    } else if (last == 2) {
+        motet_context_refuse(context, "NoFunds", "%s", "");
     }
-    motet_value_set_int(out, NULL, ++*last);
-    return motet_context_yield(context, count);
+}
+
+static int32_t count(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
+    count_on(context, MOTET_OK, NULL);
+    return MOTET_OK;
 }
 
 static int32_t pull(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
@@ -115,12 +123,12 @@ static int32_t twice(motet_context_t *context, motet_value_t *self, const motet_
 }
 
 static const motet_member_t WALLET[] = {
-    {"option followed = history", NULL},
-    {"option publish_state = on", NULL},
-    {"balance: i64", NULL},
-    {"notes: list of text", NULL},
-    {"record Entry(amount_paid: i64, made_at: time)", NULL},
-    {"history: row-list of Entry", NULL},
+    {"option followed = history"},
+    {"option publish_state = on"},
+    {"balance: i64"},
+    {"notes: list of text"},
+    {"record Entry(amount_paid: i64, made_at: time)"},
+    {"history: row-list of Entry"},
     {"deposit(amount: i64) -> i64", deposit},
     {"withdraw(amount: i64) -> i64", withdraw},
     {"get_balance() -> i64", get_balance},
@@ -134,15 +142,15 @@ static const motet_member_t WALLET[] = {
     {"record(amount: i64) -> i64", record},
     {"convert(amount: i64)", convert},
     {"converted(outcome: i64)", converted},
-    {NULL, NULL},
+    {NULL},
 };
 
-static const motet_member_t RATES[] = {{"tasks", NULL}, {"double(amount: i64) -> i64", twice}, {NULL, NULL}};
+static const motet_member_t RATES[] = {{"tasks"}, {"double(amount: i64) -> i64", twice}, {NULL}};
 
 static void host(void) {
     motet_props_t *wallets = NULL, *rates = NULL;
-    program_check(motet_system_declare_class(node, "wallets", WALLET, NULL, &wallets));
-    program_check(motet_system_declare_class(node, "rates", RATES, NULL, &rates));
+    program_check(motet_system_declare_class(node, "wallets", WALLET, sizeof *WALLET, &wallets));
+    program_check(motet_system_declare_class(node, "rates", RATES, sizeof *RATES, &rates));
     program_check(motet_system_host(node, "wallets", wallets, NULL));
     program_check(motet_props_set(rates, "tasks", "4"));
     program_check(motet_system_spawn(node, rates, "rates", NULL, 0, NULL));
@@ -242,7 +250,7 @@ static void call_all(const char *prefix) {
     char a[TEXT_SIZE], b[TEXT_SIZE];
     snprintf(a, sizeof a, "%s-a", prefix);
     snprintf(b, sizeof b, "%s-b", prefix);
-    program_check(motet_system_declare_class(node, "wallets", WALLET, NULL, NULL));
+    program_check(motet_system_declare_class(node, "wallets", WALLET, sizeof *WALLET, NULL));
     printf("deposit %" PRId64 "\n", result(with_amount("wallets.deposit", a, 100)));
 
     motet_error_t *error = failure(with_amount("wallets.withdraw", a, 500));

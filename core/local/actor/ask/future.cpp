@@ -69,10 +69,29 @@ void Future::complete(Status status, Envelope *reply) {
 
 bool Future::depends_on(const ActorRef &actor) const { return ask_->place().seen().actor.get() == &actor && !done(); }
 
-Status Future::check_wait() const {
-    if (EventLoop::is_inside() && !done()) {
-        return {Code::INVALID_STATE, "a handler must not block its event loop, which the answer may need: go on when "
-                                     "the answer is there (co_await in C++)"};
+// A loop that has never run may be meant for another thread, which is about to begin. So the thread that has added it
+// can wait, until the loop has left work alone for a second. That time is taken from `left`.
+bool Future::blocks_loop(Nanos &left) {
+    for (const EventLoop *loop : system_->dispatchers().loops_of_caller()) {
+        for (; !loop->has_run() && left >= kSecond && !done(); left -= kSecond) {
+            const bool had_work = loop->progress().working;
+            std::unique_lock lock(mutex_);
+            if (!system_->await(lock, changed_, kSecond, [this] { return done(); }) && had_work && !loop->has_run()) {
+                return true;
+            }
+        }
+        if (loop->has_run() && loop->is_of_caller()) {
+            return true;
+        }
+    }
+    return false;
+}
+
+Status Future::check_wait(Nanos &left) {
+    if ((EventLoop::is_inside() || (EventLoop::has_caller_had_one() && blocks_loop(left))) && !done()) {
+        return {Code::INVALID_STATE,
+                "the thread of an event loop must not wait, because the answer may need that loop: "
+                "go on when it is there (motet_request_next() in C, co_await in C++)"};
     }
     if (done() || system_->dispatchers().may_wait()) {
         return {};
@@ -87,14 +106,15 @@ Status Future::wait() {
     if (done()) {
         return outcome();
     }
-    if (Status may = check_wait(); !may.ok()) {
+    Nanos timeout = timeout_;
+    if (Status may = check_wait(timeout); !may.ok()) {
         return may;
     }
     const auto is_done = [this] { return done(); };
     const Meter::Waiting waiting(ask_->incarnation());
     const Ptr<SharedIo> input = ask_->input();
     std::unique_lock lock(mutex_);
-    const Nanos left = reader_.read_until(lock, input, timeout_, is_done);
+    const Nanos left = reader_.read_until(lock, input, timeout, is_done);
     if (!system_->await(lock, changed_, left, is_done) && !system_->await(lock, changed_, -1, is_done)) {
         return {Code::INVALID_STATE, "the ask cannot be answered: no thread runs the system"};
     }
@@ -105,7 +125,7 @@ Status Future::wait_for(Nanos timeout) {
     if (done()) {
         return outcome();
     }
-    if (Status may = check_wait(); !may.ok()) {
+    if (Status may = check_wait(timeout); !may.ok()) {
         return may;
     }
     const auto is_done = [this] { return done(); };
@@ -163,7 +183,9 @@ void Future::cancel() {
         cancelled_ = true;
         unused = std::exchange(use_, nullptr);
     }
-    ask_->cancel();
+    if (ask_) {
+        ask_->cancel();
+    }
 }
 
 }  // namespace motet

@@ -25,6 +25,10 @@ class Future final : public RefCounted, public Pooled {
                                     const TraceContext &trace);
     static Result<Ptr<Future>> change_of(const ActorRef &call, Call::Until until);
 
+    // Returns one without an ask, for a continuation. resolve() completes it.
+    static Ptr<Future> pending(System &system) { return Ptr<Future>::adopt(new Future(system, {}, 0)); }
+    void resolve() { complete({}, nullptr); }
+
     ~Future() override;
 
     bool done() const { return done_.load(std::memory_order_acquire); }
@@ -65,7 +69,8 @@ class Future final : public RefCounted, public Pooled {
     template <typename Send>
     static Result<Ptr<Future>> begin(System &system, const TraceContext &trace, Nanos timeout, const Send &send);
     void complete(Status status, Envelope *reply);
-    Status check_wait() const;
+    Status check_wait(Nanos &left);
+    bool blocks_loop(Nanos &left);
     Status outcome() const { return status_.ok() ? Status() : Status(status_.code(), status_.message()); }
     Envelope *copy_for(const ActorRef *sender) const;
 
