@@ -183,7 +183,7 @@ func After(delay time.Duration) Schedule { return Schedule{"after " + durationTe
 
 // At is due once, at a time. A time in the past is due at once.
 func At(when time.Time) Schedule {
-	return Schedule{fmt.Sprint("at ", when.Add(time.Millisecond-1).UnixMilli())}
+	return Schedule{fmt.Sprintf("at %dms", when.Add(time.Millisecond-1).UnixMilli())}
 }
 
 // Every is due again and again, first after one interval.

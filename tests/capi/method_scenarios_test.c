@@ -102,7 +102,7 @@ static motet_request_t *cook_of(const char *word) {
 
 static const char *schedule_of(const char *word) {
     return IS("after")   ? "after 30s"
-           : IS("past")  ? "at 946684800000"
+           : IS("past")  ? "at 946684800s"
            : IS("every") ? "every 40s"
            : IS("cron")  ? "cron * * * * * UTC"
                          : word;

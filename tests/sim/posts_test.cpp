@@ -26,8 +26,8 @@ TEST(Durable, MissedRemindersComeOnce) {
 TEST(Durable, CanceledReminderDoesNotComeThoughDue) {
     Notes notes(1, 1, [](Turn &turn) {
         if (turn.text == "+") {
-            turn.remind("1", "at 1000");
-            turn.remind("2", "at 2000");
+            turn.remind("1", "at 1s");
+            turn.remind("2", "at 2s");
         } else if (turn.text == "1") {
             EXPECT_TRUE(turn.step().cancel_reminder("2").ok());
         }

@@ -291,7 +291,7 @@ MOTET_API int32_t motet_context_start_task(motet_context_t *context, const char 
  * the same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time stays as it was. The schedules:
  *
  *   after 90s                     once, after a duration as in settings
- *   at 1798761600000              once, at milliseconds since 1970
+ *   at 1798761600s                once, at a time since 1970, with any unit of a duration, such as ns
  *   every 10m                     again and again, first after one interval
  *   cron 0 6 1 * * Europe/Berlin  minute, hour, day, month and weekday, in a time zone
  *   start                         whenever a node takes the key over, so that the entity starts without a call

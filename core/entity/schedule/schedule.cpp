@@ -169,6 +169,23 @@ store::Millis schedule_duration(std::string_view text) {
     return nanos < 0 ? -1 : nanos / kMillisecond + (nanos % kMillisecond != 0 ? 1 : 0);
 }
 
+// Reads a whole number with a unit, and rounds up. parse_duration() is not exact for such numbers, and ends in 2255.
+std::optional<store::Millis> schedule_time(std::string_view text) {
+    const size_t digits = std::min(text.find_first_not_of("-0123456789"), text.size());
+    const std::optional<int64_t> number = parse_integer(text.substr(0, digits));
+    const std::string_view unit = text.substr(digits);
+    const Nanos factor =
+        unit.find_first_of("+-.0123456789") == unit.npos ? parse_duration("1" + std::string(unit)).value_or(0) : 0;
+    if (!number || factor == 0) {
+        return std::nullopt;
+    }
+    if (factor < kMillisecond) {
+        const int64_t divisor = kMillisecond / factor;
+        return *number / divisor + (*number % divisor > 0 ? 1 : 0);
+    }
+    return std::clamp<int64_t>(*number, 0, kEndOfYear9999 / (factor / kMillisecond) + 1) * (factor / kMillisecond);
+}
+
 }  // namespace
 
 Result<FirstTime> first_time(std::string_view schedule, store::Millis now) {
@@ -183,9 +200,10 @@ Result<FirstTime> first_time(std::string_view schedule, store::Millis now) {
         }
         first.due = has_passed ? now : now + delay;
     } else if (kind == "at") {
-        first.due = parse_integer(rest).value_or(INT64_MAX);
+        first.due = schedule_time(rest).value_or(INT64_MAX);
         if (first.due > kEndOfYear9999) {
-            return bad_schedule(schedule, "use milliseconds since 1970, up to the year 9999");
+            return bad_schedule(schedule, "use a whole number since 1970 with its unit, such as 1798761600s or "
+                                          "1798761600000ms, up to the year 9999");
         }
         first.due = std::max(first.due, now);  // a time in the past must not count as lag
     } else if (kind == "every" || kind == "cron" || schedule == "start") {
@@ -195,7 +213,7 @@ Result<FirstTime> first_time(std::string_view schedule, store::Millis now) {
         }
         first = {next.value(), true};
     } else {
-        return bad_schedule(schedule, "use \"after 90s\", \"at 1798761600000\", \"every 10m\", "
+        return bad_schedule(schedule, "use \"after 90s\", \"at 1798761600s\", \"every 10m\", "
                                       "\"cron 0 6 1 * * Europe/Berlin\" or \"start\"");
     }
     first.due = std::max(first.due, store::kOverdue + 1);

@@ -22,7 +22,8 @@ inline Schedule after(Duration delay) { return {"after " + std::to_string(delay.
 
 // Once, at a time. One in the past is due at once.
 template <class Unit> Schedule at(std::chrono::time_point<std::chrono::system_clock, Unit> time) {
-    return {"at " + std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time.time_since_epoch()).count())};
+    return {"at " + std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time.time_since_epoch()).count()) +
+            "ms"};
 }
 
 // Again and again, first after one interval.

@@ -34,8 +34,10 @@ TEST(ScheduleTest, SingleTimesDoNotRepeat) {
     EXPECT_EQ(first_due("after 90s", 5000), 95'000);
     EXPECT_EQ(first_due("after 31536000001ms", 5000), 31'536'005'001);
     EXPECT_EQ(first_due("after 1us", 5000), 5001);
-    EXPECT_EQ(first_due("at 7000", 5000), 7000);
-    EXPECT_EQ(first_due("at -1", 5000), 5000);
+    EXPECT_EQ(first_due("at 7s", 5000), 7000);
+    EXPECT_EQ(first_due("at 1798761600000000001ns", 5000), 1'798'761'600'001);
+    EXPECT_EQ(first_due("at 253402300799999ms", 5000), 253'402'300'799'999);
+    EXPECT_EQ(first_due("at -1ms", 5000), 5000);
     EXPECT_GT(first_due("after 0ms", 0), store::kOverdue);
     EXPECT_FALSE(first_time("after 1s", 5000).value().repeats);
     EXPECT_FALSE(next_time("after 1s", 5000, 5000).ok());
@@ -97,7 +99,8 @@ TEST(ScheduleTest, BadScheduleNamesWhatIsAccepted) {
     }
     expect_bad_schedule("after 99999999999999999999ms", "duration");
     expect_bad_schedule("every 0ms", "1ms or more");
-    expect_bad_schedule("at 9223372036854775806", "9999");
+    expect_bad_schedule("at 9223372036854775806d", "9999");
+    expect_bad_schedule("at 1798761600000", "with its unit");
     expect_bad_schedule("cron * * * * *", "time zone");
     expect_bad_schedule("cron 0 * * * * * UTC", "minute, hour");
     expect_bad_schedule("cron 0 0 30 feb * UTC", "such a day");

@@ -127,7 +127,7 @@ def schedule(
     if at is not None:
         if at.utcoffset() is None:
             raise make_error(Code.BAD_VALUE, f"at: {at} has no time zone; give it a tzinfo")
-        return f"at {milliseconds(at.timestamp())}"
+        return f"at {milliseconds(at.timestamp())}ms"
     return "start" if on_start else f"cron {cron} {zone}"
 
 

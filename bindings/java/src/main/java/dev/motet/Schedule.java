@@ -26,7 +26,7 @@ public final class Schedule {
 
     /** Once, at a time. One in the past is due at once. */
     public static Schedule at(Instant time) {
-        return new Schedule("at " + time.plusNanos(BELOW_MILLISECOND_NANOS).toEpochMilli());
+        return new Schedule("at " + time.plusNanos(BELOW_MILLISECOND_NANOS).toEpochMilli() + "ms");
     }
 
     /** Again and again, first after one interval. */
