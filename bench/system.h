@@ -31,7 +31,7 @@ class System {
     System &operator=(const System &) = delete;
 
     // No handler runs after this. The states of the actors may then be destroyed.
-    void close() { check(motet_system_close(handle_, 10'000)); }
+    void close() { check(motet_system_close(handle_, 10 * MOTET_SECOND)); }
 
     motet_type_t type(const char *name) {
         motet_type_t number = motet_system_type(handle_, name);

@@ -18,8 +18,8 @@ nlohmann::json find_schema(AskWay &way, const generate::Texts &nodes, const AskO
     std::optional<Failure> failed;
     for (const std::string &node : nodes) {
         try {
-            const int64_t timeout_ms = &node == &nodes.back() ? way.left_ms() : (way.left_ms() + 2) / 3;
-            const nlohmann::json all = nlohmann::json::parse(way.schemas_of(node, timeout_ms));
+            const int64_t timeout_ns = &node == &nodes.back() ? way.left_ns() : (way.left_ns() + 2) / 3;
+            const nlohmann::json all = nlohmann::json::parse(way.schemas_of(node, timeout_ns));
             for (const nlohmann::json &schema : all["types"]) {
                 declared.emplace(schema["name"], schema);
             }

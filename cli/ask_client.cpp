@@ -54,7 +54,7 @@ class ClientWay final : public AskWay {
         system_.reset(started);
     }
 
-    ~ClientWay() override { motet_error_free(motet_system_close(system_.get(), 1000)); }
+    ~ClientWay() override { motet_error_free(motet_system_close(system_.get(), MOTET_SECOND)); }
 
     // Waits for the addresses of the members that are up and reachable.
     std::vector<std::string> members() override {
@@ -74,16 +74,16 @@ class ClientWay final : public AskWay {
         return members_;
     }
 
-    std::string schemas_of(const std::string &node, int64_t timeout_ms) override {
+    std::string schemas_of(const std::string &node, int64_t timeout_ns) override {
         motet_bytes_t *file = nullptr;
-        throw_if(motet_system_schemas_of(system_.get(), node.c_str(), timeout_ms, &file),
+        throw_if(motet_system_schemas_of(system_.get(), node.c_str(), timeout_ns, &file),
                  "cannot read the schemas of " + node + ": ");
         return take_bytes(file);
     }
 
     bool has_actor(const std::string &node, const std::string &path) override {
         motet_ref_t *found = nullptr;
-        motet_error_free(motet_system_resolve(system_.get(), (node + path).c_str(), (left_ms() + 2) / 3, &found));
+        motet_error_free(motet_system_resolve(system_.get(), (node + path).c_str(), (left_ns() + 2) / 3, &found));
         return Owned<motet_ref_t>(found, motet_ref_free) != nullptr;
     }
 
@@ -99,16 +99,14 @@ class ClientWay final : public AskWay {
         const auto *data = reinterpret_cast<const uint8_t *>(request.payload.data());
         motet_future_t *next = nullptr;
         if (!request.is_stream) {
-            throw_if(motet_ref_ask(named, type, data, request.payload.size(), left_ms(), nullptr, 0, &next));
+            throw_if(motet_ref_ask(named, type, data, request.payload.size(), left_ns(), &next));
             pass_on({next, motet_future_free}, on_reply);
             return;
         }
-        motet_stream_t *opened = nullptr;
-        throw_if(motet_ref_stream(named, type, data, request.payload.size(), left_ms(), MOTET_STREAM_WINDOW, 0, nullptr,
-                                  0, &opened));
-        const Owned<motet_stream_t> stream(opened, motet_stream_free);
+        const Owned<motet_stream_t> stream(motet_stream_new(), motet_stream_free);
+        throw_if(motet_stream_open(stream.get(), named, type, data, request.payload.size(), left_ns()));
         do {
-            throw_if(motet_stream_next(opened, &next));
+            throw_if(motet_stream_next(stream.get(), &next));
         } while (pass_on({next, motet_future_free}, on_reply));
     }
 

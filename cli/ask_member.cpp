@@ -6,7 +6,7 @@
 namespace motet::cli {
 namespace {
 
-constexpr int64_t kForErrorMs = 2000;
+constexpr int64_t kForErrorNs = 2 * MOTET_SECOND;
 
 class MemberWay : public AskWay {
   public:
@@ -14,7 +14,7 @@ class MemberWay : public AskWay {
 
     // The first one is a member that answers.
     std::vector<std::string> members() override {
-        const std::string status = run("", "status", left_ms());
+        const std::string status = run("", "status", left_ns());
         std::vector<std::string> all = members_of(control_.get());
         std::stable_partition(all.begin(), all.end(), [&status](const std::string &member) {
             return status.starts_with("address\t" + member + '\n');
@@ -22,14 +22,14 @@ class MemberWay : public AskWay {
         return all;
     }
 
-    std::string schemas_of(const std::string &node, int64_t timeout_ms) override {
-        return run(node, "json types", timeout_ms);
+    std::string schemas_of(const std::string &node, int64_t timeout_ns) override {
+        return run(node, "json types", timeout_ns);
     }
 
     bool has_actor(const std::string &node, const std::string &path) override {
         Reply reply;
         motet_error_free(
-            call_member(control_.get(), node, "find" + command_argument("path", path), (left_ms() + 2) / 3, reply));
+            call_member(control_.get(), node, "find" + command_argument("path", path), (left_ns() + 2) / 3, reply));
         return reply.done;
     }
 
@@ -37,10 +37,10 @@ class MemberWay : public AskWay {
     void send(const std::string &node, const std::string &path, const Request &request,
               const OnReply &on_reply) override {
         std::string line = "ask" + command_argument("target", path) + command_argument("type", request.type) +
-                           command_argument("payload", request.payload) + " timeout=" + std::to_string(left_ms()) +
-                           (request.is_stream ? " stream=on" : "");
+                           command_argument("payload", request.payload) + " timeout=" + std::to_string(left_ns()) +
+                           "ns" + (request.is_stream ? " stream=on" : "");
         for (bool wants_more = true; wants_more; line = "next") {
-            const std::string reply = run(node, line, left_ms() + kForErrorMs);
+            const std::string reply = run(node, line, left_ns() + kForErrorNs);
             const size_t space = reply.find(' ');
             wants_more = !reply.empty() &&
                          on_reply(unescaped(reply.substr(0, space)), unescaped(reply.substr(space + 1))) &&
@@ -49,10 +49,10 @@ class MemberWay : public AskWay {
     }
 
   protected:
-    std::string run(const std::string &member, const std::string &line, int64_t timeout_ms) {
+    std::string run(const std::string &member, const std::string &line, int64_t timeout_ns) {
         Reply reply;
         try {
-            throw_if(call_member(control_.get(), member, line, timeout_ms, reply));
+            throw_if(call_member(control_.get(), member, line, timeout_ns, reply));
         } catch (Failure &failure) {
             failure.code = failure.code == MOTET_E_NOT_FOUND ? MOTET_E_UNREACHABLE : failure.code;
             throw;
@@ -75,7 +75,7 @@ class SocketWay final : public MemberWay {
     std::vector<std::string> members() override {
         std::vector<std::string> all = {""};
         Reply reply;  // a node that cannot be a member refuses it
-        throw_if(call_member(control_.get(), "", "members", left_ms(), reply));
+        throw_if(call_member(control_.get(), "", "members", left_ns(), reply));
         std::istringstream lines(reply.done ? reply.text : "");
         for (std::string line; std::getline(lines, line);) {
             if (line.find("\treachable\t") != std::string::npos) {
@@ -85,18 +85,18 @@ class SocketWay final : public MemberWay {
         return all;
     }
 
-    std::string schemas_of(const std::string &node, int64_t timeout_ms) override {
+    std::string schemas_of(const std::string &node, int64_t timeout_ns) override {
         const std::string remote =
-            "schemas" + command_argument("node", node) + " timeout=" + std::to_string(timeout_ms);
-        return run("", node.empty() ? "json types" : remote, timeout_ms + kForErrorMs);
+            "schemas" + command_argument("node", node) + " timeout=" + std::to_string(timeout_ns) + "ns";
+        return run("", node.empty() ? "json types" : remote, timeout_ns + kForErrorNs);
     }
 
     bool has_actor(const std::string &node, const std::string &path) override {
-        const int64_t timeout_ms = (left_ms() + 2) / 3;
+        const int64_t timeout_ns = (left_ns() + 2) / 3;
         const std::string line =
-            "find" + command_argument("path", node + path) + " timeout=" + std::to_string(timeout_ms);
+            "find" + command_argument("path", node + path) + " timeout=" + std::to_string(timeout_ns) + "ns";
         Reply reply;
-        throw_if(call_member(control_.get(), "", line, timeout_ms + kForErrorMs, reply));
+        throw_if(call_member(control_.get(), "", line, timeout_ns + kForErrorNs, reply));
         return reply.done;
     }
 
@@ -111,7 +111,7 @@ std::unique_ptr<AskWay> way_through_socket(const std::string &socket, const AskO
     const std::string address = options.node.socket.empty() ? address_in(options.target) : "";
     motet_control_t *opened = nullptr;
     try {
-        throw_if(motet_control_open_socket(socket.c_str(), int64_t{options.timeout} * 1000, &opened));
+        throw_if(motet_control_open_socket(socket.c_str(), options.timeout * MOTET_SECOND, &opened));
     } catch (Failure &failure) {
         if (!address.empty()) {
             return nullptr;
@@ -145,7 +145,7 @@ std::unique_ptr<AskWay> way_through_member(const AskOptions &options) {
     const std::string address = address_in(options.target);
     motet_control_t *opened = nullptr;
     try {
-        throw_if(motet_control_open(config.get(), int64_t{options.timeout} * 1000, &opened));
+        throw_if(motet_control_open(config.get(), options.timeout * MOTET_SECOND, &opened));
     } catch (Failure &failure) {
         if (!address.empty() || failure.code == MOTET_E_UNTRUSTED || failure.code == MOTET_E_INCOMPATIBLE) {
             return nullptr;

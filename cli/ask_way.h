@@ -30,7 +30,7 @@ class AskWay {
     virtual std::vector<std::string> members() = 0;
 
     // Returns the JSON of `motet types`.
-    virtual std::string schemas_of(const std::string &node, int64_t timeout_ms) = 0;
+    virtual std::string schemas_of(const std::string &node, int64_t timeout_ns) = 0;
 
     virtual bool has_actor(const std::string &node, const std::string &path) = 0;
 
@@ -38,9 +38,9 @@ class AskWay {
     virtual void send(const std::string &node, const std::string &path, const Request &request,
                       const OnReply &on_reply) = 0;
 
-    int64_t left_ms() const {
+    int64_t left_ns() const {
         const auto left = deadline_ - std::chrono::steady_clock::now();
-        return std::max<int64_t>(1, std::chrono::ceil<std::chrono::milliseconds>(left).count());
+        return std::max<int64_t>(1, std::chrono::ceil<std::chrono::milliseconds>(left).count()) * MOTET_MILLISECOND;
     }
 
   protected:

@@ -96,7 +96,7 @@ ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json);
 // Return the addresses of the members, and send one command. member: empty for any.
 std::vector<std::string> members_of(motet_control_t *control);
 motet_error_t *call_member(motet_control_t *control, const std::string &member, const std::string &line,
-                           int64_t timeout_ms, Reply &out);
+                           int64_t timeout_ns, Reply &out);
 
 // Returns " NAME=VALUE" in the form of motet/control.h; nothing for an empty value.
 std::string command_argument(const char *name, const std::string &value);

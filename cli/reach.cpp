@@ -54,7 +54,7 @@ std::string choose_member(const std::vector<std::string> &members, const std::st
 motet_error_t *gather_types(const std::string &line, const ControlOptions &options, Reply &out) {
     std::map<std::string, std::string> by_name;
     for (const std::string &member : members_of(options.control.get())) {
-        motet_error_t *error = call_member(options.control.get(), member, line, int64_t{options.timeout} * 1000, out);
+        motet_error_t *error = call_member(options.control.get(), member, line, options.timeout * MOTET_SECOND, out);
         if (error != nullptr || !out.done) {
             return error;
         }
@@ -83,7 +83,7 @@ motet_error_t *call_cluster(const motet_config_t *config, const std::string &com
     if (!options.control) {
         motet_control_t *opened = nullptr;
         if (motet_error_t *error =
-                motet_control_open(config, std::min(options.timeout, kLongestWaitForTable) * 1000, &opened)) {
+                motet_control_open(config, std::min(options.timeout, kLongestWaitForTable) * MOTET_SECOND, &opened)) {
             return error;
         }
         options.control.reset(opened, motet_control_free);
@@ -93,7 +93,7 @@ motet_error_t *call_cluster(const motet_config_t *config, const std::string &com
         return gather_types(line, options, out);
     }
     const std::string member = needs_one ? choose_member(members_of(options.control.get()), options.node) : "";
-    return call_member(options.control.get(), member, line, int64_t{options.timeout} * 1000, out);
+    return call_member(options.control.get(), member, line, options.timeout * MOTET_SECOND, out);
 }
 
 }  // namespace
@@ -115,9 +115,9 @@ std::vector<std::string> members_of(motet_control_t *control) {
 }
 
 motet_error_t *call_member(motet_control_t *control, const std::string &member, const std::string &line,
-                           int64_t timeout_ms, Reply &out) {
+                           int64_t timeout_ns, Reply &out) {
     return take_reply(out, [&](auto reply) {
-        return motet_control_call_member(control, member.empty() ? nullptr : member.c_str(), line.c_str(), timeout_ms,
+        return motet_control_call_member(control, member.empty() ? nullptr : member.c_str(), line.c_str(), timeout_ns,
                                          reply);
     });
 }
@@ -125,10 +125,10 @@ motet_error_t *call_member(motet_control_t *control, const std::string &member, 
 static motet_error_t *call_once(const std::string &command, const ControlOptions &options, Reply &out) {
     const std::string line =
         (options.json ? "json " : "") + command + (options.argument.empty() ? "" : " ") + options.argument;
-    const int64_t timeout_ms = int64_t{options.timeout} * 1000;
+    const int64_t timeout_ns = options.timeout * MOTET_SECOND;
     const auto call_store = [&](const std::string &url) {
         return take_reply(out,
-                          [&](auto to) { return motet_control_call_store(url.c_str(), line.c_str(), timeout_ms, to); });
+                          [&](auto to) { return motet_control_call_store(url.c_str(), line.c_str(), timeout_ns, to); });
     };
     if (!options.store.empty()) {
         return call_store(options.store);
@@ -136,7 +136,7 @@ static motet_error_t *call_once(const std::string &command, const ControlOptions
     if (!options.key.empty()) {
         return take_reply(out, [&](auto reply) {
             return motet_control_call_remote(options.node.c_str(), options.key.c_str(), options.node_key.c_str(),
-                                             line.c_str(), timeout_ms, reply);
+                                             line.c_str(), timeout_ns, reply);
         });
     }
     const Owned<motet_config_t> config = read_config(options.settings);
@@ -148,7 +148,7 @@ static motet_error_t *call_once(const std::string &command, const ControlOptions
         options.socket.empty() && options.cluster.empty() && options.node.empty() && line.size() <= kLongestForSocket;
     if (const std::string socket = has_default_socket ? get("control.socket") : options.socket; !socket.empty()) {
         return take_reply(out,
-                          [&](auto to) { return motet_control_call(socket.c_str(), line.c_str(), timeout_ms, to); });
+                          [&](auto to) { return motet_control_call(socket.c_str(), line.c_str(), timeout_ns, to); });
     }
     // A store.url in the settings belongs to their cluster, and not to that of --cluster.
     const std::string store = options.cluster.empty() ? get("store.url") : options.cluster;

@@ -16,13 +16,13 @@
  */
 %begin %{
 #include <motet/binding/binding.h>
+#include <motet/binding/testkit.h>
 #include <motet/process_kit.h>
-#include <motet/testkit.h>
 %}
 
 %include <stdint.i>
 
-/* ref_tell for motet_ref_tell, E_TIMEOUT for MOTET_E_TIMEOUT. */
+/* ref_stop for motet_ref_stop, E_TIMEOUT for MOTET_E_TIMEOUT. */
 %rename("%(strip:[motet_])s", %$isfunction) "";
 %rename("%(strip:[MOTET_])s", %$isconstant) "";
 
@@ -37,9 +37,12 @@
 %ignore motet_props_copy;
 %ignore motet_call_enter;
 %ignore motet_call_wait;
-%ignore motet_ref_stream;
-%ignore motet_stream_next;
-%ignore motet_stream_free;
+%ignore motet_trace_enter;
+%ignore motet_ref_tell;
+%ignore motet_call_send;
+%ignore motet_system_publish;
+%ignore motet_system_wait_threads;
+%rename("$ignore", regextarget=1, %$isfunction) "^motet_stream_";
 %ignore motet_future_poll;
 %ignore motet_future_wait_for;
 %ignore motet_future_pipe;
@@ -55,6 +58,7 @@
 %ignore motet_msgpack_check;
 #endif
 %ignore motet_await_until;
+%ignore motet_testkit_control;
 %ignore motet_testkit_run;
 %ignore motet_testkit_advance;
 %rename("$ignore", regextarget=1, %$isfunction) "^motet_(probe|dead_letter_watch|payload)_";
@@ -104,4 +108,5 @@
 %include <motet/keys.h>
 %include <motet/trace.h>
 %include <motet/testkit.h>
+%include <motet/binding/testkit.h>
 %include <motet/process_kit.h>

@@ -28,8 +28,6 @@
 #include <utility>
 #include <vector>
 
-#include <motet/binding/testkit.h>
-
 #include "direct.h"
 
 namespace {
@@ -302,7 +300,7 @@ class TYPE: ...
 
 /* Functions that never block keep the lock. */
 %nothread motet_msgpack_check;
-%nothread motet_ref_tell;
+%nothread motet_ref_tell_traced;
 %nothread motet_ref_reply;
 %nothread motet_ref_equal;
 %nothread motet_ref_hash;
@@ -324,7 +322,7 @@ class TYPE: ...
 %nothread motet_call_status;
 %nothread motet_call_time_left;
 %nothread motet_call_is_stream;
-%nothread motet_call_send;
+%nothread motet_call_send_traced;
 %nothread motet_call_finish;
 %nothread motet_dispatcher_graceful_stop;
 %nothread motet_dispatcher_complete;

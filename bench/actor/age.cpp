@@ -16,7 +16,7 @@ int32_t ignore_all(motet_context_t *, const motet_message_t *, void *) { return 
 
 void ask_and_wait(const motet_ref_t *target, motet_type_t type, const std::string &body) {
     motet_future_t *reply = nullptr;
-    check(motet_ref_ask(target, type, bytes_of(body), body.size(), 60'000, nullptr, 0, &reply));
+    check(motet_ref_ask(target, type, bytes_of(body), body.size(), 60 * MOTET_SECOND, &reply));
     check(motet_future_wait(reply));
     motet_future_free(reply);
 }
@@ -37,7 +37,7 @@ double churn_time(int past) {
             for (const auto &[type, number] :
                  {std::pair(MOTET_TYPE_ADD_TO_SET, user), std::pair(MOTET_TYPE_REMOVE_FROM_SET, user - kPresent)}) {
                 const std::string body = "\x82" + key + packed("element") + packed(std::to_string(number));
-                check(motet_ref_tell(map, nullptr, type, bytes_of(body), body.size(), nullptr, 0));
+                check(motet_ref_tell(map, nullptr, type, bytes_of(body), body.size()));
             }
         }
         ask_and_wait(map, MOTET_TYPE_GET_DATA, "\x81" + key);
@@ -45,8 +45,7 @@ double churn_time(int past) {
     come_and_go(0, kPresent + past);
     motet_ref_t *subscriber = stage.spawn(ignore_all, nullptr);
     const std::string subscribe = "\x81" + key;
-    check(
-        motet_ref_tell(map, subscriber, MOTET_TYPE_SUBSCRIBE_DATA, bytes_of(subscribe), subscribe.size(), nullptr, 0));
+    check(motet_ref_tell(map, subscriber, MOTET_TYPE_SUBSCRIBE_DATA, bytes_of(subscribe), subscribe.size()));
     const auto start = std::chrono::steady_clock::now();
     come_and_go(kPresent + past, kPresent + past + kMeasured);
     const double time = seconds_since(start) / kMeasured / kMicrosecond;

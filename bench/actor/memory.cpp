@@ -84,7 +84,7 @@ void print_message_memory(const char *name) {
     latch.stage.await();
     double before = memory_of(getpid()).resident;
     for (int64_t i = 0; i < kMessages; ++i) {
-        check(int64_t{motet_ref_tell(ref, sender, latch.stage.ball, kPayload, sizeof kPayload, nullptr, 0)});
+        check(int64_t{motet_ref_tell(ref, sender, latch.stage.ball, kPayload, sizeof kPayload)});
     }
     print_figure(name, (memory_of(getpid()).resident - before) / kMessages, "bytes/message");
     latch.open.store(true);

@@ -46,7 +46,7 @@ double pingpong_rate(int pairs, int64_t messages) {
     }
     auto start = std::chrono::steady_clock::now();
     for (int i = 0; i < pairs; ++i) {
-        check(motet_ref_tell(refs[2 * i], refs[2 * i + 1], stage.ball, kPayload, sizeof kPayload, nullptr, 0));
+        check(motet_ref_tell(refs[2 * i], refs[2 * i + 1], stage.ball, kPayload, sizeof kPayload));
     }
     stage.await();
     double rate = static_cast<double>(messages) / seconds_since(start);

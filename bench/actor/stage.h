@@ -17,7 +17,7 @@ class Stage : public System {
     explicit Stage(std::initializer_list<Setting> settings = {}) : System({{"remote.enabled", "off"}}, settings) {}
 
     void tell(const motet_ref_t *target, motet_type_t type) {
-        check(motet_ref_tell(target, nullptr, type, kPayload, sizeof kPayload, nullptr, 0));
+        check(motet_ref_tell(target, nullptr, type, kPayload, sizeof kPayload));
     }
 
     // Sets the flag. An actor calls this; the measuring thread waits for it.

@@ -22,7 +22,7 @@ int64_t delay(int64_t number) { return 10 * kSecond + number * 7919 % 50'000 * (
 
 void schedule(motet_context_t *context, Clerk &clerk, int64_t key) {
     check(int64_t{
-        motet_context_timer(context, key, delay(clerk.scheduled++), 0, clerk.stage.ball, kPayload, sizeof kPayload)});
+        motet_context_timer(context, key, delay(clerk.scheduled++), clerk.stage.ball, kPayload, sizeof kPayload)});
 }
 
 // Schedules all timers first. Each later round cancels and replaces each of them.

@@ -34,10 +34,12 @@ void print_trace(const char *name) {
     Player left{stage}, right{stage};
     motet_ref_t *left_ref = stage.spawn(return_ball, &left);
     motet_ref_t *right_ref = stage.spawn(return_ball, &right);
-    auto seconds_each = [&](const uint8_t *trace, size_t size) {
+    auto seconds_each = [&](const uint8_t *trace) {
         left.left = right.left = kMessages / 2;
         auto start = std::chrono::steady_clock::now();
-        check(motet_ref_tell(left_ref, right_ref, stage.ball, kPayload, sizeof kPayload, trace, size));
+        motet_trace_enter(trace);
+        check(motet_ref_tell(left_ref, right_ref, stage.ball, kPayload, sizeof kPayload));
+        motet_trace_enter(nullptr);
         stage.await();
         return seconds_since(start) / kMessages;
     };
@@ -45,8 +47,8 @@ void print_trace(const char *name) {
     check(motet_span_start(stage.get(), "bench", nullptr, 0, &span));
     std::vector<double> with, without;
     for (int i = 0; i < kTurns; ++i) {
-        without.push_back(seconds_each(nullptr, 0));
-        with.push_back(seconds_each(motet_span_trace(span), MOTET_TRACE_SIZE));
+        without.push_back(seconds_each(nullptr));
+        with.push_back(seconds_each(motet_span_trace(span)));
     }
     motet_span_end(span, MOTET_OK, nullptr);
     print_figure(name, std::max(0.0, median(with) - median(without)) / kNanosecond, "ns");

@@ -13,7 +13,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr int64_t kPatience = 120'000;  // ms
+constexpr int64_t kPatience = 2 * MOTET_MINUTE;
 
 int32_t reply_with_process(motet_context_t *context, const motet_message_t *message, void *) {
     const pid_t process = getpid();
@@ -44,12 +44,12 @@ class EchoNode {
 
     // Asks until an actor in that process replies.
     void wait_for_reply(const motet_ref_t *actor, pid_t from) const {
-        constexpr int64_t kRetry = 20;  // ms
+        constexpr int64_t kRetry = 20 * MOTET_MILLISECOND;
         const Clock::time_point start = Clock::now();
         for (pid_t replier = 0; replier != from;) {
-            check(int64_t{seconds_since(start) / kMillisecond < kPatience ? MOTET_OK : MOTET_E_TIMEOUT});
+            check(int64_t{seconds_since(start) * MOTET_SECOND < kPatience ? MOTET_OK : MOTET_E_TIMEOUT});
             motet_future_t *future = nullptr;
-            motet_error_t *error = motet_ref_ask(actor, question_, nullptr, 0, kRetry, nullptr, 0, &future);
+            motet_error_t *error = motet_ref_ask(actor, question_, nullptr, 0, kRetry, &future);
             error = error != nullptr ? error : motet_future_wait(future);
             if (error == nullptr) {
                 std::memcpy(&replier, motet_message_data(motet_future_reply(future)), sizeof replier);

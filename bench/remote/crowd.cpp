@@ -36,7 +36,7 @@ class Crowd {
     void meet() {
         for (const Peer &process : processes_) {
             for (const std::string &address : process.lines()) {
-                check(motet_system_resolve(node_.get(), (address + "/user").c_str(), 10'000,
+                check(motet_system_resolve(node_.get(), (address + "/user").c_str(), 10 * MOTET_SECOND,
                                            &guardians_.emplace_back(nullptr)));
             }
         }

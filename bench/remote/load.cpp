@@ -26,8 +26,9 @@ Run::Run(Node &node, const std::vector<motet_ref_t *> &receivers, const Load &lo
         Sender &sender = senders_.emplace_back(Sender{*this, receiver, share, load.under_way});
         motet_ref_t *ref = node.spawn(spend_credit, &sender);
         for (int64_t i = 0; i < load.under_way; ++i) {
-            check(motet_ref_tell(ref, nullptr, node.credit, nullptr, 0, load.trace,
-                                 load.trace == nullptr ? 0 : MOTET_TRACE_SIZE));
+            motet_trace_enter(load.trace);
+            check(motet_ref_tell(ref, nullptr, node.credit, nullptr, 0));
+            motet_trace_enter(nullptr);
         }
         motet_ref_free(ref);
     }

@@ -168,7 +168,7 @@ void print_heartbeat(const char *name) {
     for (auto start = std::chrono::steady_clock::now(); seconds_since(start) < Seconds(kFlood).count();) {
         auto asked = std::chrono::steady_clock::now();
         motet_ref_t *found = nullptr;
-        check(motet_system_resolve(pair.node().get(), pair.path("/system").c_str(), 60'000, &found));
+        check(motet_system_resolve(pair.node().get(), pair.path("/system").c_str(), 60 * MOTET_SECOND, &found));
         times.push_back(seconds_since(asked));
         motet_ref_free(found);
         std::this_thread::sleep_for(kPause);

@@ -9,7 +9,7 @@ namespace motet::bench {
 namespace {
 
 constexpr int kEntries = 50'000;  // fewer than a mailbox holds
-constexpr int64_t kPatience = 60'000;
+constexpr int64_t kPatience = MOTET_MINUTE;
 
 motet_ref_t *spawn_map(const System &node) {
     motet_props_t *props = motet_props_new(nullptr, nullptr);
@@ -40,7 +40,7 @@ class Sharer {
         const auto start = std::chrono::steady_clock::now();
         for (int i = 1; i < kEntries; ++i) {
             const std::string body = entry(i);
-            check(int64_t{motet_ref_tell(map_, nullptr, MOTET_TYPE_PUT_ENTRY, bytes(body), body.size(), nullptr, 0)});
+            check(int64_t{motet_ref_tell(map_, nullptr, MOTET_TYPE_PUT_ENTRY, bytes(body), body.size())});
         }
         ask(MOTET_TYPE_PUT_ENTRY, entry(0));
         return kEntries / seconds_since(start);
@@ -75,7 +75,7 @@ class Sharer {
 
     void ask(motet_type_t type, const std::string &body) {
         motet_future_t *answer = nullptr;
-        check(motet_ref_ask(map_, type, bytes(body), body.size(), kPatience, nullptr, 0, &answer));
+        check(motet_ref_ask(map_, type, bytes(body), body.size(), kPatience, &answer));
         check(motet_future_wait(answer));
         motet_future_free(answer);
     }

@@ -41,7 +41,7 @@ std::vector<double> Pair::ask_times(int64_t count) {
     for (int64_t i = 0; i < count; ++i) {
         auto start_time = std::chrono::steady_clock::now();
         motet_future_t *future = nullptr;
-        check(motet_ref_ask(asked_, node_.question, payload, kSmall, 5'000, nullptr, 0, &future));
+        check(motet_ref_ask(asked_, node_.question, payload, kSmall, 5 * MOTET_SECOND, &future));
         check(motet_future_wait(future));
         times.push_back(seconds_since(start_time));
         motet_future_free(future);

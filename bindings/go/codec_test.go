@@ -134,7 +134,7 @@ func TestPayloadsThatTheirCodecDoesNotReadAreTypeMismatches(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if code := raw.Ref_tell(echo.handle, 0, number, []byte("\xff["), nil); code != 0 {
+		if code := raw.Ref_tell_traced(echo.handle, 0, number, []byte("\xff["), nil); code != 0 {
 			t.Fatal(code)
 		}
 		if letter := <-letters; letter.Type != name || letter.Cause != CodeTypeMismatch {

@@ -85,6 +85,6 @@ func (e Events) Publish(ctx context.Context, event any) (int, error) {
 	if step := stepOf(ctx, actor); step != nil {
 		return 0, takeError(raw.Step_publish(sender, step.number, e.system.handle, number, data.Bytes(), trace))
 	}
-	count := int(raw.System_publish(e.system.handle, sender, number, data.Bytes(), trace))
+	count := int(raw.System_publish_traced(e.system.handle, sender, number, data.Bytes(), trace))
 	return count, codeError(count, func() string { return fmt.Sprintf("publishing %T", event) })
 }

@@ -43,5 +43,5 @@ func (l *QuorumLease) TakeoverWait(uid uint64) (time.Duration, error) {
 	if err := codeError(int(wait), func() string { return "takeover of " + strconv.FormatUint(uid, 10) }); err != nil {
 		return 0, err
 	}
-	return time.Duration(wait) * time.Millisecond, nil
+	return time.Duration(wait), nil
 }

@@ -95,7 +95,7 @@ func (s *System) Shutdown(ctx context.Context, reason ShutdownReason, from strin
 	timeout := int64(-1)
 	deadline, limited := ctx.Deadline()
 	if limited {
-		timeout = milliseconds(s.world.Left(ctx, 0))
+		timeout = milliseconds(s.world.Left(ctx, 0)) * int64(time.Millisecond)
 	}
 	if s.world != nil {
 		if err := takeError(raw.Shutdown_begin(s.handle, int(reason), from, timeout)); err != nil && !isClosed(err) {

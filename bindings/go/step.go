@@ -99,7 +99,7 @@ func (s *durableStep) reply(ctx *Context, message any) error {
 // tell gives a message to the engine. If the step is nil, it leaves at once.
 func (s *durableStep) tell(target, sender uintptr, number int, data, trace []byte) int {
 	if s == nil {
-		return raw.Ref_tell(target, sender, number, data, trace)
+		return raw.Ref_tell_traced(target, sender, number, data, trace)
 	}
 	defer runtime.KeepAlive(s)
 	return raw.Step_tell(s.actor.handle, s.number, target, sender, number, data, trace)

@@ -339,7 +339,7 @@ func (p *producer) send(item any) error {
 	}
 	defer data.free()
 	for {
-		code := raw.Call_send(handle, p.origin.cell.self.handle, number, data.Bytes(), data.trace(p.origin.trace))
+		code := raw.Call_send_traced(handle, p.origin.cell.self.handle, number, data.Bytes(), data.trace(p.origin.trace))
 		if Code(code) != CodeQueueFull {
 			return codeError(code, func() string { return fmt.Sprintf("sending %s as an item of a stream", nameOf(item)) })
 		}

@@ -358,8 +358,8 @@ int64_t motet_context_publish(motet_context_t *context, motet_type_t type, const
     if (context != nullptr && !is_in_turn(context)) {
         return MOTET_E_INVALID_STATE;
     }
-    return motet_system_publish(motet_context_system(context), motet_context_self(context), type, data, size,
-                                motet_context_trace(context), motet::TraceContext::kSize);
+    return motet_system_publish_traced(motet_context_system(context), motet_context_self(context), type, data, size,
+                                       motet_context_trace(context), motet::TraceContext::kSize);
 }
 
 int32_t motet_context_forward(motet_context_t *context, const motet_ref_t *target) {
@@ -408,14 +408,21 @@ int32_t motet_context_fail(motet_context_t *context, int32_t code, const char *m
     });
 }
 
-int32_t motet_context_timer(motet_context_t *context, int64_t key, int64_t delay_ns, int64_t interval_ns,
-                            motet_type_t type, const uint8_t *data, size_t size) {
-    return start_timer(context, key, {delay_ns, interval_ns, false}, type, data, size);
+int32_t motet_context_timer(motet_context_t *context, int64_t key, int64_t delay_ns, motet_type_t type,
+                            const uint8_t *data, size_t size) {
+    return start_timer(context, key, {delay_ns, 0, false}, type, data, size);
 }
 
-int32_t motet_context_timer_fixed_rate(motet_context_t *context, int64_t key, int64_t delay_ns, int64_t interval_ns,
-                                       motet_type_t type, const uint8_t *data, size_t size) {
-    return start_timer(context, key, {delay_ns, interval_ns, true}, type, data, size);
+int32_t motet_context_timer_repeat(motet_context_t *context, int64_t key, int64_t interval_ns) {
+    return in_handler(context, [&] {
+        return keep(context->context, context->context.self().timers().repeat(key, interval_ns, false));
+    });
+}
+
+int32_t motet_context_timer_fixed_rate(motet_context_t *context, int64_t key, int64_t interval_ns) {
+    return in_handler(context, [&] {
+        return keep(context->context, context->context.self().timers().repeat(key, interval_ns, true));
+    });
 }
 
 int32_t motet_context_timer_cancel(motet_context_t *context, int64_t key) {

@@ -54,10 +54,10 @@ class CContinuation final : public motet::Continuation {
     motet_destroy_fn destroy_ = nullptr;
 };
 
-Status check_timeout(int64_t timeout_ms) {
-    if (timeout_ms <= 0 || timeout_ms > INT64_MAX / motet::kMillisecond / 2) {
-        return {Code::INVALID, "timeout_ms " + std::to_string(timeout_ms) +
-                                   ": the timeout of an ask is above 0 ms and at most 146 years"};
+Status check_timeout(int64_t timeout_ns) {
+    if (timeout_ns <= 0 || timeout_ns > motet::kMaxDelay) {
+        return {Code::INVALID, "timeout_ns " + std::to_string(timeout_ns) +
+                                   ": the timeout of an ask is above 0 and at most 146 years"};
     }
     return {};
 }
@@ -97,7 +97,7 @@ int32_t continue_with(motet_context_t *context, motet_future_t *future, bool is_
 }  // namespace
 
 Status motet::capi::check_question(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
-                                   int64_t timeout_ms) {
+                                   int64_t timeout_ns) {
     if (target == nullptr) {
         return null_argument("target");
     }
@@ -108,39 +108,37 @@ Status motet::capi::check_question(const motet_ref_t *target, motet_type_t type,
         return {Code::TOO_LARGE,
                 "a payload of " + std::to_string(size) + " bytes; at most " + std::to_string(motet::kMaxPayloadSize)};
     }
-    return check_timeout(timeout_ms);
+    return check_timeout(timeout_ns);
 }
 
 motet_error_t *motet_ref_ask(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
-                             int64_t timeout_ms, const uint8_t *trace, size_t trace_size, motet_future_t **out) {
+                             int64_t timeout_ns, motet_future_t **out) {
     return guard({cleared(out)}, [&]() -> Status {
-        Status valid = check_question(target, type, data, size, timeout_ms);
-        if (!valid.ok() || !is_trace(trace, trace_size)) {
-            return valid.ok() ? bad_trace(trace_size) : std::move(valid);
+        if (Status valid = check_question(target, type, data, size, timeout_ns); !valid.ok()) {
+            return valid;
         }
         const auto ask = [&](motet::ActorRef &to) {
-            return Future::ask(to, type, to_bytes(data, size),
-                               {from_milliseconds(timeout_ms), motet::CurrentCall::get()}, to_trace(trace, trace_size));
+            return Future::ask(to, type, to_bytes(data, size), {timeout_ns, motet::CurrentCall::get()},
+                               motet::CurrentTrace::get());
         };
         return give(ask_through_gate(*to_ref(target), ask), out);
     });
 }
 
 motet_error_t *motet_ref_graceful_stop(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
-                                       int64_t timeout_ms, motet_future_t **out) {
+                                       int64_t timeout_ns, motet_future_t **out) {
     return guard({cleared(out)}, [&]() -> Status {
-        Status valid = check_question(target, type, data, size, timeout_ms);
+        Status valid = check_question(target, type, data, size, timeout_ns);
         const auto stop = [&](motet::ActorRef &to) {
-            return Future::stop(to, type, to_bytes(data, size), from_milliseconds(timeout_ms),
-                                motet::CurrentTrace::get());
+            return Future::stop(to, type, to_bytes(data, size), timeout_ns, motet::CurrentTrace::get());
         };
         return valid.ok() ? give(ask_through_gate(*to_ref(target), stop), out) : std::move(valid);
     });
 }
 
-motet_error_t *motet_system_resolve(motet_system_t *system, const char *path, int64_t timeout_ms, motet_ref_t **out) {
+motet_error_t *motet_system_resolve(motet_system_t *system, const char *path, int64_t timeout_ns, motet_ref_t **out) {
     return guard({cleared(out), {"path", path}}, [&]() -> Status {
-        if (Status valid = check_timeout(timeout_ms); !valid.ok()) {
+        if (Status valid = check_timeout(timeout_ns); !valid.ok()) {
             return valid;
         }
         Result<Ptr<motet::Node>> node = find_node(system);
@@ -151,8 +149,8 @@ motet_error_t *motet_system_resolve(motet_system_t *system, const char *path, in
         if (!named.ok()) {
             return std::move(named.status());
         }
-        Result<Ptr<Future>> future = Future::ask(*named.value(), motet::types::identify, {},
-                                                 from_milliseconds(timeout_ms), motet::CurrentTrace::get());
+        Result<Ptr<Future>> future =
+            Future::ask(*named.value(), motet::types::identify, {}, timeout_ns, motet::CurrentTrace::get());
         if (!future.ok()) {
             return std::move(future.status());
         }
@@ -191,14 +189,14 @@ motet_error_t *motet_future_wait(motet_future_t *future) {
     });
 }
 
-motet_error_t *motet_future_wait_for(motet_future_t *future, int64_t timeout_ms) {
+motet_error_t *motet_future_wait_for(motet_future_t *future, int64_t timeout_ns) {
     return guard({{"future", future}}, [&]() -> Status {
-        if (timeout_ms < 0) {
+        if (timeout_ns < 0) {
             return {Code::INVALID,
-                    "timeout_ms " + std::to_string(timeout_ms) + ": a wait takes a time of 0 or more milliseconds"};
+                    "timeout_ns " + std::to_string(timeout_ns) + ": a wait takes a time of 0 or more nanoseconds"};
         }
         future->check();
-        return future->future->wait_for(from_milliseconds(timeout_ms));
+        return future->future->wait_for(to_timeout(timeout_ns));
     });
 }
 
@@ -227,6 +225,8 @@ void motet_future_then(motet_future_t *future, motet_reply_fn reply, void *argum
             with_outcome(done, [&](int32_t code, const char *message, const motet_message_t *answer) {
                 const motet::ProgramSignals signals;
                 const motet::CurrentCall none(nullptr);  // this can be the thread of the handler that replies
+                const motet::TraceContext nothing;
+                const motet::CurrentTrace no_trace(nothing);
                 const motet::CurrentGate no_gate(nullptr);
                 reply(code, message, answer, argument);
             });

@@ -3,6 +3,9 @@
 #include "capi/src/behavior.h"
 #include "capi/src/future.h"
 #include "capi/src/gate.h"
+#include "capi/src/send.h"
+#include "core/base/config/value.h"
+#include "core/base/text.h"
 #include "core/local/actor/ask/stream.h"
 
 using motet::Call;
@@ -15,9 +18,14 @@ static_assert(MOTET_STREAM_MAX_WINDOW == motet::StreamWindow::kMaxItems &&
               MOTET_CALL_WRITABLE == static_cast<int>(Call::Until::writable));
 
 struct motet_stream : OfProcess {
-    const motet::Ptr<motet::Stream> stream;
+    motet::Ptr<motet::Stream> stream;  // once it is open
+    int64_t window = MOTET_STREAM_WINDOW;
+    motet::Nanos silence = 0;
 
-    explicit motet_stream(motet::Ptr<motet::Stream> of) : stream(std::move(of)) {}
+    Status check_new() const {
+        check();
+        return stream ? Status(Code::INVALID_STATE, "the stream is open already") : Status();
+    }
 };
 
 int32_t motet_call_status(const motet_ref_t *call) {
@@ -50,7 +58,12 @@ motet_error_t *motet_call_wait(const motet_ref_t *call, int32_t until, motet_fut
 }
 
 int32_t motet_call_send(const motet_ref_t *call, const motet_ref_t *sender, motet_type_t type, const uint8_t *data,
-                        size_t size, const uint8_t *trace, size_t trace_size) {
+                        size_t size) {
+    return in_current_trace(motet_call_send_traced, call, sender, type, data, size);
+}
+
+int32_t motet_call_send_traced(const motet_ref_t *call, const motet_ref_t *sender, motet_type_t type,
+                               const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size) {
     return guard_number([&]() -> int32_t {
         if (call == nullptr || !motet::is_sendable(type) || type == motet::types::failure ||
             type == motet::types::stream_end || (data == nullptr && size > 0) || !is_trace(trace, trace_size)) {
@@ -77,37 +90,63 @@ int32_t motet_call_finish(const motet_ref_t *call) {
     });
 }
 
-motet_error_t *motet_ref_stream(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
-                                int64_t timeout_ms, int64_t window, int64_t silence_ms, const uint8_t *trace,
-                                size_t trace_size, motet_stream_t **out) {
-    return guard({cleared(out)}, [&]() -> Status {
-        Status valid = check_question(target, type, data, size, timeout_ms);
-        if (!valid.ok() || !is_trace(trace, trace_size)) {
-            return valid.ok() ? bad_trace(trace_size) : std::move(valid);
+motet_stream_t *motet_stream_new() { return new (std::nothrow) motet_stream; }
+
+motet_error_t *motet_stream_set(motet_stream_t *stream, const char *option, const char *value) {
+    return guard({{"stream", stream}, {"option", option}, {"value", value}}, [&]() -> Status {
+        if (Status is_new = stream->check_new(); !is_new.ok()) {
+            return is_new;
         }
-        auto opened = ask_through_gate(*to_ref(target), [&](motet::ActorRef &to) {
-            return motet::Stream::open(to, type, to_bytes(data, size),
-                                       stream_options(timeout_ms, window, silence_ms, motet::CurrentCall::get()),
-                                       to_trace(trace, trace_size));
-        });
-        if (!opened.ok()) {
-            return std::move(opened.status());
+        const bool is_window = option == std::string_view("window");
+        if (!is_window && option != std::string_view("silence")) {
+            return {Code::UNKNOWN_SETTING,
+                    "a stream has no option " + motet::excerpt(option) + "; use window or silence"};
         }
-        *out = new motet_stream(std::move(opened.value()));
+        const std::optional<int64_t> number = is_window ? motet::parse_integer(value) : motet::parse_duration(value);
+        if (!number) {
+            return {Code::BAD_VALUE, option + (" " + motet::excerpt(value)) +
+                                         (is_window ? ": use a number of items" : ": use a duration, such as 5s")};
+        }
+        (is_window ? stream->window : stream->silence) = *number;
         return {};
+    });
+}
+
+motet_error_t *motet_stream_open(motet_stream_t *stream, const motet_ref_t *target, motet_type_t type,
+                                 const uint8_t *data, size_t size, int64_t timeout_ns) {
+    return guard({{"stream", stream}}, [&]() -> Status {
+        if (Status is_new = stream->check_new(); !is_new.ok()) {
+            return is_new;
+        }
+        if (Status valid = check_question(target, type, data, size, timeout_ns); !valid.ok()) {
+            return valid;
+        }
+        motet::AskOptions options(timeout_ns, motet::CurrentCall::get());
+        options.window = stream->window;
+        options.silence = to_timeout(stream->silence);
+        auto opened = ask_through_gate(*to_ref(target), [&](motet::ActorRef &to) {
+            return motet::Stream::open(to, type, to_bytes(data, size), options, motet::CurrentTrace::get());
+        });
+        if (opened.ok()) {
+            stream->stream = std::move(opened.value());
+        }
+        return std::move(opened.status());
     });
 }
 
 motet_error_t *motet_stream_next(motet_stream_t *stream, motet_future_t **out) {
     return guard({cleared(out), {"stream", stream}}, [&]() -> Status {
         stream->check();
-        return give(stream->stream->next(), out);
+        return stream->stream ? give(stream->stream->next(), out)
+                              : Status(Code::INVALID_STATE, "the stream is not open yet");
     });
 }
 
 void motet_stream_free(motet_stream_t *stream) {
     if (stream != nullptr && !stream->inherited()) {
-        stream->stream->cancel();
+        if (stream->stream) {
+            stream->stream->cancel();
+        }
         delete stream;
     }
 }

@@ -180,7 +180,7 @@ motet_error_t *motet_cluster_down(motet_system_t *system, const char *address) {
     return command(system, address, &Cluster::down, false);
 }
 
-motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ms) {
+motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ns) {
     return guard([&]() -> Status {
         const Ptr<Node> node = systems().find(system);
         if (node && node->closed() && node->cluster()) {
@@ -189,7 +189,7 @@ motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ms)
             }
         }
         Result<Ptr<Cluster>> cluster = find_cluster(system);
-        return cluster.ok() ? node->wait_up(from_milliseconds(timeout_ms)) : std::move(cluster.status());
+        return cluster.ok() ? node->wait_up(to_timeout(timeout_ns)) : std::move(cluster.status());
     });
 }
 

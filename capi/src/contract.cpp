@@ -70,16 +70,15 @@ motet_error_t *motet_system_schemas(motet_system_t *system, motet_bytes_t **out)
     });
 }
 
-motet_error_t *motet_system_schemas_of(motet_system_t *system, const char *address, int64_t timeout_ms,
+motet_error_t *motet_system_schemas_of(motet_system_t *system, const char *address, int64_t timeout_ns,
                                        motet_bytes_t **out) {
     return guard({cleared(out), {"address", address}}, [&]() -> Status {
-        if (timeout_ms <= 0) {
-            return {motet::Code::INVALID,
-                    "timeout_ms " + std::to_string(timeout_ms) + ": a time above 0 ms is expected"};
+        if (timeout_ns <= 0) {
+            return {motet::Code::INVALID, "timeout_ns " + std::to_string(timeout_ns) + ": a time above 0 is expected"};
         }
         Result<Ptr<Node>> node = find_node(system);
         Result<std::string> file =
-            node.ok() ? motet::contract::schemas_of(node.value()->system(), address, from_milliseconds(timeout_ms))
+            node.ok() ? motet::contract::schemas_of(node.value()->system(), address, to_timeout(timeout_ns))
                       : std::move(node.status());
         if (!file.ok()) {
             return std::move(file.status());

@@ -30,20 +30,20 @@ static Status hand_out_reply(Result<ControlReply> reply, motet_control_reply_t *
     return std::move(reply.status());
 }
 
-motet_error_t *motet_control_call(const char *socket, const char *command, int64_t timeout_ms,
+motet_error_t *motet_control_call(const char *socket, const char *command, int64_t timeout_ns,
                                   motet_control_reply_t **out) {
     return guard([&]() -> Status {
         if (socket == nullptr || command == nullptr || out == nullptr) {
             return null_argument(socket == nullptr ? "socket" : command == nullptr ? "command" : "out");
         }
         *out = nullptr;
-        return hand_out_reply(
-            motet::control_call(socket, command, std::max<motet::Nanos>(from_milliseconds(timeout_ms), 0)), out);
+        return hand_out_reply(motet::control_call(socket, command, std::max<motet::Nanos>(to_timeout(timeout_ns), 0)),
+                              out);
     });
 }
 
 motet_error_t *motet_control_call_remote(const char *address, const char *key_file, const char *node_key_file,
-                                         const char *command, int64_t timeout_ms, motet_control_reply_t **out) {
+                                         const char *command, int64_t timeout_ns, motet_control_reply_t **out) {
     return guard([&]() -> Status {
         if (address == nullptr || command == nullptr || out == nullptr) {
             return null_argument(address == nullptr ? "address" : command == nullptr ? "command" : "out");
@@ -53,14 +53,14 @@ motet_error_t *motet_control_call_remote(const char *address, const char *key_fi
             return null_argument(key_file == nullptr ? "key_file" : "node_key_file");
         }
         const motet::RemoteControl node{address, key_file, node_key_file};
-        return hand_out_reply(node.call(command, std::max<motet::Nanos>(from_milliseconds(timeout_ms), 0)), out);
+        return hand_out_reply(node.call(command, std::max<motet::Nanos>(to_timeout(timeout_ns), 0)), out);
     });
 }
 
-motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_ms, motet_control_t **out) {
+motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_ns, motet_control_t **out) {
     return guard({cleared(out), {"config", config}}, [&]() -> Status {
         auto opened =
-            motet::ClusterControl::open(config->config, std::max(from_milliseconds(timeout_ms), motet::kMillisecond));
+            motet::ClusterControl::open(config->config, std::max(to_timeout(timeout_ns), motet::kMillisecond));
         if (opened.ok()) {
             *out = new motet_control{std::move(opened.value())};
         }
@@ -68,9 +68,9 @@ motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_
     });
 }
 
-motet_error_t *motet_control_open_socket(const char *socket, int64_t timeout_ms, motet_control_t **out) {
+motet_error_t *motet_control_open_socket(const char *socket, int64_t timeout_ns, motet_control_t **out) {
     return guard({cleared(out), {"socket", socket}}, [&]() -> Status {
-        auto opened = motet::SocketSession::open(socket, std::max<motet::Nanos>(from_milliseconds(timeout_ms), 0));
+        auto opened = motet::SocketSession::open(socket, std::max<motet::Nanos>(to_timeout(timeout_ns), 0));
         if (opened.ok()) {
             *out = new motet_control{nullptr, std::move(opened.value())};
         }
@@ -92,10 +92,10 @@ const char *motet_control_members(motet_control_t *control) {
 }
 
 motet_error_t *motet_control_call_member(motet_control_t *control, const char *member, const char *command,
-                                         int64_t timeout_ms, motet_control_reply_t **out) {
+                                         int64_t timeout_ns, motet_control_reply_t **out) {
     return guard({cleared(out), {"control", control}, {"command", command}}, [&]() -> Status {
         constexpr motet::Nanos kLongestCall = 365 * 24 * 3600 * motet::kSecond;
-        const motet::Nanos timeout = std::clamp<motet::Nanos>(from_milliseconds(timeout_ms), 0, kLongestCall);
+        const motet::Nanos timeout = std::clamp<motet::Nanos>(to_timeout(timeout_ns), 0, kLongestCall);
         if (control->socket) {
             return member == nullptr ? hand_out_reply(control->socket->call(command, timeout), out)
                                      : Status(Code::INVALID, "member: a socket leads only to its own node; pass NULL");
@@ -106,14 +106,14 @@ motet_error_t *motet_control_call_member(motet_control_t *control, const char *m
 
 void motet_control_free(motet_control_t *control) { delete control; }
 
-motet_error_t *motet_control_call_store(const char *url, const char *command, int64_t timeout_ms,
+motet_error_t *motet_control_call_store(const char *url, const char *command, int64_t timeout_ns,
                                         motet_control_reply_t **out) {
     return guard([&]() -> Status {
         if (url == nullptr || command == nullptr || out == nullptr) {
             return null_argument(url == nullptr ? "url" : command == nullptr ? "command" : "out");
         }
         *out = nullptr;
-        const motet::Nanos timeout = std::max(from_milliseconds(timeout_ms), motet::kMillisecond);
+        const motet::Nanos timeout = std::max(to_timeout(timeout_ns), motet::kMillisecond);
         const auto run = [&](const motet::StateCommand &state) { return state.run_at(url, timeout); };
         return hand_out_reply(motet::ControlService::answer_at_store(command, run), out);
     });

@@ -60,10 +60,19 @@ motet_error_t *change_timers(const motet_dispatcher_t *dispatcher, uint64_t acto
     return on_dispatcher(dispatcher, {}, [&](PolledDispatcher &found) { return found.change_timers(actor, change); });
 }
 
+// Returns the options of a stream, without on_item.
+motet::AskOptions stream_options(int64_t timeout_ms, int64_t window, int64_t silence_ms,
+                                 const motet::ActorRef *within) {
+    motet::AskOptions options(from_milliseconds(timeout_ms), within);
+    options.window = window;
+    options.silence = from_milliseconds(silence_ms);
+    return options;
+}
+
 // Returns the code of check_question(). A timeout that is too long counts as the longest one.
 int32_t question_code(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
                       int64_t timeout_ms, const uint8_t *trace, size_t trace_size) {
-    const int64_t limited = from_milliseconds(timeout_ms) / motet::kMillisecond;
+    const int64_t limited = from_milliseconds(timeout_ms);
     return is_trace(trace, trace_size) ? to_number(check_question(target, type, data, size, limited).code())
                                        : MOTET_E_INVALID;
 }
@@ -284,7 +293,7 @@ motet_error_t *motet_dispatcher_graceful_stop(motet_dispatcher_t *dispatcher, co
                                               uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size,
                                               int64_t timeout_ms, const uint8_t *trace, size_t trace_size) {
     return on_dispatcher(dispatcher, {}, [&](PolledDispatcher &found) -> Status {
-        Status valid = check_question(target, type, data, size, timeout_ms);
+        Status valid = check_question(target, type, data, size, from_milliseconds(timeout_ms));
         if (!valid.ok() || !is_trace(trace, trace_size)) {
             return valid.ok() ? bad_trace(trace_size) : std::move(valid);
         }

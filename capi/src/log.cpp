@@ -78,11 +78,11 @@ int32_t motet_log_level_override(const motet_system_t *system, const char *categ
     });
 }
 
-motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ms, motet_log_line_t **out) {
+motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ns, motet_log_line_t **out) {
     return guard({{"log", log}, cleared(out)}, [&]() -> Status {
         log->check();
         auto line = std::make_unique<motet_log_line>();
-        Result<std::shared_ptr<const motet::LogLine>> taken = log->queue->take(from_milliseconds(timeout_ms));
+        Result<std::shared_ptr<const motet::LogLine>> taken = log->queue->take(to_timeout(timeout_ns));
         if (!taken.ok()) {
             return std::move(taken.status());
         }

@@ -124,7 +124,9 @@ template <typename Actor> Status give(Result<Ptr<Actor>> ref, motet_ref_t **out)
 inline Cell *to_cell(const motet_ref_t *ref) { return Cell::from(to_ref(ref)); }
 
 inline Bytes to_bytes(const uint8_t *data, size_t size) { return {data, data == nullptr ? 0 : size}; }
-inline Nanos from_milliseconds(int64_t milliseconds) {  // a negative time stays negative
+// Limits a time to wait, so that a deadline does not overflow. A negative one stays negative.
+inline Nanos to_timeout(int64_t timeout_ns) { return std::clamp<Nanos>(timeout_ns, -1, kMaxDelay); }
+inline Nanos from_milliseconds(int64_t milliseconds) {  // the same for the functions of bindings
     return milliseconds < 0 ? -1 : std::min(milliseconds, INT64_MAX / kMillisecond / 2) * kMillisecond;
 }
 inline int32_t to_number(Code code) { return static_cast<int32_t>(code); }
@@ -147,19 +149,11 @@ inline TraceContext to_trace_or_current(const uint8_t *trace, size_t size) {
     return size == 0 ? CurrentTrace::get() : to_trace(trace, size);
 }
 
-// Returns the options of a stream, without on_item.
-inline AskOptions stream_options(int64_t timeout_ms, int64_t window, int64_t silence_ms, const ActorRef *within) {
-    AskOptions options(from_milliseconds(timeout_ms), within);
-    options.window = window;
-    options.silence = from_milliseconds(silence_ms);
-    return options;
-}
-
 inline bool is_until(int32_t until) { return until == MOTET_CALL_ENDED || until == MOTET_CALL_WRITABLE; }
 
 // Checks the arguments of an ask. Errors: INVALID, TOO_LARGE.
 Status check_question(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
-                      int64_t timeout_ms);
+                      int64_t timeout_ns);
 
 // Returns INVALID if it is not an actor of this system.
 Status check_subscriber(const System &system, const motet_ref_t *subscriber);

@@ -33,8 +33,7 @@ int64_t motet_quorum_lease_takeover_wait(const motet_quorum_lease_t *lease, uint
         }
         lease->check();
         const Result<Nanos> wait = lease->cluster->takeover_wait(uid);
-        return wait.ok() ? (wait.value() + motet::kMillisecond - 1) / motet::kMillisecond
-                         : to_number(wait.status().code());
+        return wait.ok() ? wait.value() : to_number(wait.status().code());
     });
 }
 

@@ -85,7 +85,12 @@ uint64_t motet_ref_hash(const motet_ref_t *ref) {
 }
 
 int32_t motet_ref_tell(const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type, const uint8_t *data,
-                       size_t size, const uint8_t *trace, size_t trace_size) {
+                       size_t size) {
+    return in_current_trace(motet_ref_tell_traced, target, sender, type, data, size);
+}
+
+int32_t motet_ref_tell_traced(const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type,
+                              const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size) {
     return send_checked(target, type, data, size, trace, trace_size, [&](motet::Bytes payload, const auto &context) {
         return tell_through_gate(*to_ref(target), type, payload, to_ref(sender), context);
     });
@@ -102,7 +107,7 @@ int32_t motet_ref_reply(const motet_ref_t *self, const motet_ref_t *asker, motet
         }));
 }
 
-int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t timeout_ms) {
+int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t timeout_ns) {
     return guard_number([&]() -> int32_t {
         if (target == nullptr) {
             return MOTET_E_INVALID;
@@ -110,7 +115,7 @@ int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t 
         const motet::Meter::Waiting waiting;
         const motet::Ref first = first_receiver(target);
         if (const motet::Cell *cell = motet::Cell::from(first.get())) {
-            return to_number(motet::wait_writable(*cell, size, from_milliseconds(timeout_ms)));
+            return to_number(motet::wait_writable(*cell, size, to_timeout(timeout_ns)));
         }
         auto *remote = dynamic_cast<motet::RemoteRef *>(first.get());
         if (remote == nullptr) {
@@ -120,8 +125,8 @@ int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t 
         std::future<Code> code = told->get_future();
         remote->notify_writable(
             size, [told](Code what) { told->set_value(what); }, told.get());
-        const std::chrono::nanoseconds timeout(from_milliseconds(timeout_ms));
-        if (timeout_ms >= 0 && code.wait_for(timeout) != std::future_status::ready && remote->withdraw(told.get())) {
+        const std::chrono::nanoseconds timeout(to_timeout(timeout_ns));
+        if (timeout_ns >= 0 && code.wait_for(timeout) != std::future_status::ready && remote->withdraw(told.get())) {
             return MOTET_E_TIMEOUT;
         }
         return to_number(code.get());

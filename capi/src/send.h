@@ -7,6 +7,12 @@
 
 namespace motet::capi {
 
+// Calls a function motet_*_traced() with these arguments and the trace of this thread.
+template <typename Send, typename... Values> auto in_current_trace(Send *send, Values... values) {
+    const TraceContext trace = CurrentTrace::get();
+    return trace.none() ? send(values..., nullptr, 0) : send(values..., TraceBytes(trace).bytes(), TraceContext::kSize);
+}
+
 // Sends a message, unless its parts are invalid.
 template <typename Send>
 int32_t send_checked(const motet_ref_t *ref, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace,

@@ -1,10 +1,12 @@
 #include <motet/binding/dispatcher.h>
 #include <motet/shutdown.h>
 
+#include <cstring>
 #include <exception>
 
 #include "capi/src/callback.h"
 #include "capi/src/objects.h"
+#include "core/base/text.h"
 
 using motet::Code;
 using motet::Node;
@@ -24,7 +26,7 @@ static_assert(MOTET_SHUTDOWN_UNKNOWN == static_cast<int>(ShutdownReason::unknown
 namespace {
 
 // An exception from C++ is a failure.
-void run_task(const Callback<motet_task_fn> &c_task, Node &node, motet_system_t *system, TaskNumber task) {
+void run_task(const Callback<motet_shutdown_fn> &c_task, Node &node, motet_system_t *system, TaskNumber task) {
     try {
         c_task.run(system, task);
     } catch (const std::exception &error) {
@@ -58,26 +60,31 @@ template <typename Body> int32_t with_node(const motet_system_t *system, Body &&
 
 // Runs the shutdown with a function of the node.
 motet_error_t *shut_down(Status (Node::*run)(ShutdownReason, std::string_view, motet::Nanos), motet_system_t *system,
-                         int32_t reason, const char *from, int64_t timeout_ms) {
+                         int32_t reason, const char *from, int64_t timeout_ns) {
     return guard({{"system", system}}, [&]() -> Status {
         if (reason < MOTET_SHUTDOWN_UNKNOWN || reason > MOTET_SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED) {
             return {Code::INVALID, "reason " + std::to_string(reason) + " is none of MOTET_SHUTDOWN_*"};
         }
         const Ptr<Node> node = systems().find(system);
         return node ? ((*node).*run)(static_cast<ShutdownReason>(reason), from == nullptr ? "" : from,
-                                     from_milliseconds(timeout_ms))
+                                     to_timeout(timeout_ns))
                     : Status();
     });
 }
 
 }  // namespace
 
-motet_error_t *motet_shutdown_add(motet_system_t *system, const char *phase, const char *name, motet_task_fn run,
-                                  void *argument, motet_release_fn release, uint64_t *task) {
+motet_error_t *motet_shutdown_add(motet_system_t *system, const char *name, motet_shutdown_fn run, void *argument,
+                                  motet_release_fn release, uint64_t *task) {
     return guard([&]() -> Status {
-        const auto c_task = motet::make_counted<Callback<motet_task_fn>>(run, argument, release);
-        if (run == nullptr) {
-            return null_argument("run");
+        const auto c_task = motet::make_counted<Callback<motet_shutdown_fn>>(run, argument, release);
+        if (run == nullptr || name == nullptr) {
+            return null_argument(run == nullptr ? "run" : "name");
+        }
+        const char *slash = std::strchr(name, '/');
+        if (slash == nullptr) {
+            return {Code::INVALID,
+                    "name " + motet::excerpt(name) + ": begin it with a phase, as in service-stop/flush"};
         }
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
@@ -86,14 +93,12 @@ motet_error_t *motet_shutdown_add(motet_system_t *system, const char *phase, con
         // The shutdown belongs to the node, and does not own it. The thread of a task does.
         const auto begin = [owner = node.value().get(), system, c_task](TaskNumber number) {
             Status begun =
-                owner->system().run_elsewhere("motet-task", [node = Ptr<Node>(owner), system, c_task, number] {
-                    run_task(*c_task, *node, system, number);
-                });
+                owner->run_task([owner, system, c_task, number] { run_task(*c_task, *owner, system, number); });
             if (!begun.ok()) {
                 owner->shutdown().complete(number, begun);
             }
         };
-        return add(*node.value(), phase, name, begin, task);
+        return add(*node.value(), std::string(name, slash).c_str(), slash + 1, begin, task);
     });
 }
 
@@ -134,12 +139,12 @@ int32_t motet_shutdown_cancel(motet_system_t *system, uint64_t task) {
     return with_node(system, [&](Node &node) { return node.shutdown().cancel(task) ? MOTET_OK : MOTET_E_NOT_FOUND; });
 }
 
-motet_error_t *motet_shutdown_run(motet_system_t *system, int32_t reason, const char *from, int64_t timeout_ms) {
-    return shut_down(&Node::shut_down, system, reason, from, timeout_ms);
+motet_error_t *motet_shutdown_run(motet_system_t *system, int32_t reason, const char *from, int64_t timeout_ns) {
+    return shut_down(&Node::shut_down, system, reason, from, timeout_ns);
 }
 
-motet_error_t *motet_shutdown_begin(motet_system_t *system, int32_t reason, const char *from, int64_t timeout_ms) {
-    return shut_down(&Node::begin_shut_down, system, reason, from, timeout_ms);
+motet_error_t *motet_shutdown_begin(motet_system_t *system, int32_t reason, const char *from, int64_t timeout_ns) {
+    return shut_down(&Node::begin_shut_down, system, reason, from, timeout_ns);
 }
 
 int32_t motet_shutdown_reason(const motet_system_t *system) {

@@ -10,6 +10,7 @@
 #include "capi/src/objects.h"
 #include "capi/src/plugins.h"
 #include "capi/src/send.h"
+#include "core/base/thread.h"
 
 using motet::Code;
 using motet::Node;
@@ -23,8 +24,7 @@ namespace {
 // Ends a system that has failed in its start.
 struct EndSystem {
     void operator()(motet_system_t *system) const {
-        constexpr int64_t kTimeout = 10'000;  // milliseconds
-        motet_error_free(motet_system_close(system, kTimeout));
+        motet_error_free(motet_system_close(system, 10 * MOTET_SECOND));
         motet_system_free(system);
     }
 };
@@ -146,14 +146,14 @@ motet_error_t *motet_system_start(const motet_config_t *config, motet_system_t *
     });
 }
 
-motet_error_t *motet_system_close(motet_system_t *system, int64_t timeout_ms) {
+motet_error_t *motet_system_close(motet_system_t *system, int64_t timeout_ns) {
     return guard({{"system", system}}, [&]() -> Status {
-        if (timeout_ms < 0) {
+        if (timeout_ns < 0) {
             return {Code::INVALID,
-                    "timeout_ms " + std::to_string(timeout_ms) + ": a close takes a time of 0 or more milliseconds"};
+                    "timeout_ns " + std::to_string(timeout_ns) + ": a close takes a time of 0 or more nanoseconds"};
         }
         Ptr<Node> node = systems().find(system);
-        return node ? node->close(from_milliseconds(timeout_ms)) : Status();
+        return node ? node->close(to_timeout(timeout_ns)) : Status();
     });
 }
 
@@ -164,14 +164,24 @@ void motet_system_free(motet_system_t *system) {
     }));
 }
 
-motet_error_t *motet_system_wait(motet_system_t *system, int64_t timeout_ms) {
+motet_error_t *motet_system_wait(motet_system_t *system, int64_t timeout_ns) {
     return guard({{"system", system}}, [&]() -> Status {
         Ptr<Node> node = systems().find(system);
         if (!node) {
             return {};
         }
-        Status closed = node->wait_closed(timeout_ms < 0 ? -1 : from_milliseconds(timeout_ms));
+        Status closed = node->wait_closed(to_timeout(timeout_ns));
         return closed.ok() ? why_ended(*node) : std::move(closed);
+    });
+}
+
+motet_error_t *motet_system_wait_threads(motet_system_t *system, int64_t timeout_ns) {
+    return guard({{"system", system}}, [&]() -> Status {
+        if (motet::on_engine_thread()) {
+            return {Code::INVALID_STATE, "a thread of the engine cannot wait for the threads of a system to end"};
+        }
+        Ptr<Node> node = systems().find(system);
+        return node ? node->wait_threads(to_timeout(timeout_ns)) : Status(Code::CLOSED, "the system was freed");
     });
 }
 
@@ -298,7 +308,12 @@ Result<int64_t> motet::capi::publish_event(const motet_system_t *system, const s
 }
 
 int64_t motet_system_publish(motet_system_t *system, const motet_ref_t *sender, motet_type_t type, const uint8_t *data,
-                             size_t size, const uint8_t *trace, size_t trace_size) {
+                             size_t size) {
+    return in_current_trace(motet_system_publish_traced, system, sender, type, data, size);
+}
+
+int64_t motet_system_publish_traced(motet_system_t *system, const motet_ref_t *sender, motet_type_t type,
+                                    const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size) {
     return guard_number([&]() -> int64_t {
         Result<int64_t> count = publish_event(system, motet::durable::StepRef::of_this_thread(), sender, type, data,
                                               size, trace, trace_size);

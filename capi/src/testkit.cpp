@@ -66,25 +66,25 @@ Status too_late_for(const std::string &what) {
     return {Code::INVALID_STATE, "set the " + what + " of a test kit before its first system starts"};
 }
 
-Status check_time(int64_t milliseconds) {
-    return milliseconds >= 0 ? Status()
-                             : Status(Code::INVALID, "an expectation takes a time of 0 or more milliseconds, not " +
-                                                         std::to_string(milliseconds));
+Status check_time(int64_t time_ns) {
+    return time_ns >= 0 ? Status()
+                        : Status(Code::INVALID, "an expectation takes a time of 0 or more nanoseconds, not " +
+                                                    std::to_string(time_ns));
 }
 
 // Runs an expectation of a probe.
-template <typename Expect> motet_error_t *expect(motet_probe_t *probe, int64_t milliseconds, Expect &&expect) {
+template <typename Expect> motet_error_t *expect(motet_probe_t *probe, int64_t time_ns, Expect &&expect) {
     return guard({{"probe", probe}}, [&]() -> Status {
         probe->lent.clear();
-        Status valid = check_time(milliseconds);
-        return valid.ok() ? expect(*probe->probe, from_milliseconds(milliseconds)) : std::move(valid);
+        Status valid = check_time(time_ns);
+        return valid.ok() ? expect(*probe->probe, to_timeout(time_ns)) : std::move(valid);
     });
 }
 
 template <typename Expect>
-motet_error_t *expect_types(motet_probe_t *probe, const motet_type_t *types, size_t count, int64_t within_ms,
+motet_error_t *expect_types(motet_probe_t *probe, const motet_type_t *types, size_t count, int64_t within_ns,
                             Expect &&expectation) {
-    return expect(probe, within_ms, [&](motet::Probe &of, motet::Nanos within) {
+    return expect(probe, within_ns, [&](motet::Probe &of, motet::Nanos within) {
         return types == nullptr && count > 0 ? null_argument("types")
                                              : expectation(of, std::span(types, count), within);
     });
@@ -96,10 +96,10 @@ DeadLetterWatch::Filter to_filter(const DeadLetterWatch &watch, int32_t cause, m
 }
 
 template <typename Expect>
-motet_error_t *expect_letters(motet_dead_letter_watch_t *letters, int64_t milliseconds, Expect &&expect) {
+motet_error_t *expect_letters(motet_dead_letter_watch_t *letters, int64_t time_ns, Expect &&expect) {
     return guard({{"letters", letters}}, [&]() -> Status {
-        Status valid = check_time(milliseconds);
-        return valid.ok() ? expect(*letters->watch, from_milliseconds(milliseconds)) : std::move(valid);
+        Status valid = check_time(time_ns);
+        return valid.ok() ? expect(*letters->watch, to_timeout(time_ns)) : std::move(valid);
     });
 }
 
@@ -117,17 +117,18 @@ void motet_testkit_free(motet_testkit_t *kit) {
     }
 }
 
-motet_error_t *motet_testkit_start_at(motet_testkit_t *kit, int64_t time_ms) {
+motet_error_t *motet_testkit_start_at(motet_testkit_t *kit, int64_t time_ns) {
     return guard({{"kit", kit}}, [&]() -> Status {
-        constexpr int64_t kYear1971 = 31'536'000'000;  // the store gives the first times of 1970 other meanings
-        if (time_ms < kYear1971 || time_ms >= motet::IdleSkipper::kLastDate / motet::kMillisecond) {
+        constexpr int64_t kYear1971 =
+            31'536'000 * motet::kSecond;  // the store gives the first times of 1970 other meanings
+        if (time_ns < kYear1971 || time_ns >= motet::IdleSkipper::kLastDate) {
             return {Code::BAD_VALUE, "a test kit starts in the years 1971 to 2199, and not at " +
-                                         std::to_string(time_ms) + " ms since 1970"};
+                                         std::to_string(time_ns) + " ns since 1970"};
         }
         if (kit->has_started) {
             return too_late_for("date");
         }
-        kit->simulation.scheduler.set_start(time_ms * motet::kMillisecond);
+        kit->simulation.scheduler.set_start(time_ns);
         return {};
     });
 }
@@ -200,17 +201,18 @@ int64_t motet_testkit_now(const motet_testkit_t *kit) {
     return kit == nullptr ? 0 : kit->simulation.scheduler.elapsed();
 }
 
-motet_error_t *motet_await_until(motet_testkit_t *kit, motet_condition_fn condition, void *state, int64_t within_ms) {
+motet_error_t *motet_await_until(motet_testkit_t *kit, motet_condition_fn condition, void *state, int64_t within_ns) {
     constexpr motet::Nanos kBetweenChecks = 10 * motet::kMillisecond;
     return guard([&]() -> Status {
-        if (Status valid = condition != nullptr ? check_time(within_ms) : null_argument("condition"); !valid.ok()) {
+        if (Status valid = condition != nullptr ? check_time(within_ns) : null_argument("condition"); !valid.ok()) {
             return valid;
         }
         const auto now = [&] { return kit != nullptr ? motet_testkit_now(kit) : motet::SystemClock().mono(); };
         for (const motet::Nanos began = now(); condition(state) == 0;) {
-            const motet::Nanos pause = std::min(kBetweenChecks, from_milliseconds(within_ms) - (now() - began));
+            const motet::Nanos pause = std::min(kBetweenChecks, to_timeout(within_ns) - (now() - began));
             if (pause <= 0) {
-                return {Code::ASSERTION_FAILED, "a condition did not hold within " + std::to_string(within_ms) + " ms"};
+                return {Code::ASSERTION_FAILED,
+                        "a condition did not hold within " + std::to_string(within_ns / motet::kMillisecond) + " ms"};
             }
             if (kit == nullptr) {
                 std::this_thread::sleep_for(std::chrono::nanoseconds(pause));
@@ -361,47 +363,47 @@ void motet_probe_auto_reply(motet_probe_t *probe, motet_receive_fn receive, void
     }));
 }
 
-motet_error_t *motet_probe_expect(motet_probe_t *probe, motet_type_t type, int64_t within_ms) {
-    return expect(probe, within_ms,
+motet_error_t *motet_probe_expect(motet_probe_t *probe, motet_type_t type, int64_t within_ns) {
+    return expect(probe, within_ns,
                   [&](motet::Probe &of, motet::Nanos within) { return of.expect(type, std::nullopt, within); });
 }
 
 motet_error_t *motet_probe_expect_data(motet_probe_t *probe, motet_type_t type, const uint8_t *data, size_t size,
-                                       int64_t within_ms) {
-    return expect(probe, within_ms, [&](motet::Probe &of, motet::Nanos within) {
+                                       int64_t within_ns) {
+    return expect(probe, within_ns, [&](motet::Probe &of, motet::Nanos within) {
         return data == nullptr && size > 0 ? null_argument("data") : of.expect(type, to_bytes(data, size), within);
     });
 }
 
 motet_error_t *motet_probe_expect_any_of(motet_probe_t *probe, const motet_type_t *types, size_t count,
-                                         int64_t within_ms) {
-    return expect_types(probe, types, count, within_ms, [](motet::Probe &of, auto expected, auto within) {
+                                         int64_t within_ns) {
+    return expect_types(probe, types, count, within_ns, [](motet::Probe &of, auto expected, auto within) {
         return of.expect_any_of(expected, within);
     });
 }
 
 motet_error_t *motet_probe_expect_in_order(motet_probe_t *probe, const motet_type_t *types, size_t count,
-                                           int64_t within_ms) {
-    return expect_types(probe, types, count, within_ms, [](motet::Probe &of, auto expected, auto within) {
+                                           int64_t within_ns) {
+    return expect_types(probe, types, count, within_ns, [](motet::Probe &of, auto expected, auto within) {
         return of.expect_in_order(expected, within);
     });
 }
 
 motet_error_t *motet_probe_expect_all_of(motet_probe_t *probe, const motet_type_t *types, size_t count,
-                                         int64_t within_ms) {
-    return expect_types(probe, types, count, within_ms, [](motet::Probe &of, auto expected, auto within) {
+                                         int64_t within_ns) {
+    return expect_types(probe, types, count, within_ns, [](motet::Probe &of, auto expected, auto within) {
         return of.expect_all_of(expected, within);
     });
 }
 
-motet_error_t *motet_probe_expect_terminated(motet_probe_t *probe, const motet_ref_t *actor, int64_t within_ms) {
-    return expect(probe, within_ms, [&](motet::Probe &of, motet::Nanos within) {
+motet_error_t *motet_probe_expect_terminated(motet_probe_t *probe, const motet_ref_t *actor, int64_t within_ns) {
+    return expect(probe, within_ns, [&](motet::Probe &of, motet::Nanos within) {
         return actor == nullptr ? null_argument("actor") : of.expect_terminated(*to_ref(actor), within);
     });
 }
 
-motet_error_t *motet_probe_expect_none(motet_probe_t *probe, int64_t during_ms) {
-    return expect(probe, during_ms, [](motet::Probe &of, motet::Nanos during) { return of.expect_none(during); });
+motet_error_t *motet_probe_expect_none(motet_probe_t *probe, int64_t during_ns) {
+    return expect(probe, during_ns, [](motet::Probe &of, motet::Nanos during) { return of.expect_none(during); });
 }
 
 const motet_message_t *motet_probe_message(const motet_probe_t *probe, size_t index) {
@@ -446,15 +448,15 @@ void motet_dead_letter_watch_free(motet_dead_letter_watch_t *letters) {
 }
 
 motet_error_t *motet_dead_letter_watch_expect(motet_dead_letter_watch_t *letters, int32_t cause, motet_type_t type,
-                                              int64_t count, int64_t within_ms) {
-    return expect_letters(letters, within_ms, [&](DeadLetterWatch &watch, motet::Nanos within) {
+                                              int64_t count, int64_t within_ns) {
+    return expect_letters(letters, within_ns, [&](DeadLetterWatch &watch, motet::Nanos within) {
         return count < 0 ? Status(Code::INVALID, "count is " + std::to_string(count))
                          : watch.expect(to_filter(watch, cause, type), static_cast<size_t>(count), within);
     });
 }
 
-motet_error_t *motet_dead_letter_watch_expect_none(motet_dead_letter_watch_t *letters, int64_t during_ms) {
-    return expect_letters(letters, during_ms,
+motet_error_t *motet_dead_letter_watch_expect_none(motet_dead_letter_watch_t *letters, int64_t during_ns) {
+    return expect_letters(letters, during_ns,
                           [](DeadLetterWatch &watch, motet::Nanos during) { return watch.expect_none(during); });
 }
 

@@ -13,6 +13,8 @@ using namespace motet::capi;
 
 static_assert(MOTET_TRACE_SIZE == TraceContext::kSize && MOTET_TRACEPARENT_SIZE == TraceContext::kTraceparentSize);
 
+const uint8_t *motet_trace_enter(const uint8_t *trace) { return motet::CurrentTrace::enter(trace); }
+
 int64_t motet_trace_format(const uint8_t *trace, size_t trace_size, char *buffer, size_t capacity) {
     return guard_number([&]() -> int64_t {
         if (trace == nullptr || buffer == nullptr || capacity <= MOTET_TRACEPARENT_SIZE) {

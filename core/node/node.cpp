@@ -529,6 +529,43 @@ Status Node::wait_closed(Nanos timeout) {
                                      std::to_string(std::max<Nanos>(timeout, 0) / kMillisecond) + " ms");
 }
 
+Status Node::run_task(std::function<void()> task) {
+    const auto count = [self = Ptr<Node>(this)](int change) {
+        const std::lock_guard lock(self->mutex_);
+        self->tasks_ += change;
+        self->changed_.notify_all();
+    };
+    // Freeing a task calls the program too, so only one copy may exist, and it ends before the count goes down.
+    const auto only = std::make_shared<std::function<void()>>(std::exchange(task, nullptr));
+    std::function<void()> work = [only, count] {
+        std::exchange(*only, nullptr)();
+        count(-1);
+    };
+    count(1);
+    Status begun = system_->run_elsewhere("motet-task", std::move(work));
+    if (!begun.ok()) {
+        count(-1);
+    }
+    return begun;
+}
+
+Status Node::wait_threads(Nanos timeout) {
+    const SystemClock clock;
+    const Nanos deadline = clock.mono() + (timeout < 0 ? kMaxDelay : timeout);
+    if (Status closed = wait_closed(timeout); !closed.ok() || system_->driver()) {  // a simulation has no threads
+        return closed;
+    }
+    std::unique_lock lock(mutex_);
+    const bool tasks_ended = changed_.wait_for(lock, std::chrono::nanoseconds(deadline - clock.mono()),
+                                               [this]() MOTET_REQUIRES(mutex_) { return tasks_ == 0; });
+    lock.unlock();
+    if (tasks_ended && system_->dispatchers().shut_down(clock, deadline)) {
+        return {};
+    }
+    return Status(Code::TIMEOUT, "system \"" + system_->name() + "\" has closed, but " +
+                                     (tasks_ended ? "a handler" : "a shutdown task") + " still runs");
+}
+
 bool Node::closed() const {
     std::lock_guard lock(mutex_);
     return state_ == State::closed;

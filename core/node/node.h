@@ -88,6 +88,12 @@ class Node final : public RefCounted {
     // Waits until everything has ended, for any reason. Negative: without limit. Errors: TIMEOUT.
     Status wait_closed(Nanos timeout);
 
+    // Runs a shutdown task of the program on a thread of its own, which wait_threads() knows. Errors: NO_THREAD.
+    Status run_task(std::function<void()> task);
+
+    // Does the same as wait_closed(), and also waits for the handlers and tasks that the close has left behind.
+    Status wait_threads(Nanos timeout);
+
     bool closed() const;
 
   private:
@@ -131,6 +137,7 @@ class Node final : public RefCounted {
     State state_ MOTET_GUARDED_BY(mutex_) = State::open;
     std::vector<std::function<void()>> before_end_ MOTET_GUARDED_BY(mutex_);
     int waiting_ MOTET_GUARDED_BY(mutex_) = 0;     // threads that start the node, or end it after the phases
+    int tasks_ MOTET_GUARDED_BY(mutex_) = 0;       // threads of run_task()
     Nanos deadline_ MOTET_GUARDED_BY(mutex_) = 0;  // of the steps after the phases
     Code outcome_ MOTET_GUARDED_BY(mutex_) = Code::OK;
     std::string outcome_text_ MOTET_GUARDED_BY(mutex_);

@@ -189,12 +189,12 @@ static void an_argument_that_is_not_needed_is_released(void) {
 static void the_engines_own_actors_cannot_be_stopped(void) {
     motet_system_t *system = start_system(NULL);
     motet_ref_t *user = NULL;
-    CHECK_OK(motet_system_resolve(system, "/user", PATIENCE_MS, &user));
+    CHECK_OK(motet_system_resolve(system, "/user", PATIENCE_NS, &user));
     CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(user, NULL, 0));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(user, NULL, MOTET_TYPE_POISON_PILL, NULL, 0, NULL, 0));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(user, NULL, MOTET_TYPE_KILL, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(user, NULL, MOTET_TYPE_POISON_PILL, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(user, NULL, MOTET_TYPE_KILL, NULL, 0));
     motet_ref_t *again = NULL;
-    CHECK_OK(motet_system_resolve(system, "/user", PATIENCE_MS, &again)); /* it replies after both have stopped */
+    CHECK_OK(motet_system_resolve(system, "/user", PATIENCE_NS, &again)); /* it replies after both have stopped */
     life_t life = {0};
     motet_ref_free(spawn_life(system, &life, NULL, NULL)); /* still possible */
     motet_ref_free(again);
@@ -244,12 +244,12 @@ static void replies_and_forwards_keep_the_sender(void) {
     motet_type_t question = motet_system_type(system, "test.Question");
     motet_type_t forward = motet_system_type(system, "test.Forward");
     const uint8_t *bytes = (const uint8_t *)"la";
-    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, asker->ref, question, bytes, 2, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, asker->ref, question, bytes, 2));
     const record_t *record = probe_expect(asker, 0);
     CHECK_CODE(motet_system_type(system, "test.Answer"), record->type);
     CHECK_TEXT("la", record->data);
     CHECK(motet_ref_equal(record->sender, ref));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, asker->ref, forward, bytes, 2, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, asker->ref, forward, bytes, 2));
     record = probe_expect(target, 0);
     CHECK_CODE(forward, record->type);
     CHECK_TEXT("la", record->data);
@@ -313,8 +313,8 @@ static void nothing_is_told_after_unwatch(void) {
     motet_ref_t *watcher = spawn(system, "watcher", watch_sender, probe);
     motet_ref_t *target = spawn_life(system, &life, NULL, NULL);
     motet_type_t after = motet_system_type(system, "test.After");
-    motet_ref_tell(watcher, target, motet_system_type(system, "test.Watch"), NULL, 0, NULL, 0);
-    motet_ref_tell(watcher, target, motet_system_type(system, "test.Unwatch"), NULL, 0, NULL, 0);
+    motet_ref_tell(watcher, target, motet_system_type(system, "test.Watch"), NULL, 0);
+    motet_ref_tell(watcher, target, motet_system_type(system, "test.Unwatch"), NULL, 0);
     CHECK_SOON(atomic_load(&life.released) == 1);
     tell(watcher, after, NULL);
     CHECK_SOON(probe_count(probe, after) == 1);
@@ -333,7 +333,7 @@ static void unhandled_terminated_stops_the_watcher(void) {
     CHECK_CODE(MOTET_OK, motet_ref_watch(deaf, target));
     CHECK_CODE(MOTET_OK, motet_ref_stop(target, NULL, 0));
     motet_type_t question = motet_system_type(system, "test.Question");
-    CHECK_SOON(motet_ref_tell(deaf, NULL, question, NULL, 0, NULL, 0) == MOTET_E_STOPPED);
+    CHECK_SOON(motet_ref_tell(deaf, NULL, question, NULL, 0) == MOTET_E_STOPPED);
     motet_ref_free(deaf);
     motet_ref_free(target);
     end_system(system);
@@ -404,14 +404,14 @@ static void identify_finds_the_present_actor(void) {
     motet_ref_t *ref = spawn(system, "here", answer, NULL);
     motet_ref_t *here = NULL;
     CHECK_OK(motet_system_ref(system, "/user/here", &here));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(here, probe->ref, MOTET_TYPE_IDENTIFY, (const uint8_t *)"7", 1, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(here, probe->ref, MOTET_TYPE_IDENTIFY, (const uint8_t *)"7", 1));
     const record_t *record = probe_expect(probe, 0);
     CHECK_CODE(MOTET_TYPE_ACTOR_IDENTITY, record->type);
     CHECK_TEXT("7", record->data);
     CHECK(motet_ref_equal(record->sender, ref));
     motet_ref_free(here);
     CHECK_OK(motet_system_ref(system, "/user/nobody", &here));
-    motet_ref_tell(here, probe->ref, MOTET_TYPE_IDENTIFY, (const uint8_t *)"8", 1, NULL, 0);
+    motet_ref_tell(here, probe->ref, MOTET_TYPE_IDENTIFY, (const uint8_t *)"8", 1);
     record = probe_expect(probe, 1);
     CHECK_CODE(MOTET_TYPE_ACTOR_IDENTITY, record->type);
     CHECK(record->sender == NULL);

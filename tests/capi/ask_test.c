@@ -46,7 +46,7 @@ static void end(asking_t *asking) {
 static void the_answer_is_waited_for(void) {
     asking_t asking = begin();
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(asking.ref, asking.echo, (const uint8_t *)"la", 2, PATIENCE_MS, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(asking.ref, asking.echo, (const uint8_t *)"la", 2, PATIENCE_NS, &future));
     CHECK_OK(motet_future_wait(future));
     CHECK_OK(motet_future_wait(future));
     const motet_message_t *reply = motet_future_reply(future);
@@ -61,7 +61,7 @@ static void time_runs_out(void) {
     asking_t asking = begin();
     motet_future_t *future = NULL;
     motet_type_t silence = motet_system_type(asking.system, "test.Silence");
-    CHECK_OK(motet_ref_ask(asking.ref, silence, NULL, 0, 20, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(asking.ref, silence, NULL, 0, 20 * MOTET_MILLISECOND, &future));
     motet_error_t *error = motet_future_wait(future);
     CHECK_CODE(MOTET_E_TIMEOUT, motet_error_code(error));
     CHECK(motet_error_retriable(error) == 0);
@@ -82,7 +82,7 @@ static void a_late_reply_is_a_dead_letter(void) {
     CHECK_TEXT("1", text);
     free(text);
     CHECK_CODE(MOTET_TYPE_DEAD_LETTER, probe_expect(letters, 0)->type);
-    CHECK_CODE(MOTET_OK, motet_ref_tell(asking.ref, NULL, twice, NULL, 0, NULL, 0)); /* both replies find no receiver */
+    CHECK_CODE(MOTET_OK, motet_ref_tell(asking.ref, NULL, twice, NULL, 0)); /* both replies find no receiver */
     for (int i = 0; i < 3; i++) {
         CHECK_CODE(MOTET_E_STOPPED, record_number(probe_expect(letters, i), "cause"));
     }
@@ -93,8 +93,7 @@ static void a_late_reply_is_a_dead_letter(void) {
 static void a_failure_fails_the_ask_with_its_message(void) {
     asking_t asking = begin();
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(asking.ref, motet_system_type(asking.system, "test.Fail"), NULL, 0, PATIENCE_MS, NULL, 0,
-                           &future));
+    CHECK_OK(motet_ref_ask(asking.ref, motet_system_type(asking.system, "test.Fail"), NULL, 0, PATIENCE_NS, &future));
     CHECK_ERROR(MOTET_E_FAILED, "no", motet_future_wait(future));
     motet_future_free(future);
     end(&asking);
@@ -103,8 +102,7 @@ static void a_failure_fails_the_ask_with_its_message(void) {
 static void a_failing_actor_fails_the_ask(void) {
     asking_t asking = begin();
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(asking.ref, motet_system_type(asking.system, "test.Throw"), NULL, 0, PATIENCE_MS, NULL, 0,
-                           &future));
+    CHECK_OK(motet_ref_ask(asking.ref, motet_system_type(asking.system, "test.Throw"), NULL, 0, PATIENCE_NS, &future));
     CHECK_ERROR(MOTET_E_IO, "no paper", motet_future_wait(future));
     motet_future_free(future);
     end(&asking);
@@ -134,17 +132,17 @@ static void the_answer_calls_back_once(void) {
     called_t early = {.count = 0};
     called_t late = {.count = 0};
     called_t timed_out = {.count = 0};
-    CHECK_OK(motet_ref_ask(asking.ref, asking.echo, (const uint8_t *)"one", 3, PATIENCE_MS, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(asking.ref, asking.echo, (const uint8_t *)"one", 3, PATIENCE_NS, &future));
     motet_future_then(future, note, &early);
     CHECK_SOON(atomic_load(&early.count) == 1);
     CHECK_TEXT("one", early.text);
-    CHECK_OK(motet_ref_ask(asking.ref, asking.echo, (const uint8_t *)"two", 3, PATIENCE_MS, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(asking.ref, asking.echo, (const uint8_t *)"two", 3, PATIENCE_NS, &future));
     CHECK_OK(motet_future_wait(future));
     motet_future_then(future, note, &late);
     CHECK_SOON(atomic_load(&late.count) == 1);
     CHECK_TEXT("two", late.text);
-    CHECK_OK(
-        motet_ref_ask(asking.ref, motet_system_type(asking.system, "test.Silence"), NULL, 0, 20, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(asking.ref, motet_system_type(asking.system, "test.Silence"), NULL, 0,
+                           20 * MOTET_MILLISECOND, &future));
     motet_future_then(future, note, &timed_out);
     CHECK_SOON(atomic_load(&timed_out.count) == 1);
     CHECK_CODE(MOTET_E_TIMEOUT, timed_out.code);
@@ -156,9 +154,9 @@ static void closing_the_system_ends_all_waiting(void) {
     motet_future_t *future = NULL;
     motet_type_t silence = motet_system_type(asking.system, "test.Silence");
     called_t called = {.count = 0};
-    CHECK_OK(motet_ref_ask(asking.ref, silence, NULL, 0, 3600000, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(asking.ref, silence, NULL, 0, MOTET_HOUR, &future));
     motet_future_then(future, note, &called);
-    CHECK_OK(motet_ref_ask(asking.ref, silence, NULL, 0, 3600000, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(asking.ref, silence, NULL, 0, MOTET_HOUR, &future));
     end(&asking);
     CHECK_SOON(atomic_load(&called.count) == 1);
     CHECK_CODE(MOTET_E_CLOSED, called.code);
@@ -170,7 +168,7 @@ static void a_future_may_be_freed_before_the_answer(void) {
     asking_t asking = begin();
     for (int i = 0; i < 1000; i++) {
         motet_future_t *future = NULL;
-        CHECK_OK(motet_ref_ask(asking.ref, asking.echo, NULL, 0, PATIENCE_MS, NULL, 0, &future));
+        CHECK_OK(motet_ref_ask(asking.ref, asking.echo, NULL, 0, PATIENCE_NS, &future));
         motet_future_free(future);
     }
     free(ask(asking.ref, asking.echo, "x"));
@@ -180,14 +178,12 @@ static void a_future_may_be_freed_before_the_answer(void) {
 static void bad_questions_are_refused(void) {
     asking_t asking = begin();
     motet_future_t *future = NULL;
-    uint8_t trace[MOTET_TRACE_SIZE] = {0};
-    CHECK_ERROR(MOTET_E_INVALID, "target", motet_ref_ask(NULL, asking.echo, NULL, 0, 1000, NULL, 0, &future));
-    CHECK_ERROR(MOTET_E_INVALID, "out", motet_ref_ask(asking.ref, asking.echo, NULL, 0, 1000, NULL, 0, NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "-5", motet_ref_ask(asking.ref, asking.echo, NULL, 0, -5, NULL, 0, &future));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_ref_ask(asking.ref, asking.echo, NULL, 0, 0, NULL, 0, &future));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_ref_ask(asking.ref, -1, NULL, 0, 1000, NULL, 0, &future));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_ref_ask(asking.ref, asking.echo, NULL, 3, 1000, NULL, 0, &future));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_ref_ask(asking.ref, asking.echo, NULL, 0, 1000, trace, 3, &future));
+    CHECK_ERROR(MOTET_E_INVALID, "target", motet_ref_ask(NULL, asking.echo, NULL, 0, MOTET_SECOND, &future));
+    CHECK_ERROR(MOTET_E_INVALID, "out", motet_ref_ask(asking.ref, asking.echo, NULL, 0, MOTET_SECOND, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "-5", motet_ref_ask(asking.ref, asking.echo, NULL, 0, -5, &future));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_ref_ask(asking.ref, asking.echo, NULL, 0, 0, &future));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_ref_ask(asking.ref, -1, NULL, 0, MOTET_SECOND, &future));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_ref_ask(asking.ref, asking.echo, NULL, 3, MOTET_SECOND, &future));
     CHECK_ERROR(MOTET_E_INVALID, "future", motet_future_wait(NULL));
     CHECK(motet_future_reply(NULL) == NULL);
     motet_future_free(NULL);

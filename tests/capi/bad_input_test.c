@@ -163,15 +163,16 @@ static int32_t take_times(motet_context_t *context, const motet_message_t *messa
         return MOTET_OK;
     }
     for (size_t i = 0; i < COUNT(bad); i++) {
-        CHECK_CODE(MOTET_E_INVALID, motet_context_timer(context, 1, bad[i], 0, times->type, NULL, 0));
-        CHECK_CODE(MOTET_E_INVALID, motet_context_timer(context, 1, 0, bad[i], times->type, NULL, 0));
-        CHECK_CODE(MOTET_E_INVALID, motet_context_timer_fixed_rate(context, 1, bad[i], 1, times->type, NULL, 0));
-        CHECK_CODE(MOTET_E_INVALID, motet_context_timer_fixed_rate(context, 1, 0, bad[i], times->type, NULL, 0));
+        CHECK_CODE(MOTET_E_INVALID, motet_context_timer(context, 1, bad[i], times->type, NULL, 0));
+        CHECK_CODE(MOTET_E_INVALID, motet_context_timer_repeat(context, 1, bad[i]));
+        CHECK_CODE(MOTET_E_INVALID, motet_context_timer_fixed_rate(context, 1, bad[i]));
         CHECK_CODE(MOTET_E_INVALID, motet_context_receive_timeout(context, bad[i]));
     }
-    CHECK_CODE(MOTET_E_INVALID, motet_context_timer_fixed_rate(context, 1, 0, 0, times->type, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID, motet_context_timer_fixed_rate(context, 1, 0));
+    CHECK_CODE(MOTET_E_NOT_FOUND, motet_context_timer_repeat(context, 1, 1));
     CHECK_CODE(0, motet_context_timer_active(context, 1));
-    CHECK_CODE(MOTET_OK, motet_context_timer(context, 1, INT64_MAX / 2, INT64_MAX / 2, times->type, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_context_timer(context, 1, INT64_MAX / 2, times->type, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_context_timer_repeat(context, 1, INT64_MAX / 2));
     CHECK_CODE(MOTET_OK, motet_context_receive_timeout(context, INT64_MAX / 2));
     atomic_store(&times->done, 1);
     return MOTET_OK;
@@ -189,15 +190,15 @@ static void durations(void) {
     motet_dispatcher_t *dispatcher = NULL;
     CHECK_OK(motet_dispatcher_new(system, &dispatcher));
     for (size_t i = 0; i < COUNT(bad); i++) {
-        char named[40];
-        snprintf(named, sizeof named, "timeout_ms %lld", (long long)bad[i]);
-        CHECK_ERROR(MOTET_E_INVALID, named, motet_ref_ask(ref, times.type, NULL, 0, bad[i], NULL, 0, &future));
+        char named[48];
+        snprintf(named, sizeof named, "timeout_ns %lld", (long long)bad[i]);
+        CHECK_ERROR(MOTET_E_INVALID, named, motet_ref_ask(ref, times.type, NULL, 0, bad[i], &future));
         CHECK(future == NULL);
     }
     CHECK_CODE(MOTET_E_INVALID, motet_dispatcher_ask(dispatcher, ref, 1, times.type, NULL, 0, -1, NULL, NULL, 0));
     motet_dispatcher_free(dispatcher);
-    CHECK_ERROR(MOTET_E_INVALID, "timeout_ms -1", motet_system_close(system, -1));
-    CHECK_ERROR(MOTET_E_INVALID, "timeout_ms -9223372036854775808", motet_system_close(system, INT64_MIN));
+    CHECK_ERROR(MOTET_E_INVALID, "timeout_ns -1", motet_system_close(system, -1));
+    CHECK_ERROR(MOTET_E_INVALID, "timeout_ns -9223372036854775808", motet_system_close(system, INT64_MIN));
 
     motet_probe_t *probe = NULL;
     CHECK_OK(motet_probe_new(system, NULL, &probe));
@@ -241,8 +242,8 @@ static void closed_refs(void) {
     motet_ref_t *gone[] = {dead, pool, selection};
     for (size_t i = 0; i < COUNT(gone); i++) {
         CHECK_CODE(MOTET_E_CLOSED, tell(gone[i], type, "x"));
-        CHECK_CODE(MOTET_E_CLOSED, motet_ref_tell(gone[i], probe->ref, type, NULL, 0, NULL, 0));
-        CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_ref_ask(gone[i], type, NULL, 0, 1000, NULL, 0, &future));
+        CHECK_CODE(MOTET_E_CLOSED, motet_ref_tell(gone[i], probe->ref, type, NULL, 0));
+        CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_ref_ask(gone[i], type, NULL, 0, MOTET_SECOND, &future));
         CHECK(motet_ref_path(gone[i], NULL, 0) > 0);
         CHECK_CODE(MOTET_OK, motet_ref_unwatch(probe->ref, gone[i]));
         CHECK_CODE(MOTET_E_CLOSED, tell(gone[i], MOTET_TYPE_POISON_PILL, NULL));
@@ -268,7 +269,7 @@ static void closed_refs(void) {
     CHECK(probe_expect(probe, 1)->type == MOTET_TYPE_TERMINATED);
     CHECK_CODE(MOTET_E_STOPPED, motet_ref_watch(stopped, probe->ref));
     CHECK_ERROR(MOTET_E_STOPPED, "\"child\"", motet_ref_spawn(stopped, props, "child", NULL, 0, &ref));
-    CHECK_OK(motet_ref_ask(stopped, word, NULL, 0, 1000, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(stopped, word, NULL, 0, MOTET_SECOND, &future));
     CHECK_ERROR(MOTET_E_STOPPED, "/user/stopped", motet_future_wait(future));
     motet_future_free(future);
     CHECK_OK(motet_system_spawn(living, props, "stopped", NULL, 0, &ref));

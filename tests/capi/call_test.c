@@ -2,22 +2,20 @@
 #include "calls.h"
 #include "polled.h"
 
-#define MILLISECOND INT64_C(1000000)
-
-static motet_future_t *send_job(const route_t *route, const motet_ref_t *target, int64_t timeout_ms) {
+static motet_future_t *send_job(const route_t *route, const motet_ref_t *target, int64_t timeout_ns) {
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(target, route->job, NULL, 0, timeout_ms, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(target, route->job, NULL, 0, timeout_ns, &future));
     return future;
 }
 
 static void cancel_reaches_the_receiver(route_t *route) {
-    motet_future_t *future = send_job(route, route->target, 10 * PATIENCE_MS);
+    motet_future_t *future = send_job(route, route->target, 10 * PATIENCE_NS);
     AWAIT(route, route->begun == 1);
     const motet_ref_t *call = route->calls[0];
     CHECK_CODE(MOTET_OK, motet_call_status(call));
     CHECK_CODE(0, motet_call_is_stream(call));
-    CHECK(motet_call_time_left(call) > PATIENCE_MS * MILLISECOND);
-    CHECK(motet_call_time_left(call) <= 10 * PATIENCE_MS * MILLISECOND);
+    CHECK(motet_call_time_left(call) > PATIENCE_MS * MOTET_MILLISECOND);
+    CHECK(motet_call_time_left(call) <= 10 * PATIENCE_MS * MOTET_MILLISECOND);
     motet_future_free(future);
     CHECK_CODE(MOTET_E_CANCELED, wait_for_call(call, MOTET_CALL_ENDED));
     CHECK_CODE(MOTET_E_CANCELED, motet_call_status(call));
@@ -25,7 +23,7 @@ static void cancel_reaches_the_receiver(route_t *route) {
 }
 
 static void deadline_reaches_the_receiver(route_t *route) {
-    motet_future_t *future = send_job(route, route->target, 500);
+    motet_future_t *future = send_job(route, route->target, 500 * MOTET_MILLISECOND);
     AWAIT(route, route->begun == 1);
     CHECK_CODE(MOTET_E_TIMEOUT, wait_for_call(route->calls[0], MOTET_CALL_ENDED));
     CHECK_ERROR(MOTET_E_TIMEOUT, "no answer within 500 ms", motet_future_wait(future));
@@ -33,7 +31,7 @@ static void deadline_reaches_the_receiver(route_t *route) {
 }
 
 static void reply_ends_the_call(route_t *route) {
-    motet_future_t *future = send_job(route, route->target, PATIENCE_MS);
+    motet_future_t *future = send_job(route, route->target, PATIENCE_NS);
     AWAIT(route, route->begun == 1);
     CHECK_CODE(MOTET_OK, tell(route->calls[0], route->job, NULL));
     CHECK_CODE(MOTET_OK, wait_for_call(route->calls[0], MOTET_CALL_ENDED));
@@ -45,12 +43,12 @@ static void reply_ends_the_call(route_t *route) {
 
 static void ended_asks_are_not_begun(route_t *route) {
     free(ask(route->target, route->close, NULL));
-    motet_future_t *canceled = send_job(route, route->target, PATIENCE_MS);
-    motet_future_t *expired = send_job(route, route->target, 500);
-    motet_future_t *open = send_job(route, route->target, PATIENCE_MS);
+    motet_future_t *canceled = send_job(route, route->target, PATIENCE_NS);
+    motet_future_t *expired = send_job(route, route->target, 500 * MOTET_MILLISECOND);
+    motet_future_t *open = send_job(route, route->target, PATIENCE_NS);
     AWAIT(route, route->arrived == 3);
     motet_future_free(canceled);
-    motet_testkit_advance(route->kit, 1000 * MILLISECOND);
+    motet_testkit_advance(route->kit, 1000 * MOTET_MILLISECOND);
     free(ask(route->target, route->open, NULL));
     free(ask(route->target, route->open, NULL));
     CHECK_CODE(1, route->begun);
@@ -66,33 +64,33 @@ static void cancel_may_overtake_its_ask(route_t *route) {
     enum { SIZE = 2 << 20 };
     uint8_t *payload = calloc(SIZE, 1);
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(route->target, route->job, payload, SIZE, 10 * PATIENCE_MS, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(route->target, route->job, payload, SIZE, 10 * PATIENCE_NS, &future));
     motet_future_free(future);
     free(payload);
-    motet_testkit_advance(route->kit, 5000 * MILLISECOND);
+    motet_testkit_advance(route->kit, 5000 * MOTET_MILLISECOND);
     CHECK(route->begun == 0 || motet_call_status(route->calls[0]) == MOTET_E_CANCELED);
 }
 
 static void lost_caller_cancels(route_t *route) {
-    motet_future_t *future = send_job(route, route->target, 100 * PATIENCE_MS);
+    motet_future_t *future = send_job(route, route->target, 100 * PATIENCE_NS);
     AWAIT(route, route->begun == 1);
-    motet_testkit_advance(route->kit, 1000 * MILLISECOND);
+    motet_testkit_advance(route->kit, 1000 * MOTET_MILLISECOND);
     CHECK_CODE(MOTET_OK, motet_testkit_crash(route->kit, CALLER));
     CHECK_CODE(MOTET_E_CANCELED, wait_for_call(route->calls[0], MOTET_CALL_ENDED));
     motet_future_free(future);
 }
 
 static void inner_ask_inherits(route_t *route) {
-    motet_future_t *outer = send_job(route, route->target, PATIENCE_MS);
+    motet_future_t *outer = send_job(route, route->target, PATIENCE_NS);
     AWAIT(route, route->begun == 1);
     CHECK(motet_call_enter(route->calls[0]) == NULL);
-    motet_future_t *inner = send_job(route, route->receiver, 100 * PATIENCE_MS);
+    motet_future_t *inner = send_job(route, route->receiver, 100 * PATIENCE_NS);
     AWAIT(route, route->begun == 2);
-    CHECK(motet_call_time_left(route->calls[1]) < 2 * PATIENCE_MS * MILLISECOND);
+    CHECK(motet_call_time_left(route->calls[1]) < 2 * PATIENCE_MS * MOTET_MILLISECOND);
     motet_future_free(outer);
     CHECK_ERROR(MOTET_E_CANCELED, "canceled", motet_future_wait(inner));
     CHECK_CODE(MOTET_E_CANCELED, motet_call_status(route->calls[1]));
-    motet_future_t *late = send_job(route, route->receiver, PATIENCE_MS);
+    motet_future_t *late = send_job(route, route->receiver, PATIENCE_NS);
     CHECK_ERROR(MOTET_E_CANCELED, "canceled", motet_future_wait(late));
     CHECK(motet_call_enter(NULL) == route->calls[0]);
     free(ask(route->target, route->open, NULL));
@@ -111,16 +109,16 @@ static void expect_timeout(motet_future_t *future, const char *before, motet_sys
 }
 
 static void timeout_says_where_the_message_is(route_t *route) {
-    expect_timeout(send_job(route, route->target, 2000), "is at ", home_of_receiver(route),
+    expect_timeout(send_job(route, route->target, 2 * MOTET_SECOND), "is at ", home_of_receiver(route),
                    "/user/receiver, which has begun it and still owes the reply");
     free(ask(route->target, route->close, NULL));
-    expect_timeout(send_job(route, route->target, 2000), "is at ", home_of_receiver(route),
+    expect_timeout(send_job(route, route->target, 2 * MOTET_SECOND), "is at ", home_of_receiver(route),
                    "/user/receiver, which has stashed it");
 }
 
 static void timeout_names_a_silent_node(route_t *route) {
-    motet_future_t *future = send_job(route, route->target, 2000);
-    CHECK_CODE(MOTET_OK, motet_testkit_advance(route->kit, 1000 * MILLISECOND));
+    motet_future_t *future = send_job(route, route->target, 2 * MOTET_SECOND);
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(route->kit, 1000 * MOTET_MILLISECOND));
     CHECK_CODE(MOTET_OK, motet_testkit_block(route->kit, CALLER, RECEIVER));
     expect_timeout(future, "was sent to ", route->nodes[RECEIVER], ", which has not reported where it is");
 }
@@ -135,7 +133,7 @@ static void timeout_names_the_routee(route_t *route) {
         CHECK_OK(motet_system_spawn(home_of_receiver(route), props, logics[i], NULL, 0, &pool));
         motet_props_free(props);
         motet_ref_t *target = seen_by(route->nodes[CALLER], pool);
-        expect_timeout(send_job(route, target, 2000), "is at ", home_of_receiver(route),
+        expect_timeout(send_job(route, target, 2 * MOTET_SECOND), "is at ", home_of_receiver(route),
                        i == 0 ? "/user/round-robin-pool/" : "/user/balancing-pool/");
         motet_ref_free(target);
         motet_ref_free(pool);
@@ -175,21 +173,21 @@ static int32_t ask_further(motet_context_t *context, const motet_message_t *mess
     if (motet_message_type(message) != route->job) {
         return MOTET_OK;
     }
-    const int64_t timeout_ms = motet_message_size(message) == 0 ? 100 * PATIENCE_MS : 10;
-    return motet_context_then(context, send_job(route, route->target, timeout_ms), fail_as_reply, NULL, NULL);
+    const int64_t timeout_ns = motet_message_size(message) == 0 ? 100 * PATIENCE_NS : 10 * MOTET_MILLISECOND;
+    return motet_context_then(context, send_job(route, route->target, timeout_ns), fail_as_reply, NULL, NULL);
 }
 
 static void cancel_is_not_a_failure(route_t *route) {
     motet_ref_t *middle = spawn(route->nodes[CALLER], "middle", ask_further, route);
-    motet_future_t *canceled = send_job(route, middle, PATIENCE_MS);
-    motet_future_t *expired = send_job(route, middle, 500);
+    motet_future_t *canceled = send_job(route, middle, PATIENCE_NS);
+    motet_future_t *expired = send_job(route, middle, 500 * MOTET_MILLISECOND);
     AWAIT(route, route->begun == 2);
     motet_future_free(canceled);
     AWAIT(route, failures_ == 2);
-    motet_testkit_advance(route->kit, 1000 * MILLISECOND);
+    motet_testkit_advance(route->kit, 1000 * MOTET_MILLISECOND);
     CHECK_CODE(0, restarts_);
     motet_future_free(expired);
-    CHECK_OK(motet_ref_ask(middle, route->job, (const uint8_t *)"?", 1, PATIENCE_MS, NULL, 0, &expired));
+    CHECK_OK(motet_ref_ask(middle, route->job, (const uint8_t *)"?", 1, PATIENCE_NS, &expired));
     AWAIT(route, restarts_ == 1); /* a timeout of its own is one */
     motet_future_free(expired);
     motet_ref_free(middle);
@@ -230,8 +228,8 @@ static void overloaded_actor_answers_in_time(void) {
             CHECK_CODE(MOTET_OK, motet_dispatcher_unhandled(polled.dispatcher, 1, 0, NULL));
         } else {
             for (int i = 0; i < 2; i++) {
-                CHECK_OK(motet_ref_ask(actor, polled.type, NULL, 0, 203, NULL, 0, &futures[sent++]));
-                motet_testkit_advance(kit, 5 * MILLISECOND);
+                CHECK_OK(motet_ref_ask(actor, polled.type, NULL, 0, 203 * MOTET_MILLISECOND, &futures[sent++]));
+                motet_testkit_advance(kit, 5 * MOTET_MILLISECOND);
             }
             (void)tell(call, polled.type, NULL);
         }
@@ -256,7 +254,7 @@ static void polled_actor_skips_canceled_asks(void) {
     expect(&polled, 1, MOTET_TYPE_PRE_START);
     motet_future_t *futures[2];
     for (uint8_t i = 0; i < 2; i++) {
-        CHECK_OK(motet_ref_ask(actor, polled.type, &i, 1, PATIENCE_MS, NULL, 0, &futures[i]));
+        CHECK_OK(motet_ref_ask(actor, polled.type, &i, 1, PATIENCE_NS, &futures[i]));
     }
     motet_future_free(futures[0]); /* before the poll */
     next(&polled);

@@ -86,7 +86,7 @@ motet_system_t *start_system(const char *key, ...) {
 }
 
 void end_system(motet_system_t *system) {
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     motet_system_free(system);
 }
 
@@ -108,13 +108,12 @@ motet_ref_t *spawn(motet_system_t *system, const char *name, motet_receive_fn re
 }
 
 int32_t tell(const motet_ref_t *target, motet_type_t type, const char *text) {
-    return motet_ref_tell(target, NULL, type, (const uint8_t *)text, text != NULL ? strlen(text) : 0, NULL, 0);
+    return motet_ref_tell(target, NULL, type, (const uint8_t *)text, text != NULL ? strlen(text) : 0);
 }
 
 char *ask(const motet_ref_t *target, motet_type_t type, const char *text) {
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(target, type, (const uint8_t *)text, text != NULL ? strlen(text) : 0, PATIENCE_MS, NULL, 0,
-                           &future));
+    CHECK_OK(motet_ref_ask(target, type, (const uint8_t *)text, text != NULL ? strlen(text) : 0, PATIENCE_NS, &future));
     CHECK_OK(motet_future_wait(future));
     const motet_message_t *reply = motet_future_reply(future);
     CHECK(reply != NULL);

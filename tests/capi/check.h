@@ -14,7 +14,8 @@
 #include <string.h>
 
 /* The timeout of a test for expected events. It is long, because no correct test needs it. */
-#define PATIENCE_MS 60000
+#define PATIENCE_NS MOTET_MINUTE
+#define PATIENCE_MS (PATIENCE_NS / MOTET_MILLISECOND)
 
 typedef struct test {
     const char *name;

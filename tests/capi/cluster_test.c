@@ -23,7 +23,7 @@ static motet_system_t *start_first(const char *role) {
     motet_system_t *system = start_member(role);
     char *address = address_of(system);
     CHECK_OK(motet_cluster_join(system, address));
-    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_NS));
     free(address);
     return system;
 }
@@ -32,7 +32,7 @@ static motet_system_t *start_second(motet_system_t *first, const char *role) {
     motet_system_t *system = start_member(role);
     char *address = address_of(first);
     CHECK_OK(motet_cluster_join(system, address));
-    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_NS));
     free(address);
     return system;
 }
@@ -113,7 +113,7 @@ static void the_quorum_lease_shows_which_node_may_act(void) {
     CHECK_CODE(MOTET_E_INVALID_STATE, motet_quorum_lease_takeover_wait(lease, 1));
     char *address = address_of(first);
     CHECK_OK(motet_cluster_join(first, address));
-    CHECK_OK(motet_cluster_wait_up(first, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(first, PATIENCE_NS));
     const int64_t epoch = motet_quorum_lease_epoch(lease);
     CHECK(epoch > 0);
     motet_system_t *second = start_second(first, "backend");
@@ -169,7 +169,7 @@ static void callbacks_come_once_when_up_and_when_removed(void) {
     CHECK(atomic_load(&late.made) == 1);
     CHECK(atomic_load(&gone.made) == 0);
     CHECK_OK(motet_cluster_leave(system, NULL));
-    CHECK_OK(motet_system_wait(system, PATIENCE_MS));
+    CHECK_OK(motet_system_wait(system, PATIENCE_NS));
     CHECK(atomic_load(&gone.made) == 1 && atomic_load(&up.made) == 1);
     CHECK_ERROR(MOTET_E_CLOSED, "", motet_cluster_on_removed(system, called, &too_late, released));
     CHECK(atomic_load(&too_late.made) == 0 && atomic_load(&too_late.released) == 1);
@@ -218,7 +218,7 @@ static void a_downed_node_that_stays_gets_the_end_of_its_membership(void) {
     motet_system_t *system = start_system("remote.enabled", "on", "shutdown.when-downed", "off", NULL);
     char *address = address_of(system);
     CHECK_OK(motet_cluster_join(system, address));
-    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_NS));
     probe_t *probe = probe_new(system);
     CHECK_OK(motet_system_subscribe(system, probe->ref, "cluster"));
     CHECK_OK(motet_cluster_down(system, address));
@@ -307,7 +307,7 @@ static void a_suspicion_has_a_reason(void) {
     motet_system_t *systems[3];
     for (int i = 0; i < 3; i++) {
         CHECK_OK(motet_testkit_start(kit, i + 1, config, &systems[i]));
-        CHECK_OK(motet_cluster_wait_up(systems[i], PATIENCE_MS));
+        CHECK_OK(motet_cluster_wait_up(systems[i], PATIENCE_NS));
     }
     motet_config_free(config);
     CHECK_CODE(MOTET_OK, motet_testkit_crash(kit, 3));
@@ -340,7 +340,7 @@ static void the_whole_cluster_prepares_its_end(void) {
     motet_system_t *third = start_member("backend");
     char *address = address_of(first);
     CHECK_OK(motet_cluster_join_seeds(third, address));
-    CHECK_ERROR(MOTET_E_JOIN_REFUSED, "shutdown", motet_cluster_wait_up(third, PATIENCE_MS));
+    CHECK_ERROR(MOTET_E_JOIN_REFUSED, "shutdown", motet_cluster_wait_up(third, PATIENCE_NS));
     CHECK_ERROR(MOTET_E_INVALID_STATE, "", motet_cluster_prepare_for_full_shutdown(third));
     free(address);
     end_system(third);
@@ -360,7 +360,7 @@ static void seeds_can_be_given_by_code(void) {
     CHECK_ERROR(MOTET_E_BAD_ADDRESS, "Other", motet_cluster_join_seeds(second, "motet.tcp://Other@127.0.0.1:1"));
     CHECK_ERROR(MOTET_E_INVALID, "seeds", motet_cluster_join_seeds(second, NULL));
     CHECK_OK(motet_cluster_join_seeds(second, seeds));
-    CHECK_OK(motet_cluster_wait_up(second, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(second, PATIENCE_NS));
     CHECK_ERROR(MOTET_E_INVALID_STATE, "", motet_cluster_join_seeds(second, seeds));
     free(address);
     end_system(second);
@@ -372,12 +372,12 @@ static void another_configuration_is_refused(void) {
     motet_system_t *first = start_system("remote.enabled", "on", "cluster.compatibility.value.schema", "1", NULL);
     char *address = address_of(first);
     CHECK_OK(motet_cluster_join(first, address));
-    CHECK_OK(motet_cluster_wait_up(first, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(first, PATIENCE_NS));
     probe_t *probe = probe_new(first);
     CHECK_OK(motet_system_subscribe(first, probe->ref, "cluster"));
     motet_system_t *second = start_system("remote.enabled", "on", "cluster.compatibility.value.schema", "2", NULL);
     CHECK_OK(motet_cluster_join(second, address));
-    CHECK_ERROR(MOTET_E_INCOMPATIBLE, "its configuration does not fit", motet_system_wait(second, PATIENCE_MS));
+    CHECK_ERROR(MOTET_E_INCOMPATIBLE, "its configuration does not fit", motet_system_wait(second, PATIENCE_NS));
     CHECK_CODE(MOTET_SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED, motet_shutdown_reason(second));
     motet_system_free(second);
     CHECK_SOON(probe_count(probe, MOTET_TYPE_JOIN_REFUSED) == 1);
@@ -392,7 +392,7 @@ static void another_configuration_is_refused(void) {
     motet_system_t *third = start_system("remote.enabled", "on", "cluster.compatibility.value.schema", "2",
                                          "cluster.compatibility.enforce", "off", NULL);
     CHECK_OK(motet_cluster_join(third, address));
-    CHECK_OK(motet_cluster_wait_up(third, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(third, PATIENCE_NS));
     free(address);
     end_system(third);
     end_system(first);
@@ -452,9 +452,9 @@ static void joins_that_cannot_be_are_refused(void) {
                 motet_cluster_join(system, "motet.tcp://motet@no-such-host.invalid:4711"));
     CHECK_ERROR(MOTET_E_INVALID, "address", motet_cluster_join(system, NULL));
     CHECK_ERROR(MOTET_E_INVALID, "address", motet_cluster_down(system, NULL));
-    CHECK_ERROR(MOTET_E_TIMEOUT, "", motet_cluster_wait_up(system, 20));
+    CHECK_ERROR(MOTET_E_TIMEOUT, "", motet_cluster_wait_up(system, 20 * MOTET_MILLISECOND));
     CHECK_OK(motet_cluster_join(system, address));
-    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_NS));
     CHECK_ERROR(MOTET_E_INVALID_STATE, "", motet_cluster_join(system, address));
     CHECK_ERROR(MOTET_E_NOT_FOUND, "4711", motet_cluster_leave(system, "motet.tcp://motet@127.0.0.1:4711"));
     CHECK_ERROR(MOTET_E_NOT_FOUND, "4711", motet_cluster_down(system, "motet.tcp://motet@127.0.0.1:4711"));
@@ -523,7 +523,7 @@ static void check_unusable(motet_system_t *system, int32_t code) {
 
 static void closed_and_null_systems_are_told_apart(void) {
     motet_system_t *system = start_system(NULL);
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     check_unusable(system, MOTET_E_CLOSED);
     motet_system_free(system);
     check_unusable(system, MOTET_E_CLOSED);

@@ -5,7 +5,7 @@
 typedef struct relay {
     const world_t *world;
     const motet_ref_t *other; /* the receiver of its asks */
-    int64_t timeout_ms;
+    int64_t timeout_ns;
     atomic_int inside;    /* functions that run now */
     atomic_int waiting;   /* states that were not freed */
     atomic_int continued; /* how many functions have run */
@@ -48,10 +48,10 @@ static visit_t *begin_visit(relay_t *relay, const motet_message_t *message) {
     return visit;
 }
 
-static motet_future_t *ask_other(motet_context_t *context, const relay_t *relay, const char *text) {
+static motet_future_t *ask_other(const relay_t *relay, const char *text) {
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(relay->other, relay->world->word, (const uint8_t *)text, strlen(text), relay->timeout_ms,
-                           motet_context_trace(context), MOTET_TRACE_SIZE, &future));
+    CHECK_OK(motet_ref_ask(relay->other, relay->world->word, (const uint8_t *)text, strlen(text), relay->timeout_ns,
+                           &future));
     return future;
 }
 
@@ -77,8 +77,7 @@ static int32_t give_answer(motet_context_t *context, int32_t code, const char *m
     }
     if (is(reply, "again")) {
         visit_t *next = begin_visit(relay, motet_context_message(context));
-        return leave(relay,
-                     motet_context_then(context, ask_other(context, relay, "once more"), give_answer, next, end_visit));
+        return leave(relay, motet_context_then(context, ask_other(relay, "once more"), give_answer, next, end_visit));
     }
     return leave(
         relay, motet_context_reply(context, relay->world->other, motet_message_data(reply), motet_message_size(reply)));
@@ -97,7 +96,7 @@ static int32_t relay_on(motet_context_t *context, const motet_message_t *message
     }
     enter(relay);
     visit_t *visit = begin_visit(relay, message);
-    int32_t code = motet_context_then(context, ask_other(context, relay, visit->text), give_answer, visit, end_visit);
+    int32_t code = motet_context_then(context, ask_other(relay, visit->text), give_answer, visit, end_visit);
     return leave(relay, code);
 }
 
@@ -121,7 +120,7 @@ static void destroy(void *state) {
 
 /* Each instance cancels one ask. */
 static void expect_instance(const world_t *world) {
-    CHECK_OK(motet_dead_letter_watch_expect(world->letters, MOTET_E_CANCELED, world->word, 1, PATIENCE_MS));
+    CHECK_OK(motet_dead_letter_watch_expect(world->letters, MOTET_E_CANCELED, world->word, 1, PATIENCE_NS));
 }
 
 static motet_ref_t *spawn_relay(relay_t *relay, const char *key, const char *value) {
@@ -138,7 +137,7 @@ static motet_ref_t *spawn_relay(relay_t *relay, const char *key, const char *val
 }
 
 static relay_t to_the_probe(const world_t *world) {
-    relay_t relay = {.world = world, .other = motet_probe_ref(world->probe), .timeout_ms = PATIENCE_MS};
+    relay_t relay = {.world = world, .other = motet_probe_ref(world->probe), .timeout_ns = PATIENCE_NS};
     return relay;
 }
 
@@ -146,7 +145,7 @@ static relay_t to_the_probe(const world_t *world) {
 static void end_relay(relay_t *relay, motet_ref_t *ref) {
     motet_future_t *future = NULL;
     CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
-    CHECK_OK(motet_ref_graceful_stop(ref, MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_MS, &future));
+    CHECK_OK(motet_ref_graceful_stop(ref, MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_NS, &future));
     CHECK_OK(motet_future_wait(future));
     motet_future_free(future);
     motet_ref_free(ref);
@@ -169,7 +168,7 @@ static void goes_on_with_each_answer(const world_t *world) {
         futures[i] = ask_for(ref, world->other, text);
     }
     for (int i = 0; i < VISITS; ++i) {
-        CHECK_OK(motet_probe_expect(world->probe, world->word, PATIENCE_MS));
+        CHECK_OK(motet_probe_expect(world->probe, world->word, PATIENCE_NS));
         const motet_message_t *question = motet_probe_message(world->probe, 0);
         askers[i] = motet_ref_retain(motet_message_sender(question));
         snprintf(text, sizeof text, "%d", i);
@@ -199,7 +198,9 @@ static void goes_on_in_the_trace_and_forwards(const world_t *world) {
     relay_t relay = to_the_probe(world);
     motet_ref_t *ref = spawn_relay(&relay, NULL, NULL);
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(ref, world->other, (const uint8_t *)"v", 1, PATIENCE_MS, trace, sizeof trace, &future));
+    motet_trace_enter(trace);
+    CHECK_OK(motet_ref_ask(ref, world->other, (const uint8_t *)"v", 1, PATIENCE_NS, &future));
+    motet_trace_enter(NULL);
     expect(world, world->word, "v");
     answer(world, world->word, "again"); /* one function starts the next */
     expect(world, world->word, "once more");
@@ -214,14 +215,14 @@ static void goes_on_in_the_trace_and_forwards(const world_t *world) {
     future = ask_for(ref, world->other, "w");
     expect(world, world->word, "w");
     answer(world, world->word, "unhandled");
-    CHECK_OK(motet_dead_letter_watch_expect(world->letters, MOTET_E_UNHANDLED, world->other, 1, PATIENCE_MS));
+    CHECK_OK(motet_dead_letter_watch_expect(world->letters, MOTET_E_UNHANDLED, world->other, 1, PATIENCE_NS));
     motet_future_free(future);
     end_relay(&relay, ref);
 }
 
 static void a_failure_is_one_of_the_actor(const world_t *world) {
     relay_t relay = to_the_probe(world);
-    relay.timeout_ms = 50;
+    relay.timeout_ns = 50 * MOTET_MILLISECOND;
     motet_ref_t *ref = spawn_relay(&relay, NULL, NULL);
     motet_future_t *lost = ask_for(ref, world->other, "first");
     expect(world, world->word, "first");
@@ -230,7 +231,7 @@ static void a_failure_is_one_of_the_actor(const world_t *world) {
     motet_future_free(lost);
     expect_instance(world);
     CHECK(atomic_load(&relay.continued) == 1);
-    relay.timeout_ms = PATIENCE_MS;
+    relay.timeout_ns = PATIENCE_NS;
     end_relay(&relay, ref);
 }
 
@@ -337,18 +338,18 @@ static int32_t begin_turn(motet_context_t *context, const motet_message_t *messa
 static void becomes_another(const world_t *world) {
     turner_t turner = {.world = world};
     motet_ref_t *ref = spawn(world->system, NULL, begin_turn, &turner);
-    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, motet_probe_ref(world->probe), world->other, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, motet_probe_ref(world->probe), world->other, NULL, 0));
     expect(world, world->word, "there");
     answer(world, world->word, "go");
     const motet_type_t both[] = {world->word, world->other}; /* "back", and that the behavior has changed */
-    CHECK_OK(motet_probe_expect_all_of(world->probe, both, 2, PATIENCE_MS));
+    CHECK_OK(motet_probe_expect_all_of(world->probe, both, 2, PATIENCE_NS));
     motet_future_t *future = ask_for(ref, world->other, "who");
     CHECK_OK(motet_future_wait(future));
     CHECK(is(motet_future_reply(future), "other"));
     motet_future_free(future);
     size_t back = motet_message_type(motet_probe_message(world->probe, 0)) == world->word ? 0 : 1;
     CHECK_CODE(MOTET_OK, tell(motet_message_sender(motet_probe_message(world->probe, back)), world->word, "go"));
-    CHECK_OK(motet_probe_expect(world->probe, world->other, PATIENCE_MS));
+    CHECK_OK(motet_probe_expect(world->probe, world->other, PATIENCE_NS));
     motet_ref_stop(ref, NULL, 0);
     CHECK_SOON(atomic_load(&turner.alive) == 0);
     motet_ref_free(ref);
@@ -423,7 +424,7 @@ static void bad_uses_are_refused(const world_t *world) {
     motet_future_t *future = ask_for(ref, world->word, "go");
     CHECK_OK(motet_future_wait(future));
     motet_future_free(future);
-    CHECK_OK(motet_dead_letter_watch_expect(world->letters, MOTET_E_CANCELED, world->word, 2, PATIENCE_MS));
+    CHECK_OK(motet_dead_letter_watch_expect(world->letters, MOTET_E_CANCELED, world->word, 2, PATIENCE_NS));
     motet_ref_free(ref);
 }
 
@@ -434,7 +435,7 @@ static int32_t await_other(motet_context_t *context, const motet_message_t *mess
     }
     CHECK(atomic_load(&relay->waiting) == 0);
     visit_t *visit = begin_visit(relay, message);
-    return motet_context_await(context, ask_other(context, relay, visit->text), give_answer, visit, end_visit);
+    return motet_context_await(context, ask_other(relay, visit->text), give_answer, visit, end_visit);
 }
 
 static void an_actor_that_awaits_handles_nothing_else(const world_t *world) {

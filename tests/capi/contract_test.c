@@ -237,7 +237,7 @@ static void system_lists_early_and_late_types(void) {
     CHECK_TEXT(json("{'types': [\n{'name':'t.Late','type':'any'},\n{'name':'t.T','type':'text'}\n]}\n"),
                (const char *)motet_bytes_data(file));
     motet_bytes_free(file);
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_system_declare(system, with_type("'text'")));
     CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_system_schemas(system, &file));
     motet_system_free(system);

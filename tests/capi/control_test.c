@@ -9,7 +9,7 @@
 
 static char *call(const char *socket, const char *command, int32_t code) {
     motet_control_reply_t *reply = NULL;
-    CHECK_OK(motet_control_call(socket, command, PATIENCE_MS, &reply));
+    CHECK_OK(motet_control_call(socket, command, PATIENCE_NS, &reply));
     CHECK_CODE(code, motet_control_reply_code(reply));
     char *text = strdup(motet_control_reply_text(reply));
     motet_control_reply_free(reply);
@@ -34,7 +34,7 @@ static void a_node_answers_at_its_socket(void) {
     char command[600];
     snprintf(command, sizeof command, "join %s", address);
     free(call(socket, command, MOTET_OK));
-    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_NS));
     text = call(socket, "json leader", MOTET_OK);
     CHECK(strstr(text, address) != NULL);
     free(text);
@@ -51,12 +51,12 @@ static void a_node_answers_at_its_socket(void) {
 
     motet_control_t *control = NULL;
     motet_control_reply_t *found = NULL;
-    CHECK_OK(motet_control_open_socket(socket, PATIENCE_MS, &control));
+    CHECK_OK(motet_control_open_socket(socket, PATIENCE_NS, &control));
     CHECK_TEXT("", motet_control_members(control));
-    CHECK_OK(motet_control_call_member(control, NULL, "find path=/user/none", PATIENCE_MS, &found));
+    CHECK_OK(motet_control_call_member(control, NULL, "find path=/user/none", PATIENCE_NS, &found));
     CHECK_CODE(MOTET_E_NOT_FOUND, motet_control_reply_code(found));
     motet_control_reply_free(found);
-    CHECK_ERROR(MOTET_E_INVALID, "pass NULL", motet_control_call_member(control, "a", "alive", PATIENCE_MS, &found));
+    CHECK_ERROR(MOTET_E_INVALID, "pass NULL", motet_control_call_member(control, "a", "alive", PATIENCE_NS, &found));
     motet_control_free(control);
     motet_control_reply_t *reply = NULL;
     const char *wrong[] = {"status",
@@ -67,17 +67,17 @@ static void a_node_answers_at_its_socket(void) {
                            "state list id=1",
                            "state backup file=a%00b"};
     for (size_t i = 0; i < sizeof wrong / sizeof *wrong; ++i) {
-        CHECK_OK(motet_control_call_store("sqlite:missing.db", wrong[i], PATIENCE_MS, &reply));
+        CHECK_OK(motet_control_call_store("sqlite:missing.db", wrong[i], PATIENCE_NS, &reply));
         CHECK(motet_control_reply_code(reply) == MOTET_E_INVALID);
         motet_control_reply_free(reply);
     }
-    CHECK_ERROR(MOTET_E_INVALID, "url", motet_control_call_store(NULL, "state list", PATIENCE_MS, &reply));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "one line", motet_control_call(socket, "two\nlines", PATIENCE_MS, &reply));
-    CHECK_ERROR(MOTET_E_INVALID, "out", motet_control_call(socket, "status", PATIENCE_MS, NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "command", motet_control_call(socket, NULL, PATIENCE_MS, &reply));
-    CHECK_ERROR(MOTET_E_INVALID, "socket", motet_control_call(NULL, "status", PATIENCE_MS, &reply));
+    CHECK_ERROR(MOTET_E_INVALID, "url", motet_control_call_store(NULL, "state list", PATIENCE_NS, &reply));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "one line", motet_control_call(socket, "two\nlines", PATIENCE_NS, &reply));
+    CHECK_ERROR(MOTET_E_INVALID, "out", motet_control_call(socket, "status", PATIENCE_NS, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "command", motet_control_call(socket, NULL, PATIENCE_NS, &reply));
+    CHECK_ERROR(MOTET_E_INVALID, "socket", motet_control_call(NULL, "status", PATIENCE_NS, &reply));
     end_system(system);
-    CHECK_ERROR(MOTET_E_NOT_FOUND, "no node listens there", motet_control_call(socket, "status", PATIENCE_MS, &reply));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "no node listens there", motet_control_call(socket, "status", PATIENCE_NS, &reply));
     CHECK(reply == NULL);
     rmdir(folder);
 }
@@ -91,7 +91,8 @@ static void a_node_that_hangs_is_waited_for_in_vain(void) {
     CHECK(bind(listener, (struct sockaddr *)&place, sizeof place) == 0 && listen(listener, 0) == 0);
     for (int i = 0; i < 3; ++i) { /* the last ones cannot even connect */
         motet_control_reply_t *reply = NULL;
-        CHECK_ERROR(MOTET_E_TIMEOUT, "no answer", motet_control_call(place.sun_path, "status", 10, &reply));
+        CHECK_ERROR(MOTET_E_TIMEOUT, "no answer",
+                    motet_control_call(place.sun_path, "status", 10 * MOTET_MILLISECOND, &reply));
     }
     close(listener);
     unlink(place.sun_path);
@@ -102,10 +103,11 @@ static void a_node_that_hangs_is_waited_for_in_vain(void) {
 static void a_remote_call_checks_its_arguments(void) {
     motet_control_reply_t *reply = NULL;
     CHECK_ERROR(MOTET_E_IO, "no-such.key",
-                motet_control_call_remote("127.0.0.1:1", "no-such.key", "b", "status", 10, &reply));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "one line", motet_control_call_remote("127.0.0.1:1", "a", "b", "a\nb", 10, &reply));
+                motet_control_call_remote("127.0.0.1:1", "no-such.key", "b", "status", 10 * MOTET_MILLISECOND, &reply));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "one line",
+                motet_control_call_remote("127.0.0.1:1", "a", "b", "a\nb", 10 * MOTET_MILLISECOND, &reply));
     CHECK_ERROR(MOTET_E_INVALID, "node_key_file",
-                motet_control_call_remote("127.0.0.1:1", "a", NULL, "status", 10, &reply));
+                motet_control_call_remote("127.0.0.1:1", "a", NULL, "status", 10 * MOTET_MILLISECOND, &reply));
     CHECK(reply == NULL);
 }
 
@@ -117,20 +119,20 @@ static void the_url_of_the_cluster_leads_to_its_members(void) {
     motet_config_t *config = motet_config_new();
     CHECK_OK(motet_config_set(config, "cluster.url", url));
     motet_control_t *control = NULL;
-    CHECK_ERROR(MOTET_E_NOT_FOUND, "no node runs", motet_control_open(config, PATIENCE_MS, &control));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "no node runs", motet_control_open(config, PATIENCE_NS, &control));
 
     motet_system_t *system = start_system("remote.enabled", "on", "cluster.url", url, NULL);
-    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_NS));
     char address[512];
     motet_system_address(system, address, sizeof address);
-    CHECK_OK(motet_control_open(config, PATIENCE_MS, &control));
+    CHECK_OK(motet_control_open(config, PATIENCE_NS, &control));
     CHECK(strstr(motet_control_members(control), address) != NULL);
     motet_control_reply_t *reply = NULL;
-    CHECK_OK(motet_control_call_member(control, NULL, "leader", PATIENCE_MS, &reply));
+    CHECK_OK(motet_control_call_member(control, NULL, "leader", PATIENCE_NS, &reply));
     CHECK(strstr(motet_control_reply_text(reply), address) != NULL);
     motet_control_reply_free(reply);
     CHECK_ERROR(MOTET_E_NOT_FOUND, "is not a member",
-                motet_control_call_member(control, "motet.tcp://motet@127.0.0.1:1", "leader", PATIENCE_MS, &reply));
+                motet_control_call_member(control, "motet.tcp://motet@127.0.0.1:1", "leader", PATIENCE_NS, &reply));
     motet_control_free(control);
     motet_config_free(config);
     end_system(system);

@@ -117,7 +117,7 @@ static const uint8_t *work(uint8_t number) {
 }
 
 static void send_work(polled_t *polled, const motet_ref_t *target, uint8_t number) {
-    CHECK_CODE(MOTET_OK, motet_ref_tell(target, NULL, polled->type, work(number), WORK_SIZE, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(target, NULL, polled->type, work(number), WORK_SIZE));
 }
 
 static void expect_work(polled_t *polled, uint8_t number) {
@@ -309,7 +309,7 @@ static void a_singleton_that_must_hurry_passes_on_both_queues_in_order(void) {
         states[i] = (int32_t)state_of(singleton.self);
         send_work(&first, here, (uint8_t)(2 * i + 2));
     }
-    CHECK_OK(motet_shutdown_begin(first.system, MOTET_SHUTDOWN_PROCESS_EXIT, NULL, 30000));
+    CHECK_OK(motet_shutdown_begin(first.system, MOTET_SHUTDOWN_PROCESS_EXIT, NULL, 30 * MOTET_SECOND));
     while ((state_of(singleton.self) & MOTET_DIRECT_INTERRUPTED) == 0) {
         pass_ms(10);
     }

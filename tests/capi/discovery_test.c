@@ -40,7 +40,7 @@ static void nodes_find_each_other_and_one_cluster_begins(void) {
         CHECK_OK(motet_discovery_set(systems[i], look, &nodes, let_go));
     }
     for (int i = 0; i < 3; i++) {
-        CHECK_OK(motet_cluster_wait_up(systems[i], PATIENCE_MS));
+        CHECK_OK(motet_cluster_wait_up(systems[i], PATIENCE_NS));
         CHECK_SOON(members_of(systems[i]) == 3);
     }
     for (int i = 0; i < 3; i++) {

@@ -23,7 +23,7 @@ static void messages_come_in_batches(void) {
     expect(&polled, 7, MOTET_TYPE_PRE_START);
     for (int i = 0; i < 10; i++) {
         char text[2] = {(char)('a' + i), 'z'};
-        motet_ref_tell(ref, sender->ref, polled.type, (const uint8_t *)text, 2, NULL, 0);
+        motet_ref_tell(ref, sender->ref, polled.type, (const uint8_t *)text, 2);
     }
     take_together(&polled, 7, 10);
     for (int64_t i = 0; i < 10; i++) {
@@ -49,13 +49,13 @@ static void a_large_payload_is_shared(void) {
     motet_payload_t *sent = motet_payload_new(MOTET_LARGE_PAYLOAD);
     uint8_t *data = motet_payload_data(sent);
     memset(data, 'a', MOTET_LARGE_PAYLOAD);
-    motet_ref_tell(ref, NULL, polled.type, data, MOTET_LARGE_PAYLOAD, NULL, 0);
+    motet_ref_tell(ref, NULL, polled.type, data, MOTET_LARGE_PAYLOAD);
     take_together(&polled, 7, 1);
     CHECK(delivery(&polled, 0)->data_offset == (uintptr_t)data && motet_batch_arena_size(polled.batch) == 0);
     motet_batch_complete(polled.batch);
 
     const motet_type_t other = motet_system_type(polled.system, "test.OtherLarge");
-    motet_ref_tell(ref, NULL, other, data, MOTET_LARGE_PAYLOAD, NULL, 0);
+    motet_ref_tell(ref, NULL, other, data, MOTET_LARGE_PAYLOAD);
     motet_payload_free(sent);
     take_together(&polled, 7, 1);
     const uint8_t *copy = (const uint8_t *)(uintptr_t)delivery(&polled, 0)->data_offset;
@@ -246,7 +246,7 @@ static void that_an_actor_has_stopped_comes_as_a_delivery(void) {
         CHECK_CODE(MOTET_TYPE_STOPPED, got->type);
         CHECK(got->correlation == i);
     }
-    CHECK_ERROR(MOTET_E_INVALID, "timeout_ms",
+    CHECK_ERROR(MOTET_E_INVALID, "timeout_ns",
                 motet_dispatcher_graceful_stop(dispatcher, ref, 1, polled.type, NULL, 0, 0, NULL, 0));
     CHECK_ERROR(MOTET_E_INVALID, "target",
                 motet_dispatcher_graceful_stop(dispatcher, NULL, 1, polled.type, NULL, 0, 1, NULL, 0));
@@ -313,7 +313,7 @@ static void wake_up(polled_t *polled) { motet_dispatcher_wakeup(polled->dispatch
 
 static void close_dispatcher(polled_t *polled) { motet_dispatcher_close(polled->dispatcher); }
 
-static void close_system(polled_t *polled) { CHECK_OK(motet_system_close(polled->system, PATIENCE_MS)); }
+static void close_system(polled_t *polled) { CHECK_OK(motet_system_close(polled->system, PATIENCE_NS)); }
 
 static void pollers_are_woken(void) {
     polled_t polled = begin();

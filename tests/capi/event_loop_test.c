@@ -43,7 +43,7 @@ static void handlers_run_only_when_the_loop_does(void) {
     CHECK(count == 5000 && !is_readable(fd));
 
     CHECK_CODE(MOTET_OK, tell(ref, MOTET_TYPE_FIRST_USER, NULL));
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     CHECK(count == 5001 && is_readable(fd));
     CHECK_CODE(MOTET_E_CLOSED, motet_event_loop_run(system, "main"));
     motet_ref_free(ref);

@@ -24,27 +24,27 @@ static void a_path_is_resolved(const world_t *world) {
     const char *const paths[] = {"/user/a/b", full, "/user/?/b", "/user/a/b/../b"};
     for (int i = 0; i < 4; ++i) {
         motet_ref_t *found = NULL;
-        CHECK_OK(motet_system_resolve(world->system, paths[i], PATIENCE_MS, &found));
+        CHECK_OK(motet_system_resolve(world->system, paths[i], PATIENCE_NS, &found));
         CHECK(motet_ref_equal(found, b));
         char path[256];
         motet_ref_path(found, path, sizeof path);
         CHECK_TEXT(full, path); /* with the uid of the instance */
         motet_ref_free(found);
     }
-    CHECK_OK(motet_dead_letter_watch_expect_none(world->letters, 5));
+    CHECK_OK(motet_dead_letter_watch_expect_none(world->letters, 5 * MOTET_MILLISECOND));
     motet_ref_t *found = NULL;
     const char *const nobodies[] = {"/user/a/c", "/user/x*/b", "/user/a/b#1"};
     for (int i = 0; i < 3; ++i) {
         CHECK_ERROR(MOTET_E_NOT_FOUND, nobodies[i],
-                    motet_system_resolve(world->system, nobodies[i], PATIENCE_MS, &found));
+                    motet_system_resolve(world->system, nobodies[i], PATIENCE_NS, &found));
         CHECK(found == NULL);
     }
     motet_ref_stop(b, NULL, 0);
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_graceful_stop(b, MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_MS, &future));
+    CHECK_OK(motet_ref_graceful_stop(b, MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_NS, &future));
     CHECK_OK(motet_future_wait(future));
     motet_future_free(future);
-    CHECK_ERROR(MOTET_E_NOT_FOUND, full, motet_system_resolve(world->system, full, PATIENCE_MS, &found));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, full, motet_system_resolve(world->system, full, PATIENCE_NS, &found));
     motet_ref_free(a);
     motet_ref_free(b);
 }
@@ -127,12 +127,12 @@ static void children_are_found(const world_t *world) {
     motet_ref_free(found);
     /* An actor that has stopped is not found. */
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_graceful_stop(children[2], MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_MS, &future));
+    CHECK_OK(motet_ref_graceful_stop(children[2], MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_NS, &future));
     CHECK_OK(motet_future_wait(future));
     motet_future_free(future);
     CHECK_ERROR(MOTET_E_NOT_FOUND, "\"c\"", motet_ref_child(parent, "c", &found));
     CHECK_CODE(9, motet_ref_children(parent, NULL, 0));
-    CHECK_OK(motet_ref_graceful_stop(parent, MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_MS, &future));
+    CHECK_OK(motet_ref_graceful_stop(parent, MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_NS, &future));
     CHECK_OK(motet_future_wait(future));
     motet_future_free(future);
     CHECK_CODE(0, motet_ref_children(parent, refs, 20));
@@ -145,15 +145,15 @@ static void children_are_found(const world_t *world) {
 static void bad_searches_are_refused(const world_t *world) {
     const motet_ref_t *parent = motet_probe_ref(world->probe);
     motet_ref_t *found = NULL;
-    CHECK_ERROR(MOTET_E_INVALID, "system", motet_system_resolve(NULL, "/user/a", 1000, &found));
-    CHECK_ERROR(MOTET_E_INVALID, "path", motet_system_resolve(world->system, NULL, 1000, &found));
-    CHECK_ERROR(MOTET_E_INVALID, "out", motet_system_resolve(world->system, "/user/a", 1000, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "system", motet_system_resolve(NULL, "/user/a", MOTET_SECOND, &found));
+    CHECK_ERROR(MOTET_E_INVALID, "path", motet_system_resolve(world->system, NULL, MOTET_SECOND, &found));
+    CHECK_ERROR(MOTET_E_INVALID, "out", motet_system_resolve(world->system, "/user/a", MOTET_SECOND, NULL));
     CHECK_ERROR(MOTET_E_INVALID, "-1", motet_system_resolve(world->system, "/user/a", -1, &found));
     CHECK_ERROR(MOTET_E_INVALID, "above 0", motet_system_resolve(world->system, "/user/a", 0, &found));
     CHECK_ERROR(MOTET_E_INVALID, "146 years", motet_system_resolve(world->system, "/user/a", INT64_MAX, &found));
-    CHECK_ERROR(MOTET_E_BAD_NAME, "user", motet_system_resolve(world->system, "user", 1000, &found));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "user", motet_system_resolve(world->system, "user", MOTET_SECOND, &found));
     CHECK_ERROR(MOTET_E_BAD_ADDRESS, "remote.enabled is off",
-                motet_system_resolve(world->system, "motet.tcp://else@10.0.0.9:1/user/a", 1000, &found));
+                motet_system_resolve(world->system, "motet.tcp://else@10.0.0.9:1/user/a", MOTET_SECOND, &found));
     CHECK_ERROR(MOTET_E_INVALID, "parent", motet_ref_child(NULL, "a", &found));
     CHECK_ERROR(MOTET_E_INVALID, "name", motet_ref_child(parent, NULL, &found));
     CHECK_ERROR(MOTET_E_INVALID, "out", motet_ref_child(parent, "a", NULL));
@@ -166,8 +166,8 @@ static void bad_searches_are_refused(const world_t *world) {
     CHECK_CODE(MOTET_E_INVALID, motet_ref_children(selection, &found, 1));
     motet_ref_free(selection);
     CHECK(found == NULL);
-    CHECK_OK(motet_system_close(world->system, PATIENCE_MS));
-    CHECK_ERROR(MOTET_E_CLOSED, "", motet_system_resolve(world->system, "/user/a", 1000, &found));
+    CHECK_OK(motet_system_close(world->system, PATIENCE_NS));
+    CHECK_ERROR(MOTET_E_CLOSED, "", motet_system_resolve(world->system, "/user/a", MOTET_SECOND, &found));
 }
 
 /* On another node: existing and missing actors, a node that does not answer, and the end of an actor. */
@@ -186,20 +186,21 @@ static void other_nodes_are_asked(void) {
     motet_ref_path(there, path, sizeof path);
     *strchr(path, '#') = '\0';
     motet_ref_t *found = NULL;
-    CHECK_OK(motet_system_resolve(systems[0], path, 1000, &found));
+    CHECK_OK(motet_system_resolve(systems[0], path, MOTET_SECOND, &found));
     CHECK(motet_ref_equal(found, there));
     strcat(path, "/x");
     motet_ref_t *nobody = NULL;
-    CHECK_ERROR(MOTET_E_NOT_FOUND, "/user/there/x", motet_system_resolve(systems[0], path, 1000, &nobody));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "/user/there/x", motet_system_resolve(systems[0], path, MOTET_SECOND, &nobody));
     motet_future_t *future = NULL;
     for (int i = 0; i < 2; ++i) { /* the actor stops; the actor has stopped */
-        CHECK_OK(motet_ref_graceful_stop(found, MOTET_TYPE_POISON_PILL, NULL, 0, 5000, &future));
+        CHECK_OK(motet_ref_graceful_stop(found, MOTET_TYPE_POISON_PILL, NULL, 0, 5 * MOTET_SECOND, &future));
         CHECK_OK(motet_future_wait(future));
         CHECK(motet_ref_equal(motet_message_sender(motet_future_reply(future)), there));
         motet_future_free(future);
     }
     CHECK_CODE(MOTET_OK, motet_testkit_block(kit, 1, 2));
-    CHECK_ERROR(MOTET_E_TIMEOUT, "/user/there/x", motet_system_resolve(systems[0], path, 500, &nobody));
+    CHECK_ERROR(MOTET_E_TIMEOUT, "/user/there/x",
+                motet_system_resolve(systems[0], path, 500 * MOTET_MILLISECOND, &nobody));
     CHECK(nobody == NULL);
     motet_ref_free(found);
     motet_ref_free(there);

@@ -90,9 +90,9 @@ static void use_inherited_objects(void *argument) {
     motet_props_t *polled = motet_props_new_polled(of->dispatcher, 1);
     CHECK_ERROR(MOTET_E_FORKED, "after the fork", motet_system_spawn(of->system, polled, NULL, NULL, 0, NULL));
     motet_props_free(polled);
-    CHECK_ERROR(MOTET_E_FORKED, "", motet_system_close(of->system, PATIENCE_MS));
+    CHECK_ERROR(MOTET_E_FORKED, "", motet_system_close(of->system, PATIENCE_NS));
     CHECK_ERROR(MOTET_E_FORKED, "", motet_system_wait(of->system, -1));
-    CHECK_ERROR(MOTET_E_FORKED, "", motet_ref_ask(of->ref, of->type, NULL, 0, PATIENCE_MS, NULL, 0, &answer));
+    CHECK_ERROR(MOTET_E_FORKED, "", motet_ref_ask(of->ref, of->type, NULL, 0, PATIENCE_NS, &answer));
     CHECK_ERROR(MOTET_E_FORKED, "", motet_future_wait(of->future));
     CHECK_ERROR(MOTET_E_FORKED, "", motet_log_take(of->log, -1, &line));
     CHECK_CODE(MOTET_E_FORKED, tell(of->ref, of->type, NULL));
@@ -103,7 +103,7 @@ static void use_inherited_objects(void *argument) {
 
     motet_system_t *own = start_system(NULL);
     probe_t *probe = probe_new(own);
-    CHECK_CODE(MOTET_E_FORKED, motet_ref_tell(probe->ref, of->ref, of->type, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_E_FORKED, motet_ref_tell(probe->ref, of->ref, of->type, NULL, 0));
     CHECK_CODE(MOTET_E_FORKED, tell(of->ref, of->type, NULL));
     CHECK_CODE(MOTET_OK, tell(probe->ref, of->type, NULL)); /* numbers of types are valid in both processes */
     probe_expect(probe, 0);
@@ -125,7 +125,7 @@ static void inherited_objects_report_forked(void) {
     of.ref = probe->ref;
     of.type = motet_system_type(of.system, "test.Fork");
     CHECK_OK(motet_dispatcher_new(of.system, &of.dispatcher));
-    CHECK_OK(motet_ref_ask(of.ref, of.type, NULL, 0, PATIENCE_MS, NULL, 0, &of.future));
+    CHECK_OK(motet_ref_ask(of.ref, of.type, NULL, 0, PATIENCE_NS, &of.future));
     probe_expect(probe, 0);
     expect_success(start_child(use_inherited_objects, &of));
     CHECK_CODE(MOTET_OK, tell(probe->ref, of.type, NULL)); /* nothing has changed for the parent */
@@ -163,7 +163,7 @@ static void fork_in_a_handler_can_start_a_system(void) {
     motet_ref_t *ref = NULL;
     motet_future_t *answer = NULL;
     CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
-    CHECK_OK(motet_ref_ask(ref, motet_system_type(system, "test.Fork"), NULL, 0, PATIENCE_MS, NULL, 0, &answer));
+    CHECK_OK(motet_ref_ask(ref, motet_system_type(system, "test.Fork"), NULL, 0, PATIENCE_NS, &answer));
     CHECK_OK(motet_future_wait(answer));
     motet_future_free(answer);
     motet_ref_free(ref);

@@ -107,14 +107,14 @@ static void a_member_is_ready_from_when_it_is_up_until_it_ends(void) {
     motet_system_t *client = start_system("remote.enabled", "on", "cluster.client.initial-contacts", address, NULL);
     CHECK_ERROR(MOTET_E_INVALID_STATE, "client", motet_system_check_ready(client));
     CHECK_OK(motet_cluster_join(member, address));
-    CHECK_OK(motet_cluster_wait_up(member, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(member, PATIENCE_NS));
     CHECK_OK(motet_system_check_ready(member));
     CHECK_SOON(!fails(motet_system_check_ready(client), "client"));
     end_system(client);
 
     atomic_int checked = 0;
-    CHECK_OK(motet_shutdown_add(member, "before-service-unbind", "check", check_while_it_ends, &checked, NULL, NULL));
-    CHECK_OK(motet_system_close(member, PATIENCE_MS));
+    CHECK_OK(motet_shutdown_add(member, "before-service-unbind/check", check_while_it_ends, &checked, NULL, NULL));
+    CHECK_OK(motet_system_close(member, PATIENCE_NS));
     CHECK(atomic_load(&checked));
     CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_system_check_ready(member));
     CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_system_check_alive(member));

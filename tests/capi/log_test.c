@@ -40,11 +40,11 @@ static void *take_all(void *argument) {
 static void what_a_system_says_reaches_the_program(void) {
     motet_log_t *log = motet_log_new();
     motet_log_line_t *line = NULL;
-    CHECK_ERROR(MOTET_E_TIMEOUT, "10 ms", motet_log_take(log, 10, &line));
+    CHECK_ERROR(MOTET_E_TIMEOUT, "10 ms", motet_log_take(log, 10 * MOTET_MILLISECOND, &line));
     motet_system_t *system = start_logged(log, "shop");
     motet_ref_t *ref = spawn(system, "clerk", fail, NULL);
     CHECK_CODE(MOTET_OK, tell(ref, MOTET_TYPE_FIRST_USER, NULL));
-    CHECK_OK(motet_log_take(log, PATIENCE_MS, &line));
+    CHECK_OK(motet_log_take(log, PATIENCE_NS, &line));
     CHECK_CODE(MOTET_LOG_ERROR, motet_log_line_level(line));
     CHECK_TEXT("shop", motet_log_line_system(line));
     CHECK_TEXT("actor", motet_log_line_category(line));

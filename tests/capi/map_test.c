@@ -35,7 +35,7 @@ static void put(const motet_ref_t *map, const probe_t *asker, const char *key, c
         msgpack_pack_bin_body(&packer, value, size);
     }
     CHECK_CODE(MOTET_OK, motet_ref_tell(map, asker == NULL ? NULL : asker->ref, MOTET_TYPE_PUT_ENTRY,
-                                        (const uint8_t *)body.data, body.size, NULL, 0));
+                                        (const uint8_t *)body.data, body.size));
     msgpack_sbuffer_destroy(&body);
 }
 
@@ -45,7 +45,7 @@ static void tell_field(const motet_ref_t *map, const probe_t *asker, motet_type_
     char body[64];
     int size =
         snprintf(body, sizeof body, "\x81%c%s%c%s", 0xa0 + (int)strlen(field), field, 0xa0 + (int)strlen(text), text);
-    CHECK_CODE(MOTET_OK, motet_ref_tell(map, asker->ref, type, (const uint8_t *)body, (size_t)size, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(map, asker->ref, type, (const uint8_t *)body, (size_t)size));
 }
 
 static void check_entry(const record_t *record, const char *key, const char *type) {
@@ -183,8 +183,8 @@ static void a_counter_sums_what_is_added(void) {
     static const char add[] = "\x82\xa3key\xa1n\xa6"
                               "amount\x15";
     for (int i = 0; i < 2; i++) {
-        CHECK_CODE(MOTET_OK, motet_ref_tell(map, asker->ref, MOTET_TYPE_ADD_TO_COUNTER, (const uint8_t *)add,
-                                            sizeof add - 1, NULL, 0));
+        CHECK_CODE(MOTET_OK,
+                   motet_ref_tell(map, asker->ref, MOTET_TYPE_ADD_TO_COUNTER, (const uint8_t *)add, sizeof add - 1));
         CHECK_CODE(MOTET_TYPE_DATA_UPDATED, probe_expect(asker, i)->type);
     }
     tell_field(map, asker, MOTET_TYPE_GET_DATA, "key", "n");

@@ -46,7 +46,7 @@ static motet_system_t *start(const char *mode, const char *schema, ...) {
 
 static motet_error_t *join(motet_system_t *system) {
     CHECK_OK(motet_cluster_join(system, first_address));
-    return motet_cluster_wait_up(system, PATIENCE_MS);
+    return motet_cluster_wait_up(system, PATIENCE_NS);
 }
 
 static void settle(void) { CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 10000000000)); }
@@ -73,7 +73,7 @@ static void with_seeds(void (*test)(void)) {
         kit = motet_testkit_new(seed);
         test();
         for (; nodes > 0; --nodes) {
-            motet_error_free(motet_system_close(systems[nodes - 1], PATIENCE_MS));
+            motet_error_free(motet_system_close(systems[nodes - 1], PATIENCE_NS));
             probe_free(probes[nodes - 1]);
             motet_system_free(systems[nodes - 1]);
         }
@@ -103,7 +103,7 @@ SEEDED(both_members_report_a_mismatch_once) {
     CHECK_OK(motet_system_subscribe(systems[2], late->ref, "contracts"));
     settle();
     expect_field(late, "node", "motet.tcp://motet@10.0.0.2:2551");
-    CHECK_OK(motet_system_close(systems[2], PATIENCE_MS));
+    CHECK_OK(motet_system_close(systems[2], PATIENCE_NS));
     probe_free(late);
 }
 
@@ -117,7 +117,7 @@ SEEDED(only_incompatible_types_are_refused) {
     CHECK(mismatches(0) == 1 && mismatches(2) == 2);
     CHECK_ERROR(MOTET_E_JOIN_REFUSED, "a message type is incompatible: shop.Order.count: the writer has text",
                 join(start("warn", worded, NULL)));
-    CHECK_ERROR(MOTET_E_INCOMPATIBLE, "is incompatible: shop.Order.count", motet_system_wait(systems[3], PATIENCE_MS));
+    CHECK_ERROR(MOTET_E_INCOMPATIBLE, "is incompatible: shop.Order.count", motet_system_wait(systems[3], PATIENCE_NS));
     CHECK(members_of(systems[0]) == 3);
 }
 
@@ -129,7 +129,7 @@ SEEDED(seed_refuses_for_other_members) {
     CHECK_OK(join(start(refusing == 1 ? "refuse" : "warn", numbered, NULL)));
     CHECK_ERROR(MOTET_E_JOIN_REFUSED, "reader: motet.tcp://motet@10.0.0.2:2551, in go",
                 join(start(refusing == 2 ? "refuse" : "warn", worded, NULL)));
-    CHECK_OK(motet_system_close(systems[1], PATIENCE_MS));
+    CHECK_OK(motet_system_close(systems[1], PATIENCE_NS));
     settle();
     CHECK_OK(join(start("refuse", worded, NULL)));
 }
@@ -214,17 +214,17 @@ SEEDED(client_reads_the_schemas_of_a_node) {
     motet_system_t *client = start("warn", NULL, NULL);
     motet_bytes_t *own = NULL, *read = NULL;
     CHECK_OK(motet_system_schemas(node, &own));
-    CHECK_OK(motet_system_schemas_of(client, first_address, PATIENCE_MS, &read));
+    CHECK_OK(motet_system_schemas_of(client, first_address, PATIENCE_NS, &read));
     CHECK_TEXT((const char *)motet_bytes_data(own), (const char *)motet_bytes_data(read));
     motet_bytes_free(own);
     motet_bytes_free(read);
-    CHECK_ERROR(MOTET_E_INVALID, "above 0 ms", motet_system_schemas_of(client, first_address, 0, &read));
+    CHECK_ERROR(MOTET_E_INVALID, "above 0", motet_system_schemas_of(client, first_address, 0, &read));
 }
 
 SEEDED(node_without_contracts_shares_no_schemas) {
     start("off", numbered, NULL);
     motet_bytes_t *read = NULL;
-    CHECK_OK(motet_system_schemas_of(start("warn", NULL, NULL), first_address, PATIENCE_MS, &read));
+    CHECK_OK(motet_system_schemas_of(start("warn", NULL, NULL), first_address, PATIENCE_NS, &read));
     CHECK_TEXT("{\"types\": [\n]}\n", (const char *)motet_bytes_data(read));
     motet_bytes_free(read);
 }

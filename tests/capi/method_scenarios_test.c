@@ -131,7 +131,7 @@ static int32_t act_on_subject(motet_context_t *context, motet_value_t *self, con
            : IS("cancel-reminder") ? motet_context_cancel_reminder(context, "r")
            : IS("cook")            ? motet_context_start_task(context, "meal", cook_of(how))
            : IS("cancel-task")     ? motet_context_cancel_task(context, "meal")
-           : IS("timer")           ? motet_context_timer(context, 1, SECOND, 0, other, NULL, 0)
+           : IS("timer")           ? motet_context_timer(context, 1, SECOND, other, NULL, 0)
            : IS("notify")          ? motet_context_tell(context, actor, other, NULL, 0)
            : IS("stop")            ? (now.bonus = 100, motet_ref_stop(actor, NULL, 0))
                                    : MOTET_E_FAILED;
@@ -428,8 +428,8 @@ static const char *ask_untyped(const char *entities, motet_type_t type, const ch
     motet_ref_t *ada = NULL;
     motet_future_t *future = NULL;
     CHECK_OK(motet_system_entity(now.node, entities, (const uint8_t *)"ada", 3, &ada));
-    const int64_t timeout = type == motet_system_type(now.node, "subjects.hang") ? 300000 : 20000;
-    CHECK_OK(motet_ref_ask(ada, type, (const uint8_t *)payload, strlen(payload), timeout, NULL, 0, &future));
+    const int64_t timeout = type == motet_system_type(now.node, "subjects.hang") ? 5 * MOTET_MINUTE : 20 * MOTET_SECOND;
+    CHECK_OK(motet_ref_ask(ada, type, (const uint8_t *)payload, strlen(payload), timeout, &future));
     const char *result = name_of(motet_future_wait(future));
     if (type == MOTET_TYPE_LIST_KEYS) {
         const motet_message_t *page = motet_future_reply(future);

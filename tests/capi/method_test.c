@@ -492,7 +492,7 @@ static void results_and_items_arrive_only_in_the_loop(void) {
         CHECK(motet_event_loop_run(world.system, "main") >= 0);
     }
     CHECK(seen.sum == 1010 && seen.code == MOTET_E_NOT_FOUND);
-    CHECK_OK(motet_system_close(world.system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(world.system, PATIENCE_NS));
     CHECK_CODE(MOTET_E_CLOSED, motet_request_next(late, "main", on_value, &seen));
     motet_system_free(world.system);
     motet_request_free(late);

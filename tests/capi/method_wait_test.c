@@ -22,7 +22,7 @@ static struct seen {
 static void await_count(const world_t *world, const atomic_int *count, int wanted) {
     for (int waited_ms = 0; *count < wanted; waited_ms++) {
         CHECK(waited_ms < PATIENCE_MS);
-        world->kit ? (void)motet_testkit_advance(world->kit, 1000000) : (void)poll(NULL, 0, 1);
+        world->kit ? (void)motet_testkit_advance(world->kit, MOTET_MILLISECOND) : (void)poll(NULL, 0, 1);
     }
     CHECK_CODE(wanted, *count);
 }
@@ -156,8 +156,8 @@ static motet_future_t *begin(const world_t *world, const char *method, int8_t am
     motet_ref_t *desk = NULL;
     motet_future_t *future = NULL;
     CHECK_OK(motet_system_ref(world->system, "desks/a", &desk));
-    CHECK_OK(motet_ref_ask(desk, motet_system_type(world->system, method), payload, sizeof payload, PATIENCE_MS, NULL,
-                           0, &future));
+    CHECK_OK(
+        motet_ref_ask(desk, motet_system_type(world->system, method), payload, sizeof payload, PATIENCE_NS, &future));
     motet_ref_free(desk);
     return future;
 }
@@ -200,7 +200,7 @@ static void deferring(const world_t *world) {
     CHECK_ERROR(MOTET_E_REFUSAL, "NoFunds: after a wait", end(held));
 
     held = begin(world, "desks.hold", 0);
-    CHECK_CODE(MOTET_E_INVALID_STATE, motet_context_timer(deferred(world, 0, 3), 1, 1, 0, world->word, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_context_timer(deferred(world, 0, 3), 1, 1, world->word, NULL, 0));
     finish_with(seen.deferred[0], 5);
     CHECK_ERROR(MOTET_E_FAILED, "the actor beneath", end(held));
     CHECK_CODE(111, number_of(world, "desks.add", "a", 0));
@@ -251,7 +251,7 @@ static void failing_early(const world_t *world) {
     }
     CHECK_ERROR(MOTET_E_REFUSAL, "NoFunds", end(begin(world, "desks.gather", -1)));
     await_count(world, &seen.errors, 3);
-    motet_testkit_advance(world->kit, 1000000000);
+    motet_testkit_advance(world->kit, MOTET_SECOND);
     CHECK_CODE(seen.waiting, seen.abandoned);
     for (int i = 0; i < 2; i++) {
         seen.deferred[i] ? motet_context_finish(seen.deferred[i]) : (void)0;
@@ -310,7 +310,7 @@ static void a_close_calls_what_is_pending_and_releases_all(void) {
     }
     CHECK_ERROR(MOTET_E_INVALID_STATE, "loop", error_of(request_of(world.system, "desks.add", "b", 1)));
 
-    motet_error_free(motet_system_close(world.system, 100));
+    motet_error_free(motet_system_close(world.system, 100 * MOTET_MILLISECOND));
     motet_system_free(world.system);
     await_count(&world, &seen.abandoned, 1);
     CHECK(seen.errors == 1 && requests == 1 && seen.released == 0);

@@ -42,7 +42,7 @@ static int32_t has_status(void *state) {
     return strcmp(motet_process_kit_status(view->kit, view->observer, view->node), view->status) == 0;
 }
 
-#define AWAIT_STATUS(...) CHECK_OK(motet_await_until(NULL, has_status, &(view_t){__VA_ARGS__}, PATIENCE_MS))
+#define AWAIT_STATUS(...) CHECK_OK(motet_await_until(NULL, has_status, &(view_t){__VA_ARGS__}, PATIENCE_NS))
 
 static motet_process_kit_t *start_cluster(int32_t size) {
     motet_process_kit_t *kit = NULL;
@@ -69,7 +69,7 @@ static void a_partition_separates_only_its_sides(void) {
     char path[200];
     snprintf(path, sizeof path, "%s/user", motet_process_kit_address(kit, 3));
     motet_ref_t *guardian = NULL;
-    CHECK_OK(motet_system_resolve(system, path, PATIENCE_MS, &guardian));
+    CHECK_OK(motet_system_resolve(system, path, PATIENCE_NS, &guardian));
     motet_ref_free(guardian);
     end_system(system);
 
@@ -122,11 +122,13 @@ static int32_t a_minute_has_passed(void *kit) { return motet_testkit_now(kit) >=
 
 static void await_until_passes_the_time_of_a_kit(void) {
     motet_testkit_t *kit = motet_testkit_new(1);
-    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "within 15 ms", motet_await_until(NULL, a_minute_has_passed, kit, 15));
+    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "within 15 ms",
+                motet_await_until(NULL, a_minute_has_passed, kit, 15 * MOTET_MILLISECOND));
     CHECK_CODE(0, motet_testkit_now(kit));
-    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "within 15 ms", motet_await_until(kit, a_minute_has_passed, kit, 15));
+    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "within 15 ms",
+                motet_await_until(kit, a_minute_has_passed, kit, 15 * MOTET_MILLISECOND));
     CHECK_CODE(15000000, motet_testkit_now(kit));
-    CHECK_OK(motet_await_until(kit, a_minute_has_passed, kit, 3600000));
+    CHECK_OK(motet_await_until(kit, a_minute_has_passed, kit, MOTET_HOUR));
     CHECK_CODE(60005000000, motet_testkit_now(kit));
     CHECK_ERROR(MOTET_E_INVALID, "-1", motet_await_until(kit, a_minute_has_passed, kit, -1));
     motet_testkit_free(kit);

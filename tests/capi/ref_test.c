@@ -82,9 +82,9 @@ static void tell_refuses_invalid_messages(void) {
     uint8_t trace[MOTET_TRACE_SIZE] = {0};
     CHECK_CODE(MOTET_E_INVALID, tell(probe->ref, 0, NULL));
     CHECK_CODE(MOTET_E_INVALID, tell(probe->ref, -3, NULL));
-    CHECK_CODE(MOTET_E_INVALID, motet_ref_tell(probe->ref, NULL, type, NULL, 5, NULL, 0));
-    CHECK_CODE(MOTET_E_INVALID, motet_ref_tell(probe->ref, NULL, type, NULL, 0, trace, 7));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(probe->ref, NULL, type, NULL, 0, trace, sizeof trace));
+    CHECK_CODE(MOTET_E_INVALID, motet_ref_tell(probe->ref, NULL, type, NULL, 5));
+    CHECK_CODE(MOTET_E_INVALID, motet_ref_tell_traced(probe->ref, NULL, type, NULL, 0, trace, 7));
+    CHECK_CODE(MOTET_OK, motet_ref_tell_traced(probe->ref, NULL, type, NULL, 0, trace, sizeof trace));
     probe_expect(probe, 0);
     CHECK(atomic_load(&probe->count) == 1);
     end_system(system);
@@ -111,7 +111,7 @@ static void messages_of_one_sender_come_in_order(void) {
     probe_t *probe = probe_new(system);
     motet_type_t type = motet_system_type(system, "test.Number");
     for (int32_t i = 0; i < 2000; i++) {
-        CHECK_CODE(MOTET_OK, motet_ref_tell(probe->ref, NULL, type, (const uint8_t *)&i, sizeof i, NULL, 0));
+        CHECK_CODE(MOTET_OK, motet_ref_tell(probe->ref, NULL, type, (const uint8_t *)&i, sizeof i));
     }
     probe_expect(probe, 1999);
     for (int32_t i = 0; i < 2000; i++) {
@@ -127,8 +127,7 @@ static void large_payloads_arrive_whole(void) {
     size_t size = 3000000;
     uint8_t *data = malloc(size);
     memset(data, 'x', size);
-    CHECK_CODE(MOTET_OK,
-               motet_ref_tell(probe->ref, NULL, motet_system_type(system, "test.Large"), data, size, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(probe->ref, NULL, motet_system_type(system, "test.Large"), data, size));
     free(data);
     const record_t *record = probe_expect(probe, 0);
     CHECK(record->size == size);
@@ -210,7 +209,7 @@ static void refs_outlive_their_system(void) {
     CHECK(motet_ref_equal(ref, again) == 1);
     CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
     motet_future_t *future = NULL;
-    motet_error_t *error = motet_ref_ask(ref, type, NULL, 0, 1000, NULL, 0, &future);
+    motet_error_t *error = motet_ref_ask(ref, type, NULL, 0, MOTET_SECOND, &future);
     if (error == NULL) {
         error = motet_future_wait(future);
         motet_future_free(future);
@@ -240,7 +239,7 @@ static void selections_reach_all_that_match(void) {
     motet_ref_t *alto = spawn(system, "voice-alto", ignore, NULL);
     motet_ref_t *selection = NULL;
     CHECK_OK(motet_system_ref(system, "/user/voice-*", &selection));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(selection, probe->ref, MOTET_TYPE_IDENTIFY, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(selection, probe->ref, MOTET_TYPE_IDENTIFY, NULL, 0));
     CHECK(motet_ref_equal(probe_expect(probe, 0)->sender, alto) == 1);
     motet_ref_free(selection);
     CHECK_OK(motet_system_ref(system, "/user/*", &selection));

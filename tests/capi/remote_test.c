@@ -55,7 +55,7 @@ static void messages_and_answers_cross_nodes(void) {
     free(text);
     probe_t *probe = probe_new(here);
     for (int32_t i = 0; i < 500; i++) {
-        CHECK_CODE(MOTET_OK, motet_ref_tell(remote, probe->ref, type, (const uint8_t *)&i, sizeof i, NULL, 0));
+        CHECK_CODE(MOTET_OK, motet_ref_tell(remote, probe->ref, type, (const uint8_t *)&i, sizeof i));
     }
     probe_expect(probe, 499);
     for (int32_t i = 0; i < 500; i++) {
@@ -75,7 +75,7 @@ static void the_text_of_a_failure_crosses_nodes(void) {
     motet_ref_t *local = spawn(there, "answerer", answer, NULL);
     motet_ref_t *remote = as_seen_by(here, local);
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(remote, motet_system_type(here, "test.Far"), NULL, 0, PATIENCE_MS, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(remote, motet_system_type(here, "test.Far"), NULL, 0, PATIENCE_NS, &future));
     CHECK_ERROR(MOTET_E_FAILED, "nothing to answer", motet_future_wait(future));
     motet_future_free(future);
     motet_ref_free(local);
@@ -92,8 +92,9 @@ static void a_trace_crosses_nodes(void) {
     uint8_t trace[MOTET_TRACE_SIZE];
     CHECK_CODE(MOTET_TRACE_SIZE,
                motet_trace_parse("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", trace, sizeof trace));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(remote, NULL, motet_system_type(here, "test.Far"), (const uint8_t *)"x", 1,
-                                        trace, sizeof trace));
+    motet_trace_enter(trace);
+    CHECK_CODE(MOTET_OK, motet_ref_tell(remote, NULL, motet_system_type(here, "test.Far"), (const uint8_t *)"x", 1));
+    motet_trace_enter(NULL);
     CHECK(memcmp(probe_expect(probe, 0)->trace + 1, trace + 1, 16) == 0);
     motet_ref_free(remote);
     end_system(here);
@@ -126,7 +127,7 @@ static void a_node_that_is_not_there_is_told_by_the_ask(void) {
     motet_ref_t *nobody = NULL;
     CHECK_OK(motet_system_ref(here, "motet.tcp://motet@127.0.0.1:1/user/a", &nobody));
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(nobody, motet_system_type(here, "test.Far"), NULL, 0, 500, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(nobody, motet_system_type(here, "test.Far"), NULL, 0, 500 * MOTET_MILLISECOND, &future));
     motet_error_t *error = motet_future_wait(future);
     CHECK(motet_error_code(error) == MOTET_E_TIMEOUT || motet_error_code(error) == MOTET_E_GATED ||
           motet_error_code(error) == MOTET_E_UNREACHABLE);
@@ -145,14 +146,14 @@ static void a_refused_sender_can_wait_until_writable(void) {
     motet_type_t type = motet_system_type(here, "test.Far");
     size_t size = 3u * 1024 * 1024;
     uint8_t *data = calloc(1, size);
-    CHECK_CODE(MOTET_OK, motet_ref_wait_writable(remote, size, PATIENCE_MS));
+    CHECK_CODE(MOTET_OK, motet_ref_wait_writable(remote, size, PATIENCE_NS));
     int sent = 0;
-    while (motet_ref_tell(remote, NULL, type, data, size, NULL, 0) == MOTET_OK) {
+    while (motet_ref_tell(remote, NULL, type, data, size) == MOTET_OK) {
         sent++;
     }
     CHECK(sent >= 2);
-    CHECK_CODE(MOTET_OK, motet_ref_wait_writable(remote, size, PATIENCE_MS));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(remote, NULL, type, data, size, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_wait_writable(remote, size, PATIENCE_NS));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(remote, NULL, type, data, size));
     probe_t *waiter = probe_new(here);
     CHECK_CODE(MOTET_OK, motet_ref_notify_writable(remote, size, waiter->ref));
     const record_t *notice = probe_expect(waiter, 0);
@@ -161,7 +162,7 @@ static void a_refused_sender_can_wait_until_writable(void) {
     probe_expect(far, sent);
     CHECK(far->records[sent].size == size);
     free(data);
-    CHECK_CODE(MOTET_E_TOO_LARGE, motet_ref_wait_writable(remote, (size_t)1 << 40, PATIENCE_MS));
+    CHECK_CODE(MOTET_E_TOO_LARGE, motet_ref_wait_writable(remote, (size_t)1 << 40, PATIENCE_NS));
     CHECK_CODE(MOTET_OK, motet_ref_wait_writable(waiter->ref, (size_t)1 << 40, 0));
     CHECK_CODE(MOTET_OK, motet_ref_notify_writable(waiter->ref, 1, waiter->ref));
     probe_expect(waiter, 1);
@@ -169,7 +170,7 @@ static void a_refused_sender_can_wait_until_writable(void) {
     CHECK_CODE(MOTET_E_INVALID, motet_ref_notify_writable(remote, 1, remote));
     CHECK_CODE(MOTET_E_INVALID, motet_ref_notify_writable(NULL, 1, waiter->ref));
     end_system(there);
-    CHECK_CODE(MOTET_E_CLOSED, (end_system(here), motet_ref_wait_writable(remote, 1, PATIENCE_MS)));
+    CHECK_CODE(MOTET_E_CLOSED, (end_system(here), motet_ref_wait_writable(remote, 1, PATIENCE_NS)));
     motet_ref_free(remote);
     probe_free(waiter);
     probe_free(far);
@@ -245,7 +246,7 @@ static void actors_are_created_on_other_nodes(void) {
     motet_future_t *future = NULL;
     CHECK_OK(motet_props_set(stored, "remote", address));
     CHECK_OK(motet_system_spawn(here, stored, "stored", NULL, 0, &ref));
-    CHECK_OK(motet_ref_ask(ref, motet_system_type(here, "test.Far"), NULL, 0, PATIENCE_MS, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(ref, motet_system_type(here, "test.Far"), NULL, 0, PATIENCE_NS, &future));
     CHECK_ERROR(MOTET_E_STOPPED, "", motet_future_wait(future)); /* it must not run without its store */
     motet_future_free(future);
     motet_props_free(stored);

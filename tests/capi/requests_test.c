@@ -5,8 +5,6 @@
 #include <motet/discovery.h>
 #include <motet/testkit.h>
 
-#define SECOND INT64_C(1000000000)
-
 /* Starts a node of a kit with one more setting. */
 static motet_system_t *start_node(motet_testkit_t *kit, int32_t node, const char *key, const char *value) {
     const char *const settings[][2] = {{"log.level", "off"}, {"remote.enabled", "on"}, {key, value}};
@@ -22,9 +20,9 @@ static motet_system_t *start_node(motet_testkit_t *kit, int32_t node, const char
 
 /* Lets time pass until a condition holds. */
 #define PASS_UNTIL(kit, condition)                                                                                     \
-    for (int64_t end_ = motet_testkit_now(kit) + 600 * SECOND; !(condition);) {                                        \
+    for (int64_t end_ = motet_testkit_now(kit) + 600 * MOTET_SECOND; !(condition);) {                                  \
         CHECK(motet_testkit_now(kit) < end_);                                                                          \
-        CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, SECOND / 10));                                                 \
+        CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, MOTET_SECOND / 10));                                           \
     }
 
 /* Answers the requests of a system. */
@@ -69,15 +67,15 @@ static void an_unanswered_request_is_repeated_a_few_times(void) {
     motet_system_t *other = start_node(kit, 2, "cluster.seed-nodes", "motet.tcp://motet@10.0.0.1:2551");
     taker_t taker = take_from(system);
     CHECK_OK(motet_discovery_set_polled(taker.dispatcher));
-    CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 9 * SECOND));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 9 * MOTET_SECOND));
     CHECK_CODE(1, motet_dispatcher_poll(taker.dispatcher, taker.batch, 100, 0));
-    CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 3600 * SECOND));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 3600 * MOTET_SECOND));
     CHECK_CODE(15, motet_dispatcher_poll(taker.dispatcher, taker.batch, 100, 0));
     const motet_delivery_t *asked = (const motet_delivery_t *)(const void *)motet_batch_records(taker.batch);
     CHECK_CODE(MOTET_DELIVERY_DISCOVERY, asked->kind);
     const char *found = "motet.tcp://motet@10.0.0.1:2551,motet.tcp://motet@10.0.0.2:2551";
     CHECK_CODE(MOTET_OK, motet_dispatcher_answer(taker.dispatcher, asked->correlation, MOTET_OK, found));
-    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_MS));
+    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_NS));
     end_taker(&taker);
     motet_system_free(system);
     motet_system_free(other);

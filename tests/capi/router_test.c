@@ -56,7 +56,7 @@ static int32_t tell_routee(const motet_ref_t *router, motet_type_t type, const m
     msgpack_pack_map(&packer, 1);
     pack_text(&packer, "routee");
     pack_ref(&packer, routee);
-    int32_t code = motet_ref_tell(router, NULL, type, (const uint8_t *)body.data, body.size, NULL, 0);
+    int32_t code = motet_ref_tell(router, NULL, type, (const uint8_t *)body.data, body.size);
     msgpack_sbuffer_destroy(&body);
     return code;
 }
@@ -69,8 +69,7 @@ static int32_t adjust(const motet_ref_t *pool, int64_t change) {
     msgpack_pack_map(&packer, 1);
     pack_text(&packer, "change");
     msgpack_pack_int64(&packer, change);
-    int32_t code =
-        motet_ref_tell(pool, NULL, MOTET_TYPE_ADJUST_POOL_SIZE, (const uint8_t *)body.data, body.size, NULL, 0);
+    int32_t code = motet_ref_tell(pool, NULL, MOTET_TYPE_ADJUST_POOL_SIZE, (const uint8_t *)body.data, body.size);
     msgpack_sbuffer_destroy(&body);
     return code;
 }
@@ -92,7 +91,7 @@ static int32_t wrap(const motet_ref_t *router, const motet_ref_t *sender, motet_
     pack_text(&packer, "payload");
     msgpack_pack_bin(&packer, strlen(payload));
     msgpack_pack_bin_body(&packer, payload, strlen(payload));
-    int32_t code = motet_ref_tell(router, sender, wrapper, (const uint8_t *)body.data, body.size, NULL, 0);
+    int32_t code = motet_ref_tell(router, sender, wrapper, (const uint8_t *)body.data, body.size);
     msgpack_sbuffer_destroy(&body);
     return code;
 }
@@ -100,7 +99,7 @@ static int32_t wrap(const motet_ref_t *router, const motet_ref_t *sender, motet_
 /* Returns the number of routees that a router reports. */
 static int64_t count_routees(const motet_ref_t *router) {
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(router, MOTET_TYPE_GET_ROUTEES, NULL, 0, PATIENCE_MS, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(router, MOTET_TYPE_GET_ROUTEES, NULL, 0, PATIENCE_NS, &future));
     CHECK_OK(motet_future_wait(future));
     const motet_message_t *reply = motet_future_reply(future);
     CHECK_CODE(MOTET_TYPE_ROUTEES, motet_message_type(reply));
@@ -123,7 +122,7 @@ static int64_t count_routees(const motet_ref_t *router) {
 
 /* Sends a job and returns the record of its reply, whose sender is the routee. */
 static const record_t *do_job(const motet_ref_t *router, probe_t *asker, motet_type_t job, int index) {
-    CHECK_CODE(MOTET_OK, motet_ref_tell(router, asker->ref, job, (const uint8_t *)"la", 2, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(router, asker->ref, job, (const uint8_t *)"la", 2));
     return probe_expect(asker, index);
 }
 
@@ -162,8 +161,8 @@ static void every_logic_does_its_work(void) {
             wrap(pool, asker->ref, MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE, "ada", "test.Job", "la");
             wrap(group, asker->ref, MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE, "ada", "test.Job", "la");
         } else {
-            CHECK_CODE(MOTET_OK, motet_ref_tell(pool, asker->ref, job, (const uint8_t *)"la", 2, NULL, 0));
-            CHECK_CODE(MOTET_OK, motet_ref_tell(group, asker->ref, job, (const uint8_t *)"la", 2, NULL, 0));
+            CHECK_CODE(MOTET_OK, motet_ref_tell(pool, asker->ref, job, (const uint8_t *)"la", 2));
+            CHECK_CODE(MOTET_OK, motet_ref_tell(group, asker->ref, job, (const uint8_t *)"la", 2));
         }
         int expected = strcmp(logics[i], "broadcast") == 0 ? 5 : 2;
         CHECK_TEXT("la", probe_expect(asker, expected - 1)->data);
@@ -186,11 +185,11 @@ static void a_key_stays_with_its_routee(void) {
                                    "customer\xa3"
                                    "ada";
     motet_type_t job = motet_system_type(system, "test.Job");
-    CHECK_CODE(MOTET_OK, motet_ref_tell(pool, asker->ref, job, order, sizeof order - 1, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(pool, asker->ref, job, order, sizeof order - 1));
     const motet_ref_t *routee = probe_expect(asker, 0)->sender;
     for (int i = 1; i < 6; ++i) {
         if (i % 2 == 0) {
-            motet_ref_tell(pool, asker->ref, job, order, sizeof order - 1, NULL, 0);
+            motet_ref_tell(pool, asker->ref, job, order, sizeof order - 1);
         } else {
             wrap(pool, asker->ref, MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE, "ada", "test.Job", "la");
         }
@@ -296,7 +295,7 @@ static void without_an_answer_in_time_the_ask_fails(void) {
     CHECK_OK(motet_props_set(props, "router.interval", "5ms"));
     CHECK_OK(motet_system_spawn(system, props, "pool", NULL, 0, &pool));
     motet_type_t job = motet_system_type(system, "test.Job");
-    CHECK_OK(motet_ref_ask(pool, job, NULL, 0, PATIENCE_MS, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(pool, job, NULL, 0, PATIENCE_NS, &future));
     CHECK_ERROR(MOTET_E_TIMEOUT, "none of its 2 routees", motet_future_wait(future));
     motet_future_free(future);
     motet_props_free(props);

@@ -210,7 +210,7 @@ static void without_keys_there_is_nothing_to_reload(void) {
     CHECK_ERROR(MOTET_E_INVALID_STATE, "remote.enabled", motet_system_reload_keys(alone));
     motet_system_t *plain = start_system("remote.enabled", "on", "cluster.enabled", "off", NULL);
     CHECK_ERROR(MOTET_E_INVALID_STATE, "remote.curve.enabled", motet_system_reload_keys(plain));
-    CHECK_OK(motet_system_close(plain, PATIENCE_MS));
+    CHECK_OK(motet_system_close(plain, PATIENCE_NS));
     CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_system_reload_keys(plain));
     end_system(plain);
     end_system(alone);
@@ -236,7 +236,7 @@ static void a_reload_may_race_with_a_close(void) {
         CHECK_OK(motet_system_reload_keys(system));
         pthread_t thread;
         CHECK(pthread_create(&thread, NULL, reload_until_closed, system) == 0);
-        CHECK_OK(motet_system_close(system, PATIENCE_MS));
+        CHECK_OK(motet_system_close(system, PATIENCE_NS));
         pthread_join(thread, NULL);
         motet_system_free(system);
     }

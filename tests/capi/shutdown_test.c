@@ -53,7 +53,9 @@ static void write_letter(motet_system_t *system, uint64_t task, void *argument) 
 
 static uint64_t add(motet_system_t *system, const char *phase, notes_t *notes, const char *text) {
     uint64_t task = 0;
-    CHECK_OK(motet_shutdown_add(system, phase, text, write_letter, letter_new(notes, text), release_letter, &task));
+    char name[128];
+    snprintf(name, sizeof name, "%s/%s", phase, text);
+    CHECK_OK(motet_shutdown_add(system, name, write_letter, letter_new(notes, text), release_letter, &task));
     CHECK(task != 0);
     return task;
 }
@@ -67,11 +69,11 @@ static void tasks_run_in_the_order_of_their_phases(void) {
     add(system, "before-actor-system-terminate", notes, "d");
     add(system, "service-stop", notes, "b");
     CHECK_CODE(0, motet_shutdown_reason(system));
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     CHECK_TEXT("abcde", notes->text);
     CHECK_CODE(MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE, motet_shutdown_reason(system));
     CHECK_SOON(atomic_load(&notes->released) == 5);
-    CHECK_ERROR(MOTET_E_CLOSED, "", motet_shutdown_add(system, "service-stop", "x", write_letter, NULL, NULL, NULL));
+    CHECK_ERROR(MOTET_E_CLOSED, "", motet_shutdown_add(system, "service-stop/x", write_letter, NULL, NULL, NULL));
     motet_system_free(system);
     CHECK_CODE(MOTET_E_CLOSED, motet_shutdown_reason(system));
     free(notes);
@@ -99,10 +101,11 @@ static void a_shutdown_may_begin_without_a_wait(void) {
     motet_system_t *system = start_system(NULL);
     notes_t *notes = notes_new();
     add(system, "service-stop", notes, "a");
-    CHECK_ERROR(MOTET_E_NOT_FOUND, "nowhere", motet_shutdown_begin(system, MOTET_SHUTDOWN_UNKNOWN, "nowhere", 1000));
-    CHECK_OK(motet_shutdown_begin(system, MOTET_SHUTDOWN_CLUSTER_LEAVING, NULL, PATIENCE_MS));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "nowhere",
+                motet_shutdown_begin(system, MOTET_SHUTDOWN_UNKNOWN, "nowhere", MOTET_SECOND));
+    CHECK_OK(motet_shutdown_begin(system, MOTET_SHUTDOWN_CLUSTER_LEAVING, NULL, PATIENCE_NS));
     CHECK_CODE(MOTET_SHUTDOWN_CLUSTER_LEAVING, motet_shutdown_reason(system));
-    CHECK_OK(motet_system_wait(system, PATIENCE_MS));
+    CHECK_OK(motet_system_wait(system, PATIENCE_NS));
     CHECK_OK(motet_shutdown_run(system, MOTET_SHUTDOWN_UNKNOWN, NULL, 0));
     CHECK_TEXT("a", notes->text);
     CHECK_SOON(atomic_load(&notes->released) == 1);
@@ -127,16 +130,14 @@ static void what_is_wrong_is_told_and_released(void) {
     motet_system_t *system = start_system(NULL);
     notes_t *notes = notes_new();
     CHECK_ERROR(MOTET_E_NOT_FOUND, "there are: before-service-unbind",
-                motet_shutdown_add(system, "nowhere", "x", write_letter, letter_new(notes, "x"), release_letter, NULL));
+                motet_shutdown_add(system, "nowhere/x", write_letter, letter_new(notes, "x"), release_letter, NULL));
     CHECK_ERROR(
         MOTET_E_INVALID, "name",
-        motet_shutdown_add(system, "service-stop", "", write_letter, letter_new(notes, "x"), release_letter, NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "name",
-                motet_shutdown_add(system, "service-stop", NULL, write_letter, NULL, NULL, NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "phase", motet_shutdown_add(system, NULL, "x", write_letter, NULL, NULL, NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "run", motet_shutdown_add(system, "service-stop", "x", NULL, NULL, NULL, NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "system",
-                motet_shutdown_add(NULL, "service-stop", "x", write_letter, NULL, NULL, NULL));
+        motet_shutdown_add(system, "service-stop/", write_letter, letter_new(notes, "x"), release_letter, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "name", motet_shutdown_add(system, NULL, write_letter, NULL, NULL, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "phase", motet_shutdown_add(system, "service-stop", write_letter, NULL, NULL, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "run", motet_shutdown_add(system, "service-stop/x", NULL, NULL, NULL, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "system", motet_shutdown_add(NULL, "service-stop/x", write_letter, NULL, NULL, NULL));
     CHECK_ERROR(MOTET_E_INVALID, "system", motet_shutdown_run(NULL, MOTET_SHUTDOWN_UNKNOWN, NULL, -1));
     CHECK_CODE(MOTET_E_INVALID, motet_shutdown_reason(NULL));
     CHECK_CODE(MOTET_E_INVALID, motet_shutdown_cancel(NULL, 1));
@@ -155,13 +156,13 @@ static void a_failure_is_passed_by_unless_its_phase_is_strict(void) {
     for (int strict = 0; strict < 2; strict++) {
         motet_system_t *system = start_system("shutdown.phase.service-unbind.recover", strict ? "off" : "on", NULL);
         notes_t *notes = notes_new();
-        CHECK_OK(motet_shutdown_add(system, "service-unbind", "flush", fail_task, NULL, NULL, NULL));
+        CHECK_OK(motet_shutdown_add(system, "service-unbind/flush", fail_task, NULL, NULL, NULL));
         add(system, "service-stop", notes, "a");
         if (strict) {
-            CHECK_ERROR(MOTET_E_IO, "task \"flush\" failed: the disk is full", motet_system_close(system, PATIENCE_MS));
+            CHECK_ERROR(MOTET_E_IO, "task \"flush\" failed: the disk is full", motet_system_close(system, PATIENCE_NS));
             CHECK_TEXT("", notes->text);
         } else {
-            CHECK_OK(motet_system_close(system, PATIENCE_MS));
+            CHECK_OK(motet_system_close(system, PATIENCE_NS));
             CHECK_TEXT("a", notes->text);
         }
         motet_system_free(system);
@@ -194,9 +195,9 @@ static void tasks_of_a_phase_run_together_and_may_block(void) {
     motet_system_t *system = start_system(NULL);
     latch_t latch = {0};
     for (int i = 0; i < 40; i++) {
-        CHECK_OK(motet_shutdown_add(system, "service-stop", "wait", wait_at_latch, &latch, release_latch, NULL));
+        CHECK_OK(motet_shutdown_add(system, "service-stop/wait", wait_at_latch, &latch, release_latch, NULL));
     }
-    CHECK_OK(motet_shutdown_add(system, "service-stop", "slow", wait_at_latch, &latch, release_latch, NULL));
+    CHECK_OK(motet_shutdown_add(system, "service-stop/slow", wait_at_latch, &latch, release_latch, NULL));
     pthread_t closer;
     CHECK(pthread_create(&closer, NULL, end_it, system) == 0);
     CHECK_SOON(atomic_load(&latch.entered) == 41);
@@ -209,27 +210,28 @@ static void what_hangs_is_left_behind(void) {
     motet_system_t *system = start_system("shutdown.phase.service-stop.timeout", "20ms", NULL);
     notes_t *notes = notes_new();
     latch_t *latch = calloc(1, sizeof *latch);
-    CHECK_OK(motet_shutdown_add(system, "service-stop", "hang", wait_at_latch, latch, release_latch, NULL));
+    CHECK_OK(motet_shutdown_add(system, "service-stop/hang", wait_at_latch, latch, release_latch, NULL));
     add(system, "before-cluster-shutdown", notes, "a");
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     CHECK_TEXT("a", notes->text);
     CHECK(atomic_load(&latch->released) == 0);
-    motet_system_free(system);
+    CHECK_ERROR(MOTET_E_TIMEOUT, "a shutdown task still runs", motet_system_wait_threads(system, 0));
     atomic_store(&latch->open, true);
-    CHECK_SOON(atomic_load(&latch->released) == 1);
-    CHECK_SOON(atomic_load(&notes->released) == 1);
+    CHECK_OK(motet_system_wait_threads(system, PATIENCE_NS));
+    CHECK(atomic_load(&latch->released) == 1 && atomic_load(&notes->released) == 1);
+    motet_system_free(system);
     free(latch);
     free(notes);
 }
 
 static void close_again(motet_system_t *system, uint64_t task, void *argument) {
     note(argument, "c");
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     notes_t *notes = argument;
     uint64_t late = add(system, "service-stop", notes, "d");
     CHECK(late > task);
     CHECK_ERROR(MOTET_E_INVALID_STATE, "has begun",
-                motet_shutdown_add(system, "service-unbind", "late", close_again, notes, NULL, NULL));
+                motet_shutdown_add(system, "service-unbind/late", close_again, notes, NULL, NULL));
     CHECK_CODE(MOTET_OK, motet_shutdown_complete(system, task, MOTET_OK, NULL));
     CHECK_CODE(MOTET_E_NOT_FOUND, motet_shutdown_complete(system, task, MOTET_OK, NULL));
 }
@@ -237,8 +239,8 @@ static void close_again(motet_system_t *system, uint64_t task, void *argument) {
 static void a_task_may_close_and_add_others(void) {
     motet_system_t *system = start_system(NULL);
     notes_t *notes = notes_new();
-    CHECK_OK(motet_shutdown_add(system, "service-unbind", "again", close_again, notes, NULL, NULL));
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_shutdown_add(system, "service-unbind/again", close_again, notes, NULL, NULL));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     CHECK_TEXT("cd", notes->text);
     motet_system_free(system);
     CHECK_SOON(atomic_load(&notes->released) == 1);
@@ -278,7 +280,7 @@ static void a_task_of_a_closed_dispatcher_does_not_hold_it_up(void) {
     CHECK_OK(motet_dispatcher_new(system, &dispatcher));
     CHECK_OK(motet_shutdown_add_polled(dispatcher, "service-stop", "flush", &task));
     motet_dispatcher_free(dispatcher);
-    CHECK_ERROR(MOTET_E_CLOSED, "its dispatcher is closed", motet_system_close(system, PATIENCE_MS));
+    CHECK_ERROR(MOTET_E_CLOSED, "its dispatcher is closed", motet_system_close(system, PATIENCE_NS));
     motet_system_free(system);
 }
 
@@ -294,7 +296,7 @@ static void say(motet_system_t *system, uint64_t task, void *argument) {
 static int serve(void) {
     alarm(PATIENCE_MS / 1000);
     motet_system_t *system = start_system("shutdown.on-sigterm", "on", NULL);
-    CHECK_OK(motet_shutdown_add(system, "service-stop", "flush", say, NULL, NULL, NULL));
+    CHECK_OK(motet_shutdown_add(system, "service-stop/flush", say, NULL, NULL, NULL));
     printf("ready\n");
     fflush(stdout);
     CHECK_OK(motet_system_wait(system, -1));

@@ -99,7 +99,7 @@ static void a_process_that_the_program_starts_ends_by_sigterm(void) {
     CHECK_OK(motet_cluster_on_up(system, start_when_up, &started, NULL));
     CHECK_OK(motet_cluster_join(system, address));
     check_ends_by_sigterm(&started);
-    CHECK_OK(motet_shutdown_add(system, "service-stop", "start", start_in_task, &started, NULL, NULL));
+    CHECK_OK(motet_shutdown_add(system, "service-stop/start", start_in_task, &started, NULL, NULL));
     end_system(system);
     check_ends_by_sigterm(&started);
 }

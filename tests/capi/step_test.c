@@ -8,7 +8,6 @@
 #define VALUE(letter) TEXT("\x81\xa5value\xa1" letter) /* a state or a row */
 #define NONE 0, NULL, 0                                /* a callback */
 #define NOW MOTET_STEP_CURRENT
-#define SECOND_NS 1000000000LL
 
 static motet_type_t state_type, row_type;
 
@@ -91,7 +90,7 @@ static void run_in_new(const world_t *world, const char *version, script_fn hand
         check_ask_fails(ask_for(actor, world->word, NULL), MOTET_E_TYPE_MISMATCH, reason);
     }
     CHECK_CODE(MOTET_OK, motet_ref_stop(actor, NULL, 0));
-    CHECK_CODE(MOTET_OK, motet_testkit_advance(world->kit, 30 * SECOND_NS));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(world->kit, 30 * MOTET_SECOND));
     motet_ref_free(actor);
 }
 
@@ -173,7 +172,7 @@ static void storing(const world_t *world) {
     for (int i = 0; i < 3; ++i) {
         expect(world, world->other, "");
     }
-    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_NS));
     motet_ref_free(actor);
 }
 
@@ -241,7 +240,7 @@ static void aborting(const world_t *world) {
     run_dropped(world, actor, do_all_and_abort, "given up");
     run_dropped(world, actor, ignore_refused_post, "a post needs a durable target");
     run_dropped(world, actor, ignore_refused_reply, "its reply cannot be sent");
-    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_NS));
     run(world, actor, save_first);
     motet_ref_free(actor);
 }
@@ -318,7 +317,7 @@ static void bad_input(const world_t *world) {
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_store_faults(world->kit, (double)NAN));
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_store_away(NULL, 1));
     run(world, actor, save_first);
-    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_NS));
     motet_ref_free(actor);
 }
 
@@ -377,7 +376,7 @@ typedef struct runner {
 static void take(const runner_t *runner, motet_type_t type) {
     for (int i = 0; motet_dispatcher_poll(runner->dispatcher, runner->batch, 100, 0) == 0; ++i) {
         CHECK(i < 600);
-        CHECK_CODE(MOTET_OK, motet_testkit_advance(runner->world->kit, SECOND_NS / 10));
+        CHECK_CODE(MOTET_OK, motet_testkit_advance(runner->world->kit, MOTET_SECOND / 10));
     }
     const motet_delivery_t *delivery = (const void *)motet_batch_records(runner->batch);
     CHECK_CODE(1, motet_batch_count(runner->batch));
@@ -424,7 +423,7 @@ static void holding(const world_t *world) {
     CHECK_OK(motet_step_ask_target(runner.actor, probe, &target));
     motet_future_t *future = ask_for(target, world->word, "4");
     motet_ref_free(target);
-    CHECK_OK(motet_probe_expect_none(world->probe, 1000));
+    CHECK_OK(motet_probe_expect_none(world->probe, MOTET_SECOND));
 
     CHECK_CODE(MOTET_OK, motet_testkit_store_away(world->kit, 0));
     expect(world, world->word, "1");
@@ -479,12 +478,12 @@ static void outliving_handlers(const world_t *world) {
     CHECK_CODE(MOTET_OK, tell_in_step(&runner, last, "3"));
     complete(&runner, 1, MOTET_OK);
 
-    CHECK_OK(motet_probe_expect_none(world->probe, 1000));
+    CHECK_OK(motet_probe_expect_none(world->probe, MOTET_SECOND));
     CHECK_CODE(MOTET_OK, motet_testkit_store_away(world->kit, 0));
     expect(world, world->word, "1");
     expect(world, world->other, "2");
     expect(world, world->word, "3");
-    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_NS));
     end_runner(&runner);
 }
 
@@ -525,7 +524,7 @@ static void completing(const world_t *world) {
                motet_dispatcher_stash(runner.dispatcher, 1, NULL, world->other, NULL, 0, NULL, 0));
     CHECK_CODE(1, motet_batch_complete(runner.batch));
     expect(world, world->word, "1");
-    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_NS));
     CHECK_CODE(0, motet_dispatcher_poll(runner.dispatcher, runner.batch, 100, 0));
     end_runner(&runner);
 }

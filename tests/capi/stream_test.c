@@ -4,11 +4,14 @@
 
 enum { WINDOW = 8, LARGE = 600 * 1024 };
 
-static motet_stream_t *open_stream(route_t *route, int64_t window, int64_t silence_ms) {
-    motet_stream_t *stream = NULL;
+static motet_stream_t *open_stream(route_t *route, int window, const char *silence) {
+    motet_stream_t *stream = motet_stream_new();
     const int before = route->begun;
-    CHECK_OK(
-        motet_ref_stream(route->target, route->job, NULL, 0, 100 * PATIENCE_MS, window, silence_ms, NULL, 0, &stream));
+    char items[16];
+    snprintf(items, sizeof items, "%d", window);
+    CHECK_OK(motet_stream_set(stream, "window", items));
+    CHECK_OK(motet_stream_set(stream, "silence", silence));
+    CHECK_OK(motet_stream_open(stream, route->target, route->job, NULL, 0, 100 * PATIENCE_NS));
     AWAIT(route, route->begun > before);
     return stream;
 }
@@ -17,7 +20,7 @@ static motet_stream_t *open_stream(route_t *route, int64_t window, int64_t silen
 static int32_t send_item(const route_t *route, int32_t number, size_t size) {
     static uint8_t payload[LARGE];
     memcpy(payload, &number, sizeof number);
-    return motet_call_send(route->calls[route->begun - 1], route->receiver, route->job, payload, size, NULL, 0);
+    return motet_call_send_traced(route->calls[route->begun - 1], route->receiver, route->job, payload, size, NULL, 0);
 }
 
 static void expect_item(motet_stream_t *stream, int32_t number) {
@@ -42,7 +45,7 @@ static motet_error_t *read_end(motet_stream_t *stream) {
 
 static void items_arrive_in_order(route_t *route) {
     enum { ITEMS = 200 };
-    motet_stream_t *stream = open_stream(route, WINDOW, 0);
+    motet_stream_t *stream = open_stream(route, WINDOW, "0ms");
     CHECK_CODE(1, motet_call_is_stream(route->calls[0]));
     int32_t read = 0;
     for (int32_t sent = 0; sent < ITEMS;) {
@@ -72,7 +75,7 @@ static void unread_streams_are_bounded(route_t *route) {
     enum { STREAMS = 4, SIZE = 50 * 1024, FIRST = 2, FIT = FIRST + (1 << 20) / SIZE };
     motet_stream_t *streams[STREAMS];
     for (int i = 0; i < STREAMS; i++) {
-        streams[i] = open_stream(route, MOTET_STREAM_MAX_WINDOW, 0);
+        streams[i] = open_stream(route, MOTET_STREAM_MAX_WINDOW, "0ms");
         for (int32_t sent = 0; sent < FIT; sent++) {
             if (sent == FIRST) {
                 CHECK_CODE(MOTET_E_QUEUE_FULL, send_item(route, 0, 20));
@@ -96,7 +99,7 @@ static void unread_streams_are_bounded(route_t *route) {
 }
 
 static void leaving_reader_ends_the_producer(route_t *route) {
-    motet_stream_t *stream = open_stream(route, WINDOW, 0);
+    motet_stream_t *stream = open_stream(route, WINDOW, "0ms");
     for (int32_t i = 0; i < WINDOW; i++) {
         CHECK_CODE(MOTET_OK, send_item(route, i, 20));
     }
@@ -108,18 +111,17 @@ static void leaving_reader_ends_the_producer(route_t *route) {
 }
 
 static void reply_is_the_last_item(route_t *route) {
-    motet_stream_t *stream = open_stream(route, 1, 0);
+    motet_stream_t *stream = open_stream(route, 1, "0ms");
     const int32_t last = 1;
     CHECK_CODE(MOTET_OK, send_item(route, 0, LARGE));
-    CHECK_CODE(MOTET_OK,
-               motet_ref_tell(route->calls[0], NULL, route->job, (const uint8_t *)&last, sizeof last, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(route->calls[0], NULL, route->job, (const uint8_t *)&last, sizeof last));
     expect_item(stream, 0);
     expect_item(stream, 1);
     CHECK_OK(read_end(stream));
 }
 
 static void failure_comes_after_the_items(route_t *route) {
-    motet_stream_t *stream = open_stream(route, WINDOW, 0);
+    motet_stream_t *stream = open_stream(route, WINDOW, "0ms");
     CHECK_CODE(MOTET_OK, send_item(route, 0, LARGE));
     CHECK_CODE(MOTET_OK, tell(route->receiver, MOTET_TYPE_POISON_PILL, NULL));
     CHECK_CODE(MOTET_OK, wait_for_call(route->calls[0], MOTET_CALL_ENDED));
@@ -128,10 +130,10 @@ static void failure_comes_after_the_items(route_t *route) {
 }
 
 static void second_producer_fails_the_stream(route_t *route) {
-    motet_stream_t *stream = open_stream(route, WINDOW, 0);
+    motet_stream_t *stream = open_stream(route, WINDOW, "0ms");
     motet_ref_t *other = spawn(home_of_receiver(route), "other", keep_call, route);
     CHECK_CODE(MOTET_OK, send_item(route, 0, 20));
-    (void)motet_call_send(route->calls[0], other, route->job, NULL, 0, NULL, 0);
+    (void)motet_call_send(route->calls[0], other, route->job, NULL, 0);
     expect_item(stream, 0);
     CHECK_ERROR(MOTET_E_MALFORMED, "two producers", read_end(stream));
     motet_ref_free(other);
@@ -139,7 +141,7 @@ static void second_producer_fails_the_stream(route_t *route) {
 
 static void ask_of_a_producer_fails(route_t *route) {
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(route->target, route->job, NULL, 0, PATIENCE_MS, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(route->target, route->job, NULL, 0, PATIENCE_NS, &future));
     AWAIT(route, route->begun == 1);
     CHECK_CODE(MOTET_E_INVALID_STATE, send_item(route, 0, 20));
     CHECK_ERROR(MOTET_E_INVALID_STATE, "replies with a stream", motet_future_wait(future));
@@ -147,7 +149,7 @@ static void ask_of_a_producer_fails(route_t *route) {
 }
 
 static void only_silence_of_the_producer_counts(route_t *route) {
-    motet_stream_t *stream = open_stream(route, WINDOW, 500);
+    motet_stream_t *stream = open_stream(route, WINDOW, "500ms");
     CHECK_CODE(MOTET_OK, send_item(route, 0, 20));
     motet_testkit_advance(route->kit, INT64_C(10000000000));
     CHECK_CODE(MOTET_OK, motet_call_status(route->calls[0]));
@@ -157,7 +159,7 @@ static void only_silence_of_the_producer_counts(route_t *route) {
 }
 
 static void lost_producer_ends_the_reader(route_t *route) {
-    motet_stream_t *stream = open_stream(route, WINDOW, 0);
+    motet_stream_t *stream = open_stream(route, WINDOW, "0ms");
     CHECK_CODE(MOTET_OK, send_item(route, 0, 20));
     expect_item(stream, 0);
     motet_testkit_advance(route->kit, INT64_C(1000000000));
@@ -179,10 +181,19 @@ static void streams_on_each_path(void) {
 }
 
 static void misuse(route_t *route) {
-    motet_stream_t *stream = NULL;
+    motet_stream_t *stream = motet_stream_new();
+    motet_future_t *early = NULL;
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "not open", motet_stream_next(stream, &early));
+    CHECK_ERROR(MOTET_E_UNKNOWN_SETTING, "window or silence", motet_stream_set(stream, "size", "1"));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "a duration", motet_stream_set(stream, "silence", "500"));
+    CHECK_OK(motet_stream_set(stream, "window", "0"));
     CHECK_ERROR(MOTET_E_INVALID, "window of 1 to 65536",
-                motet_ref_stream(route->target, route->job, NULL, 0, 1, 0, 0, NULL, 0, &stream));
-    stream = open_stream(route, WINDOW, 0);
+                motet_stream_open(stream, route->target, route->job, NULL, 0, 1));
+    motet_stream_free(stream);
+    stream = open_stream(route, WINDOW, "0ms");
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "open already", motet_stream_set(stream, "window", "1"));
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "open already",
+                motet_stream_open(stream, route->target, route->job, NULL, 0, 1));
     motet_future_t *first = NULL, *second = NULL;
     CHECK_OK(motet_stream_next(stream, &first));
     CHECK_ERROR(MOTET_E_INVALID_STATE, "one item at a time", motet_stream_next(stream, &second));
@@ -209,8 +220,8 @@ static void polled_dispatcher_reads_and_writes(void) {
     CHECK_CODE(MOTET_DELIVERY_IS_ASK | MOTET_DELIVERY_IS_STREAM, next(&polled)->flags);
     motet_ref_t *call = motet_ref_retain((const motet_ref_t *)(uintptr_t)delivery(&polled, 0)->sender);
     motet_batch_complete(polled.batch);
-    CHECK_CODE(MOTET_OK, motet_call_send(call, actor, polled.type, NULL, 0, NULL, 0));
-    CHECK_CODE(MOTET_E_QUEUE_FULL, motet_call_send(call, actor, polled.type, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_call_send(call, actor, polled.type, NULL, 0));
+    CHECK_CODE(MOTET_E_QUEUE_FULL, motet_call_send(call, actor, polled.type, NULL, 0));
     CHECK_CODE(MOTET_OK, motet_dispatcher_wait(polled.dispatcher, call, 8, MOTET_CALL_WRITABLE));
     expect_delivery(&polled, MOTET_DELIVERY_ITEM, polled.type, 7);
     motet_dispatcher_read(polled.dispatcher, 7, 1);

@@ -28,12 +28,15 @@ static void close_gives_up_on_a_stuck_actor_in_time(void) {
     CHECK_CODE(MOTET_OK, tell(ref, motet_system_type(system, "test.Block"), NULL));
     CHECK_SOON(atomic_load(&blocker->entered) == 1);
     int64_t started = now_ms();
-    motet_error_t *error = motet_system_close(system, 100);
+    motet_error_t *error = motet_system_close(system, 100 * MOTET_MILLISECOND);
     CHECK_CODE(MOTET_E_TIMEOUT, motet_error_code(error));
     motet_error_free(error);
     CHECK(now_ms() - started < PATIENCE_MS);
+    CHECK_OK(motet_system_wait(system, -1));
+    CHECK_ERROR(MOTET_E_TIMEOUT, "a handler still runs", motet_system_wait_threads(system, MOTET_MILLISECOND));
     atomic_store(&blocker->release, 1);
-    CHECK_SOON(atomic_load(&blocker->left) == 1);
+    CHECK_OK(motet_system_wait_threads(system, -1));
+    CHECK(atomic_load(&blocker->left) == 1);
     motet_ref_free(ref);
     motet_system_free(system);
     free(blocker);

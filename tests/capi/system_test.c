@@ -34,8 +34,8 @@ static void start_refuses_null(void) { CHECK_ERROR(MOTET_E_INVALID, "out", motet
 
 static void closing_is_idempotent(void) {
     motet_system_t *system = start_system(NULL);
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     CHECK_OK(motet_system_wait(system, 0));
     motet_system_free(system);
 }
@@ -58,7 +58,7 @@ static void check_unusable(motet_system_t *system, int32_t code) {
 static void a_closed_system_says_so(void) {
     motet_system_t *system = start_system(NULL);
     probe_t *probe = probe_new(system);
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     check_unusable(system, MOTET_E_CLOSED);
     CHECK_ERROR(MOTET_E_CLOSED, "", motet_system_subscribe(system, probe->ref, "dead-letters"));
     motet_system_free(system);
@@ -130,7 +130,7 @@ static void types_have_numbers_and_names(void) {
 
 static int32_t close_from_handler(motet_context_t *context, const motet_message_t *message, void *state) {
     if (motet_message_type(message) >= MOTET_TYPE_FIRST_USER) {
-        CHECK_OK(motet_system_close(motet_context_system(context), PATIENCE_MS));
+        CHECK_OK(motet_system_close(motet_context_system(context), PATIENCE_NS));
         atomic_store((atomic_int *)state, 1);
     }
     return MOTET_OK;
@@ -141,7 +141,7 @@ static void a_handler_may_close_the_system(void) {
     atomic_int called = 0;
     motet_ref_t *ref = spawn(system, "closer", close_from_handler, &called);
     CHECK_CODE(MOTET_OK, tell(ref, motet_system_type(system, "test.Close"), NULL));
-    CHECK_OK(motet_system_wait(system, PATIENCE_MS));
+    CHECK_OK(motet_system_wait(system, PATIENCE_NS));
     CHECK(atomic_load(&called) == 1);
     motet_ref_free(ref);
     motet_system_free(system);
@@ -180,7 +180,7 @@ static void close_waits_for_a_busy_actor_within_its_time(void) {
     CHECK_SOON(atomic_load(&blocker.entered) == 1);
     pthread_t thread;
     CHECK(pthread_create(&thread, NULL, release_later, &blocker) == 0);
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     CHECK(atomic_load(&blocker.left) == 1);
     pthread_join(thread, NULL);
     motet_ref_free(ref);
@@ -189,8 +189,8 @@ static void close_waits_for_a_busy_actor_within_its_time(void) {
 
 static void waiting_ends_by_time_or_by_closing(void) {
     motet_system_t *system = start_system(NULL);
-    CHECK_ERROR(MOTET_E_TIMEOUT, "", motet_system_wait(system, 10));
-    CHECK_OK(motet_system_close(system, PATIENCE_MS));
+    CHECK_ERROR(MOTET_E_TIMEOUT, "", motet_system_wait(system, 10 * MOTET_MILLISECOND));
+    CHECK_OK(motet_system_close(system, PATIENCE_NS));
     CHECK_OK(motet_system_wait(system, -1));
     motet_system_free(system);
 }

@@ -9,8 +9,6 @@
 
 #include <unistd.h>
 
-#define SECOND INT64_C(1000000000)
-
 /* A kit with one system, without remoting. */
 typedef struct world {
     motet_testkit_t *kit;
@@ -36,7 +34,7 @@ static world_t begin(uint64_t seed) {
 }
 
 static void end(world_t world) {
-    CHECK_OK(motet_system_close(world.system, 1000));
+    CHECK_OK(motet_system_close(world.system, MOTET_SECOND));
     motet_system_free(world.system);
     motet_testkit_free(world.kit);
 }
@@ -85,8 +83,8 @@ static void expectations_take_what_fits(void) {
     CHECK(*motet_message_data(motet_probe_message(probe, 0)) == 'a');
     CHECK(*motet_message_data(motet_probe_message(probe, 1)) == 'b');
     CHECK_OK(motet_probe_expect_all_of(probe, turned, 2, 0));
-    CHECK_OK(motet_probe_expect_none(probe, 1000));
-    CHECK_CODE(SECOND, motet_testkit_now(world.kit));
+    CHECK_OK(motet_probe_expect_none(probe, MOTET_SECOND));
+    CHECK_CODE(MOTET_SECOND, motet_testkit_now(world.kit));
     motet_probe_free(probe);
     end(world);
 }
@@ -98,12 +96,12 @@ static void an_unmet_expectation_tells_the_story_and_takes_nothing(void) {
         MOTET_E_ASSERTION_FAILED,
         "motet://motet/user/probe expected test.Word within 3000 ms, but after 3000 ms only 0 of 1 had arrived; it "
         "has received 0 in all",
-        motet_probe_expect(probe, world.word, 3000));
-    CHECK_CODE(3 * SECOND, motet_testkit_now(world.kit));
+        motet_probe_expect(probe, world.word, 3 * MOTET_SECOND));
+    CHECK_CODE(3 * MOTET_SECOND, motet_testkit_now(world.kit));
     tell_probe(probe, world.word, "la");
     CHECK_OK(motet_probe_expect(probe, world.word, 0));
     CHECK_CODE(MOTET_OK, motet_ref_tell(motet_probe_ref(probe), motet_probe_ref(probe), world.other,
-                                        (const uint8_t *)"\x81\xa1n\x07", 4, NULL, 0));
+                                        (const uint8_t *)"\x81\xa1n\x07", 4));
     const char *story =
         "; it has received 2 in all: test.Word \"la\" from no sender (taken); test.Other {\"n\":7} from "
         "motet://motet/user/probe";
@@ -114,14 +112,15 @@ static void an_unmet_expectation_tells_the_story_and_takes_nothing(void) {
                 motet_probe_expect_data(probe, world.other, (const uint8_t *)"x", 1, 0));
     const motet_type_t two[] = {world.word, world.other};
     CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "expected test.Word, then test.Other within 5 ms",
-                motet_probe_expect_in_order(probe, two, 2, 5));
+                motet_probe_expect_in_order(probe, two, 2, 5 * MOTET_MILLISECOND));
     CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "expected test.Word or test.Word within 5 ms",
-                motet_probe_expect_any_of(probe, (motet_type_t[]){world.word, world.word}, 2, 5));
-    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "only 1 of 2 had arrived", motet_probe_expect_all_of(probe, two, 2, 5));
+                motet_probe_expect_any_of(probe, (motet_type_t[]){world.word, world.word}, 2, 5 * MOTET_MILLISECOND));
+    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "only 1 of 2 had arrived",
+                motet_probe_expect_all_of(probe, two, 2, 5 * MOTET_MILLISECOND));
     CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "expected the end of motet://motet/user/probe#",
-                motet_probe_expect_terminated(probe, motet_probe_ref(probe), 5));
+                motet_probe_expect_terminated(probe, motet_probe_ref(probe), 5 * MOTET_MILLISECOND));
     CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "expected no message for 5 ms, but after 0 ms there was test.Other",
-                motet_probe_expect_none(probe, 5));
+                motet_probe_expect_none(probe, 5 * MOTET_MILLISECOND));
     CHECK_OK(motet_probe_expect(probe, world.other, 0));
     CHECK_ERROR(MOTET_E_INVALID, "-1", motet_probe_expect(probe, world.other, -1));
     CHECK_ERROR(MOTET_E_INVALID, "probe", motet_probe_expect(NULL, world.other, 0));
@@ -155,7 +154,7 @@ static void a_probe_answers_passes_on_and_watches(void) {
     motet_probe_t *two = probe_in(world.system, "two");
     CHECK_CODE(MOTET_E_INVALID_STATE, motet_probe_reply(one, world.word, NULL, 0));
     CHECK_CODE(MOTET_E_INVALID_STATE, motet_probe_forward(one, motet_probe_ref(two)));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(motet_probe_ref(one), motet_probe_ref(two), world.word, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(motet_probe_ref(one), motet_probe_ref(two), world.word, NULL, 0));
     CHECK_OK(motet_probe_expect(one, world.word, 0));
     CHECK(motet_ref_equal(motet_message_sender(motet_probe_message(one, 0)), motet_probe_ref(two)));
     CHECK_CODE(MOTET_OK, motet_probe_reply(one, world.other, (const uint8_t *)"x", 1));
@@ -163,7 +162,7 @@ static void a_probe_answers_passes_on_and_watches(void) {
     CHECK(motet_ref_equal(motet_message_sender(motet_probe_message(two, 0)), motet_probe_ref(one)));
     CHECK_OK(motet_probe_expect_none(one, 0));
     CHECK_CODE(MOTET_E_INVALID_STATE, motet_probe_forward(one, motet_probe_ref(two)));
-    CHECK_CODE(MOTET_OK, motet_ref_tell(motet_probe_ref(one), motet_probe_ref(two), world.word, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(motet_probe_ref(one), motet_probe_ref(two), world.word, NULL, 0));
     CHECK_OK(motet_probe_expect(one, world.word, 0));
     CHECK_CODE(MOTET_OK, motet_probe_forward(one, motet_probe_ref(two)));
     CHECK_OK(motet_probe_expect(two, world.word, 0));
@@ -210,7 +209,7 @@ static void an_auto_pilot_answers(void) {
     CHECK_OK(motet_probe_expect(probe, world.other, 0));
     motet_probe_auto_reply(probe, NULL, NULL);
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(motet_probe_ref(probe), world.word, NULL, 0, 2000, NULL, 0, &future));
+    CHECK_OK(motet_ref_ask(motet_probe_ref(probe), world.word, NULL, 0, 2 * MOTET_SECOND, &future));
     CHECK_OK(motet_probe_expect(probe, world.word, 0));
     CHECK(motet_future_reply(future) == NULL);
     CHECK_CODE(MOTET_OK, motet_probe_reply(probe, world.word, (const uint8_t *)"by hand", 7));
@@ -226,17 +225,18 @@ static void an_auto_pilot_answers(void) {
 static int32_t clockwork(motet_context_t *context, const motet_message_t *message, void *state) {
     motet_type_t tick = motet_system_type(motet_context_system(context), "test.Tick");
     if (motet_message_type(message) == MOTET_TYPE_PRE_START) {
-        motet_context_timer(context, 1, 3 * SECOND, 0, tick, (const uint8_t *)"3", 1);
-        motet_context_timer(context, 2, 1 * SECOND, 0, tick, (const uint8_t *)"1", 1);
-        motet_context_timer(context, 3, 2 * SECOND, 2 * SECOND, tick, (const uint8_t *)"2", 1);
+        motet_context_timer(context, 1, 3 * MOTET_SECOND, tick, (const uint8_t *)"3", 1);
+        motet_context_timer(context, 2, 1 * MOTET_SECOND, tick, (const uint8_t *)"1", 1);
+        motet_context_timer(context, 3, 2 * MOTET_SECOND, tick, (const uint8_t *)"2", 1);
+        CHECK_CODE(MOTET_OK, motet_context_timer_repeat(context, 3, 2 * MOTET_SECOND));
     } else if (motet_message_type(message) == tick) {
         motet_context_forward(context, motet_probe_ref(state));
     }
     return MOTET_OK;
 }
 
-static void expect_tick(motet_probe_t *probe, motet_type_t tick, const char *text, int64_t within_ms) {
-    CHECK_OK(motet_probe_expect_data(probe, tick, (const uint8_t *)text, 1, within_ms));
+static void expect_tick(motet_probe_t *probe, motet_type_t tick, const char *text, int64_t within_ns) {
+    CHECK_OK(motet_probe_expect_data(probe, tick, (const uint8_t *)text, 1, within_ns));
 }
 
 static void time_passes_when_the_test_says_so(void) {
@@ -249,17 +249,17 @@ static void time_passes_when_the_test_says_so(void) {
     pause_ms(5);
     CHECK_CODE(0, motet_testkit_step(world.kit));
     CHECK_CODE(0, motet_testkit_now(world.kit));
-    CHECK_CODE(MOTET_OK, motet_testkit_advance(world.kit, SECOND - 1));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(world.kit, MOTET_SECOND - 1));
     CHECK_OK(motet_probe_expect_none(probe, 0));
     CHECK_CODE(MOTET_OK, motet_testkit_advance(world.kit, 1));
     expect_tick(probe, tick, "1", 0);
-    expect_tick(probe, tick, "2", 60000); /* the clock advances as far as needed, and no further */
-    CHECK_CODE(2 * SECOND, motet_testkit_now(world.kit));
-    CHECK_CODE(MOTET_OK, motet_testkit_advance(world.kit, 4 * SECOND));
+    expect_tick(probe, tick, "2", 60 * MOTET_SECOND); /* the clock advances as far as needed, and no further */
+    CHECK_CODE(2 * MOTET_SECOND, motet_testkit_now(world.kit));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(world.kit, 4 * MOTET_SECOND));
     expect_tick(probe, tick, "3", 0);
     expect_tick(probe, tick, "2", 0);
     expect_tick(probe, tick, "2", 0);
-    CHECK_OK(motet_probe_expect_none(probe, 1999));
+    CHECK_OK(motet_probe_expect_none(probe, 1999 * MOTET_MILLISECOND));
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_advance(world.kit, -1));
     motet_probe_free(probe);
     end(world);
@@ -270,14 +270,14 @@ static void time_passes_to_what_is_due_next(void) {
     motet_probe_t *probe = probe_in(world.system, "probe");
     motet_type_t tick = motet_system_type(world.system, "test.Tick");
     motet_ref_free(spawn(world.system, "clockwork", clockwork, probe));
-    CHECK_CODE(0, motet_testkit_skip(world.kit, 60 * SECOND)); /* the actor is ready to start */
+    CHECK_CODE(0, motet_testkit_skip(world.kit, 60 * MOTET_SECOND)); /* the actor is ready to start */
     CHECK(motet_testkit_run(world.kit, 1000) > 0);
-    CHECK_CODE(SECOND, motet_testkit_skip(world.kit, 60 * SECOND));
-    CHECK_CODE(SECOND, motet_testkit_now(world.kit));
-    CHECK_CODE(0, motet_testkit_skip(world.kit, 60 * SECOND));
+    CHECK_CODE(MOTET_SECOND, motet_testkit_skip(world.kit, 60 * MOTET_SECOND));
+    CHECK_CODE(MOTET_SECOND, motet_testkit_now(world.kit));
+    CHECK_CODE(0, motet_testkit_skip(world.kit, 60 * MOTET_SECOND));
     expect_tick(probe, tick, "1", 0);
     motet_testkit_run(world.kit, 1000);
-    CHECK_CODE(SECOND / 2, motet_testkit_skip(world.kit, SECOND / 2));
+    CHECK_CODE(MOTET_SECOND / 2, motet_testkit_skip(world.kit, MOTET_SECOND / 2));
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_skip(world.kit, -1));
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_skip(NULL, 1));
     motet_probe_free(probe);
@@ -288,11 +288,11 @@ static void asks_time_out_on_the_clock_of_the_kit(void) {
     world_t world = begin(1);
     motet_probe_t *probe = probe_in(world.system, "silent");
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(motet_probe_ref(probe), world.word, NULL, 0, 30000, NULL, 0, &future));
-    CHECK_CODE(MOTET_OK, motet_testkit_advance(world.kit, 29 * SECOND));
+    CHECK_OK(motet_ref_ask(motet_probe_ref(probe), world.word, NULL, 0, 30 * MOTET_SECOND, &future));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(world.kit, 29 * MOTET_SECOND));
     CHECK_OK(motet_probe_expect(probe, world.word, 0));
     CHECK_ERROR(MOTET_E_TIMEOUT, "no answer within 30000 ms", motet_future_wait(future));
-    CHECK_CODE(30 * SECOND, motet_testkit_now(world.kit));
+    CHECK_CODE(30 * MOTET_SECOND, motet_testkit_now(world.kit));
     motet_future_free(future);
     CHECK_CODE(MOTET_E_STOPPED, motet_probe_reply(probe, world.word, NULL, 0));
     motet_probe_free(probe);
@@ -317,10 +317,10 @@ static void supervision_counts_on_the_clock_of_the_kit(void) {
     motet_ref_watch(motet_probe_ref(probe), actor);
     for (int i = 0; i < 3; i++) { /* one failure every eleven seconds is below the limit */
         tell(actor, world.word, NULL);
-        CHECK_OK(motet_probe_expect_none(probe, 11000));
+        CHECK_OK(motet_probe_expect_none(probe, 11 * MOTET_SECOND));
     }
     tell(actor, world.word, NULL);
-    CHECK_OK(motet_probe_expect_none(probe, 9000));
+    CHECK_OK(motet_probe_expect_none(probe, 9 * MOTET_SECOND));
     tell(actor, world.word, NULL);
     CHECK_OK(motet_probe_expect_terminated(probe, actor, 0));
     motet_ref_free(actor);
@@ -414,7 +414,7 @@ static void run_polled(uint64_t seed, char *story) {
         motet_batch_complete(batch);
     }
     *story = '\0';
-    CHECK_CODE(SECOND, motet_testkit_now(world.kit));
+    CHECK_CODE(MOTET_SECOND, motet_testkit_now(world.kit));
     for (int i = 0; i < ACTORS; i++) {
         motet_ref_free(refs[i]);
     }
@@ -442,7 +442,7 @@ static int32_t picky(motet_context_t *context, const motet_message_t *message, v
     return MOTET_E_UNHANDLED;
 }
 
-static void check_dead_letters(motet_system_t *system, motet_type_t word, motet_type_t other, int64_t within_ms) {
+static void check_dead_letters(motet_system_t *system, motet_type_t word, motet_type_t other, int64_t within_ns) {
     motet_dead_letter_watch_t *letters = NULL;
     CHECK_OK(motet_dead_letter_watch_new(system, &letters));
     CHECK_OK(motet_dead_letter_watch_expect_none(letters, 0));
@@ -450,27 +450,28 @@ static void check_dead_letters(motet_system_t *system, motet_type_t word, motet_
     tell(actor, word, "one");
     tell(actor, word, "two");
     tell(actor, other, NULL);
-    CHECK_OK(motet_dead_letter_watch_expect(letters, MOTET_E_UNHANDLED, word, 2, within_ms));
-    CHECK_OK(motet_dead_letter_watch_expect(letters, MOTET_OK, other, 1, within_ms));
+    CHECK_OK(motet_dead_letter_watch_expect(letters, MOTET_E_UNHANDLED, word, 2, within_ns));
+    CHECK_OK(motet_dead_letter_watch_expect(letters, MOTET_OK, other, 1, within_ns));
     CHECK_CODE(0, motet_dead_letter_watch_count(letters, MOTET_OK, 0));
     motet_probe_t *probe = probe_in(system, NULL);
     motet_ref_watch(motet_probe_ref(probe), actor);
     motet_ref_stop(actor, NULL, 0);
-    CHECK_OK(motet_probe_expect_terminated(probe, actor, within_ms));
+    CHECK_OK(motet_probe_expect_terminated(probe, actor, within_ns));
     motet_probe_free(probe);
     tell(actor, word, "late");
     CHECK_CODE(1, motet_dead_letter_watch_count(letters, MOTET_E_STOPPED, word));
     CHECK_CODE(0, motet_dead_letter_watch_count(letters, MOTET_E_UNHANDLED, 0));
     CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "expected 2 dead letters of type test.Word with cause STOPPED within 5 ms",
-                motet_dead_letter_watch_expect(letters, MOTET_E_STOPPED, word, 2, 5));
+                motet_dead_letter_watch_expect(letters, MOTET_E_STOPPED, word, 2, 5 * MOTET_MILLISECOND));
     CHECK_ERROR(MOTET_E_ASSERTION_FAILED,
                 "there were 1 that no expectation took, and 3 that one took: test.Word of 4 bytes",
-                motet_dead_letter_watch_expect_none(letters, 5));
+                motet_dead_letter_watch_expect_none(letters, 5 * MOTET_MILLISECOND));
     tell(actor, word, "later");
     CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "expected 1 dead letters within",
-                motet_dead_letter_watch_expect(letters, MOTET_OK, 0, 1, 5));
-    CHECK_OK(motet_dead_letter_watch_expect(letters, MOTET_OK, 0, 2, 5));
-    CHECK_ERROR(MOTET_E_INVALID, "count", motet_dead_letter_watch_expect(letters, MOTET_OK, 0, -1, 5));
+                motet_dead_letter_watch_expect(letters, MOTET_OK, 0, 1, 5 * MOTET_MILLISECOND));
+    CHECK_OK(motet_dead_letter_watch_expect(letters, MOTET_OK, 0, 2, 5 * MOTET_MILLISECOND));
+    CHECK_ERROR(MOTET_E_INVALID, "count",
+                motet_dead_letter_watch_expect(letters, MOTET_OK, 0, -1, 5 * MOTET_MILLISECOND));
     motet_dead_letter_watch_free(letters);
     motet_ref_free(actor);
 }
@@ -485,15 +486,16 @@ static void the_same_works_with_threads(void) {
     motet_system_t *system = start_system("log.level", "off", NULL);
     motet_type_t word = motet_system_type(system, "test.Word");
     motet_type_t other = motet_system_type(system, "test.Other");
-    check_dead_letters(system, word, other, PATIENCE_MS);
+    check_dead_letters(system, word, other, PATIENCE_NS);
     motet_probe_t *probe = probe_in(system, "probe");
     motet_ref_t *actor = spawn(system, NULL, echo, NULL);
-    motet_ref_tell(actor, motet_probe_ref(probe), word, (const uint8_t *)"la", 2, NULL, 0);
-    CHECK_OK(motet_probe_expect_data(probe, word, (const uint8_t *)"la", 2, PATIENCE_MS));
+    motet_ref_tell(actor, motet_probe_ref(probe), word, (const uint8_t *)"la", 2);
+    CHECK_OK(motet_probe_expect_data(probe, word, (const uint8_t *)"la", 2, PATIENCE_NS));
     int64_t before = now_ms();
-    CHECK_OK(motet_probe_expect_none(probe, 20));
+    CHECK_OK(motet_probe_expect_none(probe, 20 * MOTET_MILLISECOND));
     CHECK(now_ms() - before >= 20);
-    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "only 0 of 1 had arrived", motet_probe_expect(probe, word, 1));
+    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "only 0 of 1 had arrived",
+                motet_probe_expect(probe, word, MOTET_MILLISECOND));
     motet_ref_free(actor);
     motet_probe_free(probe);
     end_system(system);
@@ -513,7 +515,7 @@ static void what_is_never_quiet_does_not_hang_a_test(void) {
     tell(actor, world.word, NULL);
     CHECK_CODE(500, motet_testkit_run(world.kit, 500));
 #ifndef __SANITIZE_THREAD__ /* there, these ten million steps on one thread take minutes */
-    CHECK_CODE(MOTET_E_INVALID_STATE, motet_testkit_advance(world.kit, SECOND));
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_testkit_advance(world.kit, MOTET_SECOND));
 #endif
     motet_ref_free(actor);
     end(world);
@@ -541,39 +543,39 @@ static void nodes_reach_each_other(void) {
     motet_probe_t *probe = probe_in(one, "probe");
     motet_ref_t *echo_there = NULL;
     CHECK_OK(motet_system_ref(one, "motet.tcp://Kit@10.0.0.2:2551/user/echo", &echo_there));
-    motet_ref_tell(echo_there, motet_probe_ref(probe), word, (const uint8_t *)"la", 2, NULL, 0);
-    CHECK_OK(motet_probe_expect(probe, word, 10000));
+    motet_ref_tell(echo_there, motet_probe_ref(probe), word, (const uint8_t *)"la", 2);
+    CHECK_OK(motet_probe_expect(probe, word, 10 * MOTET_SECOND));
 
     CHECK_CODE(MOTET_OK, motet_testkit_block(kit, 1, 2));
-    motet_ref_tell(echo_there, motet_probe_ref(probe), word, NULL, 0, NULL, 0);
-    CHECK_OK(motet_probe_expect_none(probe, 500));
+    motet_ref_tell(echo_there, motet_probe_ref(probe), word, NULL, 0);
+    CHECK_OK(motet_probe_expect_none(probe, 500 * MOTET_MILLISECOND));
     CHECK_CODE(MOTET_OK, motet_testkit_heal(kit, 1, 2));
-    CHECK_OK(motet_probe_expect(probe, word, 10000));
+    CHECK_OK(motet_probe_expect(probe, word, 10 * MOTET_SECOND));
 
     CHECK_CODE(MOTET_OK, motet_testkit_delay(kit, 1, 2, INT64_C(5000000000)));
     int64_t begun = motet_testkit_now(kit);
-    motet_ref_tell(echo_there, motet_probe_ref(probe), word, NULL, 0, NULL, 0);
-    CHECK_OK(motet_probe_expect(probe, word, 10000));
+    motet_ref_tell(echo_there, motet_probe_ref(probe), word, NULL, 0);
+    CHECK_OK(motet_probe_expect(probe, word, 10 * MOTET_SECOND));
     CHECK(motet_testkit_now(kit) - begun > INT64_C(100000000));
     CHECK_CODE(MOTET_OK, motet_testkit_drop(kit, 1, 2, 1));
-    motet_ref_tell(echo_there, motet_probe_ref(probe), word, NULL, 0, NULL, 0);
-    CHECK_OK(motet_probe_expect_none(probe, 6000));
+    motet_ref_tell(echo_there, motet_probe_ref(probe), word, NULL, 0);
+    CHECK_OK(motet_probe_expect_none(probe, 6 * MOTET_SECOND));
     CHECK_CODE(MOTET_OK, motet_testkit_heal(kit, 1, 2));
-    CHECK_OK(motet_probe_expect(probe, word, 10000));
+    CHECK_OK(motet_probe_expect(probe, word, 10 * MOTET_SECOND));
     const int32_t side[] = {2, 3};
     CHECK_CODE(MOTET_OK, motet_testkit_partition(kit, side, 2));
-    motet_ref_tell(echo_there, motet_probe_ref(probe), word, NULL, 0, NULL, 0);
-    CHECK_OK(motet_probe_expect_none(probe, 1000));
+    motet_ref_tell(echo_there, motet_probe_ref(probe), word, NULL, 0);
+    CHECK_OK(motet_probe_expect_none(probe, MOTET_SECOND));
     motet_testkit_heal_all(kit);
-    CHECK_OK(motet_probe_expect(probe, word, 10000));
+    CHECK_OK(motet_probe_expect(probe, word, 10 * MOTET_SECOND));
 
     motet_ref_watch(motet_probe_ref(probe), echo_there);
-    CHECK_OK(motet_probe_expect_none(probe, 1000));
+    CHECK_OK(motet_probe_expect_none(probe, MOTET_SECOND));
     CHECK_CODE(MOTET_OK, motet_testkit_crash(kit, 2));
     CHECK_CODE(MOTET_E_NOT_FOUND, motet_testkit_crash(kit, 2));
-    CHECK_OK(motet_probe_expect_terminated(probe, echo_there, 120000));
+    CHECK_OK(motet_probe_expect_terminated(probe, echo_there, 120 * MOTET_SECOND));
     CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_probe_new(two, NULL, &(motet_probe_t *){NULL}));
-    CHECK_OK(motet_system_close(two, 10000)); /* closing a crashed system succeeds */
+    CHECK_OK(motet_system_close(two, 10 * MOTET_SECOND)); /* closing a crashed system succeeds */
     motet_system_free(two);
 
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_block(kit, 0, 2));
@@ -587,7 +589,7 @@ static void nodes_reach_each_other(void) {
     CHECK_CODE(MOTET_E_NOT_FOUND, motet_testkit_crash(kit, 0));
     motet_ref_free(echo_there);
     motet_probe_free(probe);
-    CHECK_OK(motet_system_close(one, 10000));
+    CHECK_OK(motet_system_close(one, 10 * MOTET_SECOND));
     motet_system_free(one);
     motet_testkit_free(kit);
 }
@@ -609,17 +611,17 @@ static void the_table_of_members_has_faults(void) {
     CHECK_OK(motet_config_set(config, "cluster.url", "sqlite:members.db"));
     CHECK_OK(motet_testkit_start(kit, 1, config, &system));
     motet_config_free(config);
-    CHECK(has_lease_after(kit, system, 5 * SECOND));
+    CHECK(has_lease_after(kit, system, 5 * MOTET_SECOND));
     CHECK_CODE(MOTET_OK, motet_testkit_table_block(kit, 1, 1));
-    CHECK(!has_lease_after(kit, system, 4 * SECOND));
+    CHECK(!has_lease_after(kit, system, 4 * MOTET_SECOND));
     CHECK_CODE(MOTET_OK, motet_testkit_table_block(kit, 1, 0));
-    CHECK(has_lease_after(kit, system, 5 * SECOND));
-    CHECK_CODE(MOTET_OK, motet_testkit_table_failover(kit, SECOND));
-    CHECK(!has_lease_after(kit, system, 3 * SECOND + SECOND / 10));
-    CHECK(has_lease_after(kit, system, 5 * SECOND));
+    CHECK(has_lease_after(kit, system, 5 * MOTET_SECOND));
+    CHECK_CODE(MOTET_OK, motet_testkit_table_failover(kit, MOTET_SECOND));
+    CHECK(!has_lease_after(kit, system, 3 * MOTET_SECOND + MOTET_SECOND / 10));
+    CHECK(has_lease_after(kit, system, 5 * MOTET_SECOND));
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_table_block(kit, 0, 1));
-    CHECK_CODE(MOTET_E_INVALID, motet_testkit_table_failover(kit, 61 * SECOND));
-    CHECK_OK(motet_system_close(system, 10000));
+    CHECK_CODE(MOTET_E_INVALID, motet_testkit_table_failover(kit, 61 * MOTET_SECOND));
+    CHECK_OK(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
     motet_testkit_free(kit);
 }
@@ -641,7 +643,7 @@ static void everything_may_be_freed_in_any_order(void) {
     motet_testkit_free(world.kit);
     CHECK_CODE(MOTET_E_CLOSED, tell_probe(probe, world.word, NULL));
     CHECK_CODE(1, motet_dead_letter_watch_count(letters, MOTET_E_STOPPED, world.word));
-    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "after 0 ms", motet_probe_expect(probe, world.word, 1000));
+    CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "after 0 ms", motet_probe_expect(probe, world.word, MOTET_SECOND));
     motet_system_free(world.system);
     motet_probe_free(probe);
     motet_dead_letter_watch_free(letters);
@@ -671,11 +673,11 @@ static void the_next_release_runs_a_reminder_after_a_year(void) {
          {"end(why: text = \"over\")", end_trial, &ended[1]},
          {NULL}},
     };
-    const int64_t start = 1893456000 * SECOND, day = 86400 * SECOND;
+    const int64_t start = 1893456000 * MOTET_SECOND, day = 86400 * MOTET_SECOND;
     char file[] = "/tmp/motet-kit-XXXXXX";
     CHECK(close(mkstemp(file)) == 0);
     motet_testkit_t *kit = motet_testkit_new(1);
-    CHECK_OK(motet_testkit_start_at(kit, start / 1000000));
+    CHECK_OK(motet_testkit_start_at(kit, start));
     CHECK_ERROR(MOTET_E_IO, "/no/such/folder", motet_testkit_store_in(kit, "/no/such/folder/kit.db"));
     CHECK_OK(motet_testkit_store_in(kit, file));
     motet_config_t *config = quiet("on");
@@ -688,7 +690,7 @@ static void the_next_release_runs_a_reminder_after_a_year(void) {
         CHECK_OK(motet_system_host(systems[i], "trials", props, NULL));
         motet_props_free(props);
     }
-    CHECK_ERROR(MOTET_E_INVALID_STATE, "before its first system", motet_testkit_start_at(kit, start / 1000000));
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "before its first system", motet_testkit_start_at(kit, start));
     motet_request_t *request = motet_request_new(systems[0], "trials.begin", "ada");
     const motet_value_t *result = NULL;
     CHECK_OK(motet_request_wait(request, &result));
@@ -697,7 +699,7 @@ static void the_next_release_runs_a_reminder_after_a_year(void) {
     CHECK_CODE(MOTET_OK, motet_testkit_crash(kit, 1));
     CHECK_TEXT("a member is joining, leaving or lost", motet_testkit_activity(kit));
     CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 366 * day));
-    CHECK(ended[0] == 0 && ended[1] >= start + 365 * day && ended[1] < start + 365 * day + 10 * SECOND);
+    CHECK(ended[0] == 0 && ended[1] >= start + 365 * day && ended[1] < start + 365 * day + 10 * MOTET_SECOND);
     CHECK_CODE(start + motet_testkit_now(kit), motet_system_now(systems[1]));
     CHECK_CODE(MOTET_E_CLOSED, motet_system_now(systems[0]));
     CHECK_CODE(MOTET_E_INVALID, motet_step_now(NULL, MOTET_STEP_CURRENT));
@@ -736,11 +738,11 @@ static void a_parked_reminder_is_a_problem_until_it_is_discarded(void) {
     CHECK_OK(motet_request_wait(request, &result));
     CHECK(!shows_parked_call(system));
 
-    CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 366 * 86400 * SECOND));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 366 * 86400 * MOTET_SECOND));
     CHECK(shows_parked_call(system));
     motet_bytes_t *answer = NULL;
     CHECK_OK(motet_testkit_control(kit, "state discard id=all", &answer));
-    CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 90 * SECOND));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 90 * MOTET_SECOND));
     CHECK(!shows_parked_call(system));
 
     motet_bytes_free(answer);

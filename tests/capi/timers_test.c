@@ -1,8 +1,7 @@
 /* Timers and the receive timeout of an actor. */
 #include "check.h"
 
-#define MS INT64_C(1000000)
-#define LONG (INT64_C(3600) * 1000 * MS)
+#define LONG (INT64_C(3600) * 1000 * MOTET_MILLISECOND)
 
 enum { TICK = MOTET_TYPE_FIRST_USER, DO };
 
@@ -56,18 +55,20 @@ static void act(stage_t *stage, int32_t (*what)(motet_context_t *context)) {
 }
 
 static int32_t start(motet_context_t *context, int64_t key, int64_t delay_ns, int64_t interval_ns) {
-    return motet_context_timer(context, key, delay_ns, interval_ns, TICK, (const uint8_t *)"tick", 4);
+    const int32_t code = motet_context_timer(context, key, delay_ns, TICK, (const uint8_t *)"tick", 4);
+    return code != MOTET_OK || interval_ns == 0 ? code : motet_context_timer_repeat(context, key, interval_ns);
 }
 
 static int32_t start_at_rate(motet_context_t *context, int64_t key, int64_t delay_ns, int64_t interval_ns) {
-    return motet_context_timer_fixed_rate(context, key, delay_ns, interval_ns, TICK, (const uint8_t *)"tick", 4);
+    const int32_t code = start(context, key, delay_ns, 0);
+    return code != MOTET_OK ? code : motet_context_timer_fixed_rate(context, key, interval_ns);
 }
 
 static int32_t start_once(motet_context_t *context) {
     CHECK_CODE(0, motet_context_timer_active(context, 1));
     CHECK_CODE(MOTET_OK, start(context, 1, LONG, 0));
     CHECK_CODE(1, motet_context_timer_active(context, 1));
-    return start(context, 1, MS, 0); /* instead */
+    return start(context, 1, MOTET_MILLISECOND, 0); /* instead */
 }
 
 static int32_t expect_none(motet_context_t *context) {
@@ -86,8 +87,8 @@ static void a_timer_sends_its_message_once(void) {
 }
 
 static int32_t start_often(motet_context_t *context) {
-    CHECK_CODE(MOTET_OK, start(context, 2, 0, MS));
-    return start_at_rate(context, 3, 0, MS);
+    CHECK_CODE(MOTET_OK, start(context, 2, 0, MOTET_MILLISECOND));
+    return start_at_rate(context, 3, 0, MOTET_MILLISECOND);
 }
 
 static int32_t cancel_all(motet_context_t *context) {
@@ -114,7 +115,7 @@ static void timers_repeat_until_they_are_cancelled(void) {
 /* After this message, the actor sleeps, and a timer with a rate of one per millisecond misses many ticks. */
 static int32_t start_and_sleep(motet_context_t *context) {
     CHECK_CODE(MOTET_OK, start(context, 1, LONG, 0));
-    CHECK_CODE(MOTET_OK, start_at_rate(context, 2, 0, MS));
+    CHECK_CODE(MOTET_OK, start_at_rate(context, 2, 0, MOTET_MILLISECOND));
     pause_ms(30);
     return MOTET_OK;
 }
@@ -134,12 +135,12 @@ static void a_fixed_rate_makes_up_for_what_was_missed(void) {
 
 static int32_t be_refused(motet_context_t *context) {
     CHECK_CODE(MOTET_E_INVALID, start(context, 3, -1, 0));
-    CHECK_CODE(MOTET_E_INVALID, start(context, 3, 0, -1));
+    CHECK_CODE(MOTET_E_INVALID, motet_context_timer_repeat(context, 3, -1));
     CHECK_CODE(MOTET_E_INVALID, start(context, 3, INT64_MAX, 0));
-    CHECK_CODE(MOTET_E_INVALID, start(context, 3, 0, INT64_MAX));
-    CHECK_CODE(MOTET_E_INVALID, start_at_rate(context, 3, 0, 0));
-    CHECK_CODE(MOTET_E_INVALID, motet_context_timer(context, 3, 0, 0, MOTET_TYPE_RECEIVE_TIMEOUT, NULL, 0));
-    CHECK_CODE(MOTET_E_INVALID, motet_context_timer_fixed_rate(context, 3, 0, MS, TICK, NULL, 1));
+    CHECK_CODE(MOTET_E_INVALID, motet_context_timer_repeat(context, 3, INT64_MAX));
+    CHECK_CODE(MOTET_E_INVALID, motet_context_timer_fixed_rate(context, 3, 0));
+    CHECK_CODE(MOTET_E_INVALID, motet_context_timer(context, 3, 0, MOTET_TYPE_RECEIVE_TIMEOUT, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID, motet_context_timer(context, 3, 0, TICK, NULL, 1));
     CHECK_CODE(MOTET_E_INVALID, motet_context_receive_timeout(context, -1));
     CHECK_CODE(MOTET_E_INVALID, motet_context_receive_timeout(context, INT64_MAX));
     CHECK_CODE(0, motet_context_timer_active(context, 3));
@@ -157,13 +158,14 @@ static void invalid_times_are_refused_with_a_message(void) {
     CHECK_TEXT("the delay of timer 3 is from 0 to 4611686018427387903 ns (146 years), not -7 ns", error);
     free(error);
     motet_future_t *future = NULL;
-    CHECK_ERROR(MOTET_E_INVALID, "timeout_ms -1", motet_ref_ask(stage.ref, DO, NULL, 0, -1, NULL, 0, &future));
-    CHECK_ERROR(MOTET_E_INVALID, "at most 146 years",
-                motet_ref_ask(stage.ref, DO, NULL, 0, INT64_MAX, NULL, 0, &future));
+    CHECK_ERROR(MOTET_E_INVALID, "timeout_ns -1", motet_ref_ask(stage.ref, DO, NULL, 0, -1, &future));
+    CHECK_ERROR(MOTET_E_INVALID, "at most 146 years", motet_ref_ask(stage.ref, DO, NULL, 0, INT64_MAX, &future));
     end(&stage);
 }
 
-static int32_t set_timeout(motet_context_t *context) { return motet_context_receive_timeout(context, 20 * MS); }
+static int32_t set_timeout(motet_context_t *context) {
+    return motet_context_receive_timeout(context, 20 * MOTET_MILLISECOND);
+}
 
 static int32_t end_timeout(motet_context_t *context) { return motet_context_receive_timeout(context, 0); }
 
@@ -172,7 +174,7 @@ static void an_idle_actor_is_told_again_and_again(void) {
     begin(&stage);
     int64_t before = now_ms();
     act(&stage, set_timeout);
-    CHECK(record_number(probe_expect(stage.keeper.probe, 0), "timeout") == 20 * MS);
+    CHECK(record_number(probe_expect(stage.keeper.probe, 0), "timeout") == 20 * MOTET_MILLISECOND);
     CHECK(now_ms() - before >= 20);
     probe_expect(stage.keeper.probe, 1);
     CHECK(now_ms() - before >= 40);

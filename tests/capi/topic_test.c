@@ -21,8 +21,8 @@ static void subscribe(const motet_ref_t *topic, probe_t *subscriber) {
     msgpack_pack_str_body(&packer, "subscriber", strlen("subscriber"));
     msgpack_pack_ext(&packer, size, MOTET_EXTENSION_REF);
     msgpack_pack_ext_body(&packer, path, size);
-    CHECK_CODE(MOTET_OK, motet_ref_tell(topic, subscriber->ref, MOTET_TYPE_SUBSCRIBE, (const uint8_t *)body.data,
-                                        body.size, NULL, 0));
+    CHECK_CODE(MOTET_OK,
+               motet_ref_tell(topic, subscriber->ref, MOTET_TYPE_SUBSCRIBE, (const uint8_t *)body.data, body.size));
     msgpack_sbuffer_destroy(&body);
     const record_t *reply = probe_expect(subscriber, 0);
     CHECK_CODE(MOTET_TYPE_SUBSCRIBED, reply->type);
@@ -94,8 +94,8 @@ static void loads_can_be_read(void) {
     static const char request[] = "\x81\xa6"
                                   "metric\xa3"
                                   "cpu";
-    CHECK_CODE(MOTET_OK, motet_ref_tell(load, asker->ref, MOTET_TYPE_GET_LOADS, (const uint8_t *)request,
-                                        sizeof request - 1, NULL, 0));
+    CHECK_CODE(MOTET_OK,
+               motet_ref_tell(load, asker->ref, MOTET_TYPE_GET_LOADS, (const uint8_t *)request, sizeof request - 1));
     CHECK_CODE(MOTET_TYPE_LOADS, probe_expect(asker, 0)->type);
     motet_ref_free(load);
     end_system(system);

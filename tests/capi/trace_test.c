@@ -75,7 +75,9 @@ static void a_trace_follows_its_messages(void) {
     CHECK_OK(motet_span_start(system, "journey", NULL, 0, &span));
     uint8_t trace[MOTET_TRACE_SIZE];
     memcpy(trace, motet_span_trace(span), sizeof trace);
-    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, NULL, type, NULL, 0, trace, sizeof trace));
+    CHECK(motet_trace_enter(trace) == NULL);
+    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, NULL, type, NULL, 0));
+    CHECK(motet_trace_enter(NULL) == trace);
     CHECK(memcmp(probe_expect(probe, 0)->trace + 1, trace + 1, 16) == 0);
     motet_span_t *child = NULL;
     CHECK_OK(motet_span_start(system, "part", trace, sizeof trace, &child));
@@ -136,9 +138,10 @@ static void baggage_follows_its_messages(void) {
     CHECK_OK(motet_span_add_baggage(span, "plan = gold; ttl=60"));
     CHECK_OK(motet_span_set_baggage(span, "user", "Ada L."));
     CHECK_ERROR(MOTET_E_MALFORMED, "is not a key", motet_span_set_baggage(span, "a b", "c"));
+    motet_trace_enter(motet_span_trace(span));
     CHECK_OK(motet_span_add_baggage(span, "plan,")); /* has no member, so it changes nothing */
-    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, NULL, motet_system_type(system, "test.Hop"), NULL, 0,
-                                        motet_span_trace(span), MOTET_TRACE_SIZE));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, NULL, motet_system_type(system, "test.Hop"), NULL, 0));
+    motet_trace_enter(NULL);
     CHECK_OK(motet_span_set_baggage(span, "user", "too late"));
     motet_span_end(span, MOTET_OK, NULL);
     const uint8_t *trace = probe_expect(probe, 0)->trace;
@@ -178,8 +181,7 @@ static void finish_span(motet_system_t *system, probe_t *probe, const motet_byte
     msgpack_pack_str_with_body(&packer, motet_bytes_data(ticket), motet_bytes_size(ticket));
     motet_ref_t *tickets = NULL;
     CHECK_OK(motet_system_ref(system, "/system/tickets", &tickets));
-    CHECK_CODE(MOTET_OK,
-               motet_ref_tell(tickets, probe->ref, MOTET_TYPE_FINISH_SPAN, (uint8_t *)body.data, body.size, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(tickets, probe->ref, MOTET_TYPE_FINISH_SPAN, (uint8_t *)body.data, body.size));
     motet_ref_free(tickets);
     msgpack_sbuffer_destroy(&body);
 }
@@ -251,8 +253,7 @@ static int32_t clerk(motet_context_t *context, const motet_message_t *message, v
     motet_ref_t *first = NULL;
     motet_future_t *future = NULL;
     CHECK_OK(motet_system_ref(motet_context_system(context), "orders/1", &first));
-    CHECK_OK(motet_ref_ask(first, place, (const uint8_t *)"\x80", 1, 60000, motet_context_trace(context),
-                           MOTET_TRACE_SIZE, &future));
+    CHECK_OK(motet_ref_ask(first, place, (const uint8_t *)"\x80", 1, 60 * MOTET_SECOND, &future));
     const int32_t code = motet_context_then(context, future, reply_later, NULL, NULL);
     motet_ref_free(first);
     return code;
@@ -283,8 +284,10 @@ static void each_run_is_one_span_in_the_trace_of_its_cause(void) {
     CHECK_OK(motet_system_spawn(system, mailers, "mailers", NULL, 0, NULL));
     CHECK_OK(motet_system_spawn(system, clerks, "clerk", NULL, 0, &front));
     CHECK_OK(motet_trace_import(system, example, "shop=1", "", &trace));
-    CHECK_OK(motet_ref_ask(front, motet_system_type(system, "clerks.sell"), (const uint8_t *)"\x80", 1, 60000,
-                           motet_bytes_data(trace), MOTET_TRACE_SIZE, &reply));
+    motet_trace_enter(motet_bytes_data(trace));
+    CHECK_OK(motet_ref_ask(front, motet_system_type(system, "clerks.sell"), (const uint8_t *)"\x80", 1,
+                           60 * MOTET_SECOND, &reply));
+    motet_trace_enter(NULL);
     CHECK_OK(motet_future_wait(reply));
     CHECK_SOON(runs >= 4);
     motet_future_free(reply), motet_bytes_free(trace), motet_ref_free(front);

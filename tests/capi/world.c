@@ -33,13 +33,12 @@ void in_both_worlds(void (*test)(const world_t *world), const char *const *setti
 
 motet_future_t *ask_for(const motet_ref_t *target, motet_type_t type, const char *text) {
     motet_future_t *future = NULL;
-    CHECK_OK(motet_ref_ask(target, type, (const uint8_t *)text, text != NULL ? strlen(text) : 0, PATIENCE_MS, NULL, 0,
-                           &future));
+    CHECK_OK(motet_ref_ask(target, type, (const uint8_t *)text, text != NULL ? strlen(text) : 0, PATIENCE_NS, &future));
     return future;
 }
 
 void expect(const world_t *world, motet_type_t type, const char *text) {
-    CHECK_OK(motet_probe_expect_data(world->probe, type, (const uint8_t *)text, strlen(text), PATIENCE_MS));
+    CHECK_OK(motet_probe_expect_data(world->probe, type, (const uint8_t *)text, strlen(text), PATIENCE_NS));
 }
 
 void answer(const world_t *world, motet_type_t type, const char *text) {

@@ -56,10 +56,10 @@ TEST(CppBadInput, Durations) {
         }
     }
     for (const auto timeout : {0ms, -1ms, std::chrono::milliseconds::min(), std::chrono::milliseconds::max()}) {
-        expect_refused(motet::Code::invalid, "the timeout of an ask is above 0 ms",
+        expect_refused(motet::Code::invalid, "the timeout of an ask is above 0 and",
                        [&] { (void)ref.ask<Text>(Text{}, timeout); });
     }
-    expect_refused(motet::Code::invalid, "timeout_ms -1", [&] { system.close(-1ms); });
+    expect_refused(motet::Code::invalid, "timeout_ns -1000000", [&] { system.close(-1ms); });
     system.close(patience);
 }
 

@@ -391,16 +391,16 @@ TEST(CppContracts, FormerNamesOfATypeAreRead) {
     const std::vector<std::uint8_t> payload = bytes_of(written(Pay{5}));
     const motet_type_t former = motet_system_type(system.get(), "contract.Debit");
     const auto tell_former = [&](const motet::Ref &target) {
-        motet_ref_tell(target.get(), probe.ref().get(), former, payload.data(), payload.size(), nullptr, 0);
+        motet_ref_tell(target.get(), probe.ref().get(), former, payload.data(), payload.size());
     };
     tell_former(system.spawn(teller()));
     EXPECT_EQ(probe.expect<Balance>(patience).cents, 5);
     tell_former(probe.ref());
     EXPECT_EQ(probe.expect<Pay>(patience).cents, 5);
     system.events().subscribe<Pay>(probe.ref());
-    EXPECT_EQ(motet_system_publish(system.get(), nullptr, former, payload.data(), payload.size(), nullptr, 0), 1);
+    EXPECT_EQ(motet_system_publish(system.get(), nullptr, former, payload.data(), payload.size()), 1);
     system.events().unsubscribe<Pay>(probe.ref());
-    EXPECT_EQ(motet_system_publish(system.get(), nullptr, former, payload.data(), payload.size(), nullptr, 0), 0);
+    EXPECT_EQ(motet_system_publish(system.get(), nullptr, former, payload.data(), payload.size()), 0);
     EXPECT_EQ((motet::map::Entry{"key", "contract.Charge", payload, system.get()}.value<Pay>().value().cents), 5);
 }
 

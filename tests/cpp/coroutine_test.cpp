@@ -210,7 +210,7 @@ TEST(CppCoroutine, AnErrorIsThrownWhereItWaits) {
         world.host.reply(Number{7});
         EXPECT_EQ(wrong.get().text, "TYPE_MISMATCH: a message of type test.Number is not a test.Greeting");
         EXPECT_EQ(guest.ask<Text>(Ping{}, patience).get().text,
-                  "timeout_ms -1000: the timeout of an ask is above 0 ms and at most 146 years");
+                  "timeout_ns -1000000000: the timeout of an ask is above 0 and at most 146 years");
     });
 }
 

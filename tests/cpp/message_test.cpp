@@ -101,7 +101,7 @@ TEST(CppMessage, PayloadThatDoesNotFitIsADeadLetter) {
     EXPECT_EQ(ref.ask<Text>(Text{}, patience).get().text, "1");
     auto type = motet_system_type(system.get(), "test.Text");
     std::uint8_t seven = 7;
-    EXPECT_EQ(motet_ref_tell(ref.get(), nullptr, type, &seven, 1, nullptr, 0), MOTET_OK);
+    EXPECT_EQ(motet_ref_tell(ref.get(), nullptr, type, &seven, 1), MOTET_OK);
     const motet::DeadLetter letter = letters->take(1)[0];
     EXPECT_EQ(letter.cause, motet::Code::type_mismatch);
     EXPECT_EQ(letter.type, "test.Text");

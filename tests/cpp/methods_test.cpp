@@ -278,7 +278,7 @@ TEST_F(CppMethods, CallsHaveTheTypesAndSchemasOfAllLanguages) {
         const std::vector<std::uint8_t> payload = bytes_of(digits);
         motet_future_t *future = nullptr;
         motet::detail::check(motet_ref_ask(ada.get(), motet_system_type(system->get(), type), payload.data(),
-                                           payload.size(), 60'000, nullptr, 0, &future));
+                                           payload.size(), 60 * MOTET_SECOND, &future));
         const auto read = [](const motet::Message &reply) {
             return std::string(reply.type_name()) + " " + hex(reply.data());
         };

@@ -43,7 +43,7 @@ static int32_t relay(motet_context_t *context, const motet_message_t *message, v
                  (const char *)motet_message_data(message));
         must(motet_system_ref(system, path, &ref));
         motet_ref_path(motet_context_self(context), path, sizeof path);
-        must(motet_ref_ask(ref, question_, (const uint8_t *)path, strlen(path) + 1, 3000, NULL, 0, &future));
+        must(motet_ref_ask(ref, question_, (const uint8_t *)path, strlen(path) + 1, 3 * MOTET_SECOND, &future));
         motet_error_t *error = motet_future_wait(future);
         puts(error == NULL ? "answered" : motet_error_message(error));
         motet_error_free(error);
@@ -58,7 +58,7 @@ static void ask(motet_system_t *system, const char *path) {
     motet_ref_t *ref = NULL;
     motet_future_t *future = NULL;
     must(motet_system_ref(system, path, &ref));
-    motet_error_t *error = motet_ref_ask(ref, question_, zeros_, 2000, 10000, NULL, 0, &future);
+    motet_error_t *error = motet_ref_ask(ref, question_, zeros_, 2000, 10 * MOTET_SECOND, &future);
     if (error == NULL) {
         error = motet_future_wait(future);
     }
@@ -96,7 +96,7 @@ int main(int argc, char **argv) {
         line[strcspn(line, "\n")] = '\0';
         ask(system, line);
     }
-    must(motet_system_close(system, 20000));
+    must(motet_system_close(system, 20 * MOTET_SECOND));
     motet_system_free(system);
     return 0;
 }

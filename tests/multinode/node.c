@@ -85,7 +85,7 @@ static void *send_all(void *argument) {
     pthread_mutex_lock(&turn);
     for (long i = 0; i < job->count; i++, next++) {
         memcpy(payload, &next, sizeof next);
-        int32_t code = motet_ref_tell(job->target, NULL, number_, payload, (size_t)job->size, NULL, 0);
+        int32_t code = motet_ref_tell(job->target, NULL, number_, payload, (size_t)job->size);
         if (code == MOTET_OK) {
             accepted++;
         } else {
@@ -190,7 +190,7 @@ int main(int argc, char **argv) {
             pthread_detach(thread);
             puts("sending");
         } else if (sscanf(line, "watch %255s", path) == 1) {
-            must(motet_system_resolve(system_, path, 10000, &ref)); /* this instance, not a later one */
+            must(motet_system_resolve(system_, path, 10 * MOTET_SECOND, &ref)); /* this instance, not a later one */
             motet_ref_watch(watcher, ref);
             motet_ref_free(ref);
             puts("watching");
@@ -206,7 +206,7 @@ int main(int argc, char **argv) {
         }
     }
     motet_ref_free(watcher);
-    must(motet_system_close(system_, 5000));
+    must(motet_system_close(system_, 5 * MOTET_SECOND));
     motet_system_free(system_);
     return 0;
 }

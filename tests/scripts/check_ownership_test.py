@@ -27,7 +27,7 @@ class CheckOwnership(unittest.TestCase):
             "MOTET_OWNED motet_thing_t *motet_thing_new(void)",
             "MOTET_BORROWED MOTET_NULLABLE const char *\nmotet_thing_name(const motet_thing_t *thing)",
             "void motet_thing_free(MOTET_TAKES MOTET_NULLABLE motet_thing_t *thing)",
-            "MOTET_OWNED motet_error_t *motet_thing_open(const char *name,\n    MOTET_OWNED motet_thing_t **out)",
+            "MOTET_OWNED motet_error_t *motet_thing_open(const char *name,\n    MOTET_GIVES motet_thing_t **out)",
             "void motet_thing_then(motet_thing_t *thing, MOTET_NULLABLE motet_done_fn done, MOTET_NULLABLE "
             "void *argument)",
         ):

@@ -19,7 +19,7 @@ int main(int argc, char **argv) {
     }
     motet_system_address(system, address, sizeof address);
     puts(address);
-    motet_error_free(motet_system_close(system, 10000));
+    motet_error_free(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
     return 0;
 }

@@ -138,11 +138,11 @@ void set_timer(motet_context_t *context, Instance &self, const Work &work) {
     const int64_t key = work.argument % kKeys;
     const int64_t interval = work.argument % 3 == 0 ? 2 * kMillisecond : 0;
     const auto *serial = reinterpret_cast<const uint8_t *>(&self.serial);
-    const int32_t code = work.argument % 2 == 0 || interval == 0
-                             ? motet_context_timer(context, key, kMillisecond, interval, self.actors.tick_type, serial,
-                                                   sizeof self.serial)
-                             : motet_context_timer_fixed_rate(context, key, kMillisecond, interval,
-                                                              self.actors.tick_type, serial, sizeof self.serial);
+    int32_t code = motet_context_timer(context, key, kMillisecond, self.actors.tick_type, serial, sizeof self.serial);
+    if (code == MOTET_OK && interval > 0) {
+        code = (work.argument % 2 == 0 ? motet_context_timer_repeat : motet_context_timer_fixed_rate)(context, key,
+                                                                                                      interval);
+    }
     if (code != MOTET_OK) {
         self.body.ledger.violated("scenario", motet_code_text(code));
     }
@@ -389,7 +389,7 @@ void ActorSet::tell(motet_context_t *context, Sender &sender, const Whom &to, Ra
     const motet_type_t type = random.below(4) == 0 ? urgent_type : work_type;
     const auto *data = reinterpret_cast<const uint8_t *>(&work);
     sent(context ? motet_context_tell(context, to.ref, type, data, sizeof work)
-                 : motet_ref_tell(to.ref, nullptr, type, data, sizeof work, nullptr, 0));
+                 : motet_ref_tell(to.ref, nullptr, type, data, sizeof work));
 }
 
 void ActorSet::ask(Sender &sender, const Whom &to, Random &random) {
@@ -401,7 +401,7 @@ void ActorSet::ask(Sender &sender, const Whom &to, Random &random) {
     motet_future_t *future = nullptr;
     motet_error_t *error =
         motet_ref_ask(to.ref, work_type, reinterpret_cast<const uint8_t *>(&question), sizeof question,
-                      1 + static_cast<int64_t>(random.below(5)), nullptr, 0, &future);
+                      (1 + static_cast<int64_t>(random.below(5))) * MOTET_MILLISECOND, &future);
     if (error) {
         if (motet_error_code(error) != MOTET_E_CLOSED) {
             ledger.violated("scenario", motet_error_message(error));

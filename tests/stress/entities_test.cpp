@@ -16,7 +16,7 @@
 namespace motet::stress::entities_test {
 
 constexpr int kAccounts = 12;
-constexpr int64_t kPatienceMs = 120'000;
+constexpr int64_t kPatienceNs = 120 * MOTET_SECOND;
 
 void expect_ok(motet_error_t *error) {
     EXPECT_EQ(error, nullptr) << motet_error_message(error);
@@ -49,7 +49,7 @@ class Bank {
     }
 
     ~Bank() {
-        expect_ok(motet_system_close(system_, kPatienceMs));
+        expect_ok(motet_system_close(system_, kPatienceNs));
         motet_system_free(system_);
     }
 

@@ -56,11 +56,11 @@ struct Life {
 
     bool watcher_told_or_gone() const {
         return terminated == 1 ||
-               motet_ref_tell(watcher, nullptr, word, nullptr, 0, nullptr, 0) == MOTET_E_STOPPED;  // it could not start
+               motet_ref_tell(watcher, nullptr, word, nullptr, 0) == MOTET_E_STOPPED;  // it could not start
     }
 
     void tell(const motet_ref_t *target, motet_type_t type) {
-        told += codes.add(motet_ref_tell(target, nullptr, type, nullptr, 0, nullptr, 0)) == MOTET_OK;
+        told += codes.add(motet_ref_tell(target, nullptr, type, nullptr, 0)) == MOTET_OK;
     }
 };
 
@@ -69,7 +69,7 @@ int32_t work(motet_context_t *context, const motet_message_t *message, void *sta
     const motet_type_t type = motet_message_type(message);
     if (type == MOTET_TYPE_PRE_START) {
         ++life.started;
-        life.codes.add(motet_context_timer(context, 1, 1000, 0, life.tick, nullptr, 0));
+        life.codes.add(motet_context_timer(context, 1, 1000, life.tick, nullptr, 0));
     } else if (type == MOTET_TYPE_POST_STOP) {
         ++life.ended;
     } else if (type == life.word) {
@@ -104,7 +104,7 @@ motet_ref_t *spawn(Life &life, motet_system_t *system, motet_receive_fn receive,
 
 void ask_and_wait(Life &life, const motet_ref_t *target) {
     motet_future_t *future = nullptr;
-    if (life.codes.add(motet_ref_ask(target, life.word, nullptr, 0, 5, nullptr, 0, &future))) {
+    if (life.codes.add(motet_ref_ask(target, life.word, nullptr, 0, 5 * MOTET_MILLISECOND, &future))) {
         ++life.told;
         (void)life.codes.add(motet_future_wait(future));
         motet_future_free(future);
@@ -188,7 +188,7 @@ class Exhaustion : public testing::Test {
             if (life.codes.add(motet_system_start(config_, &system))) {
                 owed = live(life, system);
                 if (first % 2 == 0) {
-                    (void)life.codes.add(motet_system_close(system, 20'000));
+                    (void)life.codes.add(motet_system_close(system, 20 * MOTET_SECOND));
                     owed = false;  // the watcher may be stopped first
                 }
             }
@@ -196,7 +196,7 @@ class Exhaustion : public testing::Test {
         }
         EXPECT_TRUE(!owed || soon([&] { return life.watcher_told_or_gone(); })) << "the watcher was not told";
         if (system) {
-            motet_error_t *error = motet_system_close(system, 20'000);
+            motet_error_t *error = motet_system_close(system, 20 * MOTET_SECOND);
             EXPECT_EQ(error, nullptr) << motet_error_message(error);
             motet_error_free(error);
             motet_system_free(system);
@@ -241,20 +241,18 @@ TEST_F(Exhaustion, OfMemoryForAPayloadIsAnErrorOfTheCall) {
     life.tick = motet_system_type(system, "exhaustion.Tick");
     motet_ref_t *worker = spawn(life, system, work, "default", "worker");
     const std::vector<uint8_t> payload(Refusals::kSmallestPayload);
-    const auto tell = [&] {
-        return motet_ref_tell(worker, nullptr, life.word, payload.data(), payload.size(), nullptr, 0);
-    };
+    const auto tell = [&] { return motet_ref_tell(worker, nullptr, life.word, payload.data(), payload.size()); };
     {
         const Refusals refusals(Refusals::Of::payloads, 1, 2);
         EXPECT_EQ(tell(), MOTET_E_NO_MEMORY);
         motet_future_t *future = nullptr;
         motet_error_t *error =
-            motet_ref_ask(worker, life.word, payload.data(), payload.size(), 20'000, nullptr, 0, &future);
+            motet_ref_ask(worker, life.word, payload.data(), payload.size(), 20 * MOTET_SECOND, &future);
         EXPECT_EQ(motet_error_code(error), MOTET_E_NO_MEMORY);
         motet_error_free(error);
     }
     EXPECT_EQ(tell(), MOTET_OK);
-    EXPECT_TRUE(life.codes.add(motet_system_close(system, 20'000)));
+    EXPECT_TRUE(life.codes.add(motet_system_close(system, 20 * MOTET_SECOND)));
     EXPECT_EQ(life.handled, 1);
     motet_ref_free(worker);
     motet_system_free(system);

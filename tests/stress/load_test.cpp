@@ -16,7 +16,7 @@
 namespace motet::stress {
 namespace {
 
-constexpr int64_t kPatienceMs = 60'000;
+constexpr int64_t kPatienceNs = 60 * MOTET_SECOND;
 
 using Settings = std::vector<std::pair<const char *, const char *>>;
 
@@ -102,7 +102,7 @@ TEST_P(Floods, StayWithinTheBound) {
     properties.emplace_back("dispatcher", "blocking");
     motet_ref_t *ref = spawn(system, Latch::receive, &latch, properties);
     const std::vector<uint8_t> payload(900);
-    const auto tell = [&] { return motet_ref_tell(ref, nullptr, type, payload.data(), payload.size(), nullptr, 0); };
+    const auto tell = [&] { return motet_ref_tell(ref, nullptr, type, payload.data(), payload.size()); };
     ASSERT_EQ(tell(), MOTET_OK);
     ASSERT_TRUE(soon([&] { return latch.inside == 1; }));
     const int64_t blocks = blocks_in_use();
@@ -136,7 +136,7 @@ TEST_P(Floods, StayWithinTheBound) {
     (void)bytes;
 #endif
     latch.let_go();
-    expect_ok(motet_system_close(system, kPatienceMs));
+    expect_ok(motet_system_close(system, kPatienceNs));
     motet_ref_free(ref);
     motet_system_free(system);
 }
@@ -178,7 +178,7 @@ TEST_P(Blocked, DelaysNoOtherDispatcher) {
                                     {"actor.dispatcher.first.threads", "2"},
                                     {"actor.dispatcher.second.threads", "1"}});
     const motet_type_t type = motet_system_type(system, "load.Word");
-    const auto tell = [&](motet_ref_t *ref) { return motet_ref_tell(ref, nullptr, type, nullptr, 0, nullptr, 0); };
+    const auto tell = [&](motet_ref_t *ref) { return motet_ref_tell(ref, nullptr, type, nullptr, 0); };
     Latch latch;
     std::vector<motet_ref_t *> refs;
     const bool pinned = std::string(GetParam()) == "pinned";
@@ -205,7 +205,7 @@ TEST_P(Blocked, DelaysNoOtherDispatcher) {
         EXPECT_EQ(motet_ref_stop(watched, nullptr, 0), MOTET_OK);
         EXPECT_TRUE(soon([&] { return progress.terminated == 1; })) << other;
         motet_future_t *future = nullptr;
-        expect_ok(motet_ref_ask(refs[0], type, nullptr, 0, 1, nullptr, 0, &future));
+        expect_ok(motet_ref_ask(refs[0], type, nullptr, 0, MOTET_MILLISECOND, &future));
         motet_error_t *error = motet_future_wait(future);
         EXPECT_EQ(motet_error_code(error), MOTET_E_TIMEOUT);
         motet_error_free(error);
@@ -216,7 +216,7 @@ TEST_P(Blocked, DelaysNoOtherDispatcher) {
     }
     EXPECT_EQ(latch.inside, pinned ? 1 : 2) << "they were stuck all the time";
     latch.let_go();
-    expect_ok(motet_system_close(system, kPatienceMs));
+    expect_ok(motet_system_close(system, kPatienceNs));
     for (motet_ref_t *ref : refs) {
         motet_ref_free(ref);
     }
@@ -260,7 +260,7 @@ class Load {
             thread.join();
         }
         for (motet_ref_t *ref : refs_) {
-            EXPECT_EQ(motet_ref_tell(ref, nullptr, type_, nullptr, 0, nullptr, 0), MOTET_E_CLOSED);
+            EXPECT_EQ(motet_ref_tell(ref, nullptr, type_, nullptr, 0), MOTET_E_CLOSED);
             motet_ref_free(ref);
         }
         motet_props_free(props_);
@@ -276,7 +276,7 @@ class Load {
             motet_ref_t *next = load.refs_[static_cast<size_t>(number) % std::size(load.refs_)];
             (void)motet_context_tell(context, next, load.type_, nullptr, 0);
             if (load.close_inside.exchange(false)) {
-                expect_ok(motet_system_close(motet_context_system(context), kPatienceMs));
+                expect_ok(motet_system_close(motet_context_system(context), kPatienceNs));
             }
             if (number % 50 == 0) {
                 return MOTET_E_FAILED;
@@ -287,12 +287,12 @@ class Load {
 
     void send(size_t which) {
         for (size_t i = which; go_; ++i) {
-            (void)motet_ref_tell(refs_[i % std::size(refs_)], refs_[which], type_, nullptr, 0, nullptr, 0);
+            (void)motet_ref_tell(refs_[i % std::size(refs_)], refs_[which], type_, nullptr, 0);
             ++sent_;
             if (i % 16 == 0) {
                 motet_ref_t *more = nullptr;
                 motet_error_free(motet_system_spawn(system_, props_, nullptr, nullptr, 0, &more));
-                (void)motet_ref_tell(more, nullptr, type_, nullptr, 0, nullptr, 0);
+                (void)motet_ref_tell(more, nullptr, type_, nullptr, 0);
                 (void)motet_ref_stop(more, nullptr, 0);
                 motet_ref_free(more);
             }
@@ -317,7 +317,7 @@ class CloseUnderLoad : public testing::Test {
 
 TEST_F(CloseUnderLoad, FromOutside) {
     Load load(system_);
-    expect_ok(motet_system_close(system_, kPatienceMs));
+    expect_ok(motet_system_close(system_, kPatienceNs));
     load.expect_quiet();
 }
 
@@ -326,8 +326,8 @@ TEST_F(CloseUnderLoad, TwiceAndFromManyThreadsAtOnce) {
     std::vector<std::thread> closers;
     for (int i = 0; i < 4; ++i) {
         closers.emplace_back([&] {
-            expect_ok(motet_system_close(system_, kPatienceMs));
-            expect_ok(motet_system_close(system_, kPatienceMs));
+            expect_ok(motet_system_close(system_, kPatienceNs));
+            expect_ok(motet_system_close(system_, kPatienceNs));
         });
     }
     for (std::thread &closer : closers) {
@@ -339,7 +339,7 @@ TEST_F(CloseUnderLoad, TwiceAndFromManyThreadsAtOnce) {
 TEST_F(CloseUnderLoad, FromInsideAHandler) {
     Load load(system_);
     load.close_inside = true;
-    expect_ok(motet_system_wait(system_, kPatienceMs));
+    expect_ok(motet_system_wait(system_, kPatienceNs));
     load.expect_quiet();
 }
 
@@ -347,14 +347,14 @@ TEST_F(CloseUnderLoad, FromATask) {
     Load load(system_);
     std::atomic<int> ran{0};
     expect_ok(motet_shutdown_add(
-        system_, "service-stop", "close",
+        system_, "service-stop/close",
         [](motet_system_t *system, uint64_t task, void *argument) {
             ++*static_cast<std::atomic<int> *>(argument);
-            expect_ok(motet_system_close(system, kPatienceMs));
+            expect_ok(motet_system_close(system, kPatienceNs));
             EXPECT_EQ(motet_shutdown_complete(system, task, MOTET_OK, nullptr), MOTET_OK);
         },
         &ran, nullptr, nullptr));
-    expect_ok(motet_shutdown_run(system_, MOTET_SHUTDOWN_UNKNOWN, nullptr, kPatienceMs));
+    expect_ok(motet_shutdown_run(system_, MOTET_SHUTDOWN_UNKNOWN, nullptr, kPatienceNs));
     EXPECT_EQ(ran, 1);
     load.expect_quiet();
 }
@@ -362,7 +362,7 @@ TEST_F(CloseUnderLoad, FromATask) {
 TEST_F(CloseUnderLoad, FromInsideAndOutsideAtOnce) {
     Load load(system_);
     load.close_inside = true;
-    expect_ok(motet_system_close(system_, kPatienceMs));
+    expect_ok(motet_system_close(system_, kPatienceNs));
     load.expect_quiet();
 }
 
@@ -373,7 +373,7 @@ TEST_F(CloseUnderLoad, WithoutTime) {
     EXPECT_TRUE(motet_error_code(error) == MOTET_OK || motet_error_code(error) == MOTET_E_TIMEOUT)
         << motet_error_message(error);
     motet_error_free(error);
-    expect_ok(motet_system_wait(system_, kPatienceMs));
+    expect_ok(motet_system_wait(system_, kPatienceNs));
     load.expect_quiet();
 }
 

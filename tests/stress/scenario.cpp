@@ -91,7 +91,7 @@ void drive(ActorSet &actors, Sender &sender, Random &random) {
         motet_ref_stop(to.ref, nullptr, 0);
     } else if (act < 6) {
         const motet_type_t type = act == 4 ? MOTET_TYPE_POISON_PILL : MOTET_TYPE_KILL;
-        (void)motet_ref_tell(to.ref, nullptr, type, nullptr, 0, nullptr, 0);
+        (void)motet_ref_tell(to.ref, nullptr, type, nullptr, 0);
     } else if (act < 9) {
         actors.ask(sender, to, random);
     } else if (act < 12 && !to.actor->pool) {  // a router with other children does not stop with its routees
@@ -124,7 +124,7 @@ void end(ActorSet &actors, Stage &stage, Outcome &outcome) {
         ledger.violated("terminated", "never came: " + ledger.not_yet_announced());
     }
     Ptr<Node> node = capi::systems().find(actors.system);
-    check(ledger, motet_system_close(actors.system, 60'000));
+    check(ledger, motet_system_close(actors.system, 60 * MOTET_SECOND));
     uint64_t letters = 0;
     for (const auto &[cause, count] : node->system().dead_letters().counts()) {
         letters += count;

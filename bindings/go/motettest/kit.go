@@ -52,7 +52,7 @@ func Run(t testing.TB, seed uint64, story func(ctx context.Context, kit *Kit)) {
 // StartAt sets the date, before the first system starts. The default is 2023-11-14 22:13:20 UTC.
 func (k *Kit) StartAt(date time.Time) {
 	k.t.Helper()
-	failOn(k.t, raw.Testkit_start_at(k.world.Kit(), date.UnixMilli()))
+	failOn(k.t, raw.Testkit_start_at(k.world.Kit(), int64(date.Sub(time.Unix(0, 0))))) // Sub saturates, unlike UnixNano
 }
 
 // StoreIn keeps the store in a new SQLite file, which the test can query. Call it before the first system starts.

@@ -192,7 +192,7 @@ def test_a_malformed_payload_is_a_dead_letter_and_no_failure():
         ref = system.spawn(lambda context, message: context.reply(message), "fine")
         number = system._node.codec.number("test.Outer")
         for payload in (b"\xc1", b"\x93\x01", msgpack.packb([1, 2]), msgpack.packb({"id": msgpack.ExtType(1, b"%%")})):
-            assert _native.ref_tell(ref._handle, None, number, payload, None) == 0
+            assert _native.ref_tell_traced(ref._handle, None, number, payload, None) == 0
         assert await ref.ask(Inner(3)) == Inner(3)
 
         await until(lambda: len(letters) == 4, "four dead letters")
@@ -302,7 +302,7 @@ async def test_payloads_that_their_codec_does_not_read_are_unhandled(system):
         "test.Backwards+reverse",
         "test.Any+unheard-of",
     ):
-        assert _native.ref_tell(ref._handle, None, raw.codec.number(name), b"\xff[", None) == 0
+        assert _native.ref_tell_traced(ref._handle, None, raw.codec.number(name), b"\xff[", None) == 0
         letter = await letters.expect(motet.DeadLetter)
         assert (letter.cause, letter.type) == (motet.Code.TYPE_MISMATCH, name)
 

@@ -271,8 +271,8 @@ def test_polling_lets_the_thread_run_that_brings_work():
 
 def test_waiting_for_the_end_lets_the_thread_run_that_closes():
     with motet.System(LOCAL) as system:
-        other = in_thread(_native.system_close, system._node.handle, 60_000)
-        _native.system_wait(system._node.handle, 60_000)
+        other = in_thread(_native.system_close, system._node.handle, 60 * 10**9)
+        _native.system_wait(system._node.handle, 60 * 10**9)
         other.join()
 
 

@@ -241,7 +241,7 @@ MOTET_API void motet_props_free(MOTET_TAKES MOTET_NULLABLE motet_props_t *props)
  *
  *   name   unique among its siblings; NULL: a generated name
  *   trace  the trace to which the start of the actor belongs, a context of MOTET_TRACE_SIZE bytes. With size 0, it is
- *          the trace of the calling handler, if there is one
+ *          the trace of this thread (motet_trace_enter())
  *   out    receives a reference. Free it with motet_ref_free(), which does not stop the actor. May be NULL
  *
  * Errors: INVALID (props without a handler), BAD_NAME, ALREADY_EXISTS, BAD_VALUE (no such dispatcher), INVALID_STATE (a
@@ -250,28 +250,28 @@ MOTET_API void motet_props_free(MOTET_TAKES MOTET_NULLABLE motet_props_t *props)
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_system_spawn(motet_system_t *system, const motet_props_t *props, MOTET_NULLABLE const char *name,
                    MOTET_NULLABLE const uint8_t *trace, size_t trace_size,
-                   MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
+                   MOTET_GIVES MOTET_NULLABLE motet_ref_t **out);
 
 /* Creates an actor as a child of another actor of this node, which supervises it. Arguments and errors are those of
  * motet_system_spawn(), and STOPPED if the parent stops. Free the reference with motet_ref_free(). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, MOTET_NULLABLE const char *name,
-                MOTET_NULLABLE const uint8_t *trace, size_t trace_size, MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
+                MOTET_NULLABLE const uint8_t *trace, size_t trace_size, MOTET_GIVES MOTET_NULLABLE motet_ref_t **out);
 
 /* Finds a child of an actor of this node by its name. Free the reference with motet_ref_free(). Errors: INVALID,
  * NOT_FOUND. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name,
-                                                                    MOTET_OWNED motet_ref_t **out);
+                                                                    MOTET_GIVES motet_ref_t **out);
 
 /* Returns the parent of an actor of this node. Free the reference with motet_ref_free(). Errors: INVALID (it is not an
  * actor of this node, or it is the root). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_parent(const motet_ref_t *actor,
-                                                                     MOTET_OWNED motet_ref_t **out);
+                                                                     MOTET_GIVES motet_ref_t **out);
 
 /* Lists the present children of an actor of this node, including those that are stopping, in no particular order.
  * Writes up to `capacity` references to out; free each with motet_ref_free(). out may be NULL if capacity is 0. Returns
  * the number of children, which can be larger than capacity, or INVALID. Since 0.1. */
-MOTET_API int64_t motet_ref_children(const motet_ref_t *parent, MOTET_OWNED MOTET_NULLABLE motet_ref_t **out,
+MOTET_API int64_t motet_ref_children(const motet_ref_t *parent, MOTET_GIVES MOTET_NULLABLE motet_ref_t **out,
                                      size_t capacity);
 
 /* Makes an actor of this node watch another actor on any node. The watcher receives MOTET_TYPE_TERMINATED once, when
@@ -367,7 +367,8 @@ MOTET_API int32_t motet_context_fail(motet_context_t *context, int32_t code, con
 /* Timers send messages to the actor itself. A timer has a key, a number of the program. A new timer with the same key
  * replaces the old one.
  *
- *     motet_context_timer(context, 1, 5000000000, 0, type, NULL, 0); // once, after 5 s
+ *     motet_context_timer(context, 1, 5 * MOTET_SECOND, type, NULL, 0); // after 5 s
+ *     motet_context_timer_repeat(context, 1, MOTET_MINUTE);             // and then every minute
  *
  * Times are nanoseconds from 0 to 2^62 - 1 (146 years). INVALID reports a time outside this range, and the failure of
  * the handler then names it, as with motet_context_fail(). Timers never fire early. The operating system can make them
@@ -377,18 +378,19 @@ MOTET_API int32_t motet_context_fail(motet_context_t *context, int32_t code, con
  * even if one was already due. Its memory is freed at once. At most one message of a timer waits in the mailbox.
  */
 
-/* Starts a timer, which sends a message to the actor itself: after delay_ns, and if interval_ns is above 0, again and
- * again. Each next interval begins when the actor takes the message from its mailbox. Returns MOTET_OK, INVALID,
- * TOO_LARGE or NO_MEMORY. Since 0.1. */
-MOTET_API int32_t motet_context_timer(motet_context_t *context, int64_t key, int64_t delay_ns, int64_t interval_ns,
-                                      motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size);
+/* Starts a timer, which sends a message to the actor itself once, after delay_ns. Returns MOTET_OK, INVALID, TOO_LARGE
+ * or NO_MEMORY. Since 0.1. */
+MOTET_API int32_t motet_context_timer(motet_context_t *context, int64_t key, int64_t delay_ns, motet_type_t type,
+                                      MOTET_NULLABLE const uint8_t *data, size_t size);
 
-/* Starts a timer with a fixed rate: after delay_ns, and then every interval_ns (above 0), no matter how long the actor
- * needs. If the actor was busy or the process was paused, it receives the missed messages afterwards. They come one by
- * one, each behind the messages that wait at that time. Returns the same codes as motet_context_timer(). Since 0.1. */
-MOTET_API int32_t motet_context_timer_fixed_rate(motet_context_t *context, int64_t key, int64_t delay_ns,
-                                                 int64_t interval_ns, motet_type_t type,
-                                                 MOTET_NULLABLE const uint8_t *data, size_t size);
+/* Makes an active timer repeat its message. Each interval (above 0) begins when the actor takes the previous message
+ * from its mailbox. Returns MOTET_OK, INVALID, or NOT_FOUND if the timer is not active. Since 0.1. */
+MOTET_API int32_t motet_context_timer_repeat(motet_context_t *context, int64_t key, int64_t interval_ns);
+
+/* Does the same at a fixed rate, no matter how long the actor needs. If the actor was busy or the process was paused,
+ * it receives the missed messages afterwards. They come one by one, each behind the messages that wait at that time.
+ * Since 0.1. */
+MOTET_API int32_t motet_context_timer_fixed_rate(motet_context_t *context, int64_t key, int64_t interval_ns);
 
 /* Cancels the timer with this key, if there is one. Since 0.1. */
 MOTET_API int32_t motet_context_timer_cancel(motet_context_t *context, int64_t key);

@@ -1,7 +1,7 @@
 /* Ask: sends a message and returns a future of the reply.
  *
  *     motet_future_t *future = NULL;
- *     motet_error_t *error = motet_ref_ask(target, type, data, size, 30000, NULL, 0, &future);
+ *     motet_error_t *error = motet_ref_ask(target, type, data, size, 30 * MOTET_SECOND, &future);
  *     if (error == NULL) {
  *         error = motet_future_wait(future);
  *     }
@@ -59,7 +59,7 @@ typedef int32_t (*motet_continue_fn)(motet_context_t *context, int32_t code, MOT
 /* Sends a message and returns a future of the reply. The sender of the message is a temporary reference. The first
  * message to it completes the future.
  *
- * timeout_ms: above 0. The other languages use 30000 by default, which outlasts a join and the takeover after a crash.
+ * timeout_ns: above 0. The other languages use 30 s by default, which outlasts a join and the takeover after a crash.
  * Free the future with motet_future_free(). The future fails
  *
  *   with TIMEOUT       if there is no reply in this time. The message names the target and the type. A later reply is a
@@ -68,21 +68,20 @@ typedef int32_t (*motet_continue_fn)(motet_context_t *context, int32_t code, MOT
  *   with the cause     if the message becomes a dead letter, on any node
  *
  * In a handler, it inherits the deadline and the cancellation of the ask that is handled: see motet_call_enter().
+ * The message belongs to the trace of this thread: see motet_trace_enter().
  *
  * Errors of the call: INVALID, CLOSED, and those of motet_ref_tell(). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_ask(const motet_ref_t *target, motet_type_t type,
                                                                   MOTET_NULLABLE const uint8_t *data, size_t size,
-                                                                  int64_t timeout_ms,
-                                                                  MOTET_NULLABLE const uint8_t *trace,
-                                                                  size_t trace_size, MOTET_OWNED motet_future_t **out);
+                                                                  int64_t timeout_ns, MOTET_GIVES motet_future_t **out);
 
 /* Stops an actor on any node, and returns a future that completes when the actor has stopped.
  *
  * type, data, size: a message that makes the actor stop. MOTET_TYPE_POISON_PILL stops every actor after the messages
  * that it already has. You can also use a message of your own whose handler stops the actor. The message has no sender.
  *
- * timeout_ms: above 0. The reply of the future is a MOTET_TYPE_STOPPED. If the actor does not exist, the future
+ * timeout_ns: above 0. The reply of the future is a MOTET_TYPE_STOPPED. If the actor does not exist, the future
  * completes at once, and nothing is sent. If the actor has not stopped in time, the future fails with TIMEOUT. The
  * actor may still stop later.
  *
@@ -91,7 +90,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_ask(const motet_re
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_ref_graceful_stop(const motet_ref_t *target, motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
-                        int64_t timeout_ms, MOTET_OWNED motet_future_t **out);
+                        int64_t timeout_ns, MOTET_GIVES motet_future_t **out);
 
 /* Returns 1 if a future is complete, 0 if it is not, or INVALID. Does not block. If it is complete, *code becomes
  * MOTET_OK or the code of the failure; code may be NULL. Since 0.1. */
@@ -102,10 +101,10 @@ MOTET_API int32_t motet_future_poll(const motet_future_t *future, MOTET_NULLABLE
  * in the reply. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_future_wait(motet_future_t *future);
 
-/* Does the same, but waits at most timeout_ms milliseconds (0: does not wait). TIMEOUT can also mean that the future is
+/* Does the same, but waits at most timeout_ns (0: does not wait). TIMEOUT can also mean that the future is
  * not complete yet: motet_future_poll() then returns 0, and you can wait again. Other errors: those of
  * motet_future_wait(), and INVALID for a negative time. Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_future_wait_for(motet_future_t *future, int64_t timeout_ms);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_future_wait_for(motet_future_t *future, int64_t timeout_ns);
 
 /* Returns the reply; NULL if there is none, or none yet. Valid until the future is freed. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE const motet_message_t *motet_future_reply(const motet_future_t *future);

@@ -12,12 +12,18 @@
  *
  * A stream is an ask with many replies, its items, and one end. The caller reads them:
  *
- *     motet_stream_t *stream = NULL;
- *     motet_error_t *error = motet_ref_stream(target, type, data, size, 60000, MOTET_STREAM_WINDOW, 0, NULL, 0,
- * &stream); for (int more = 1; error == NULL && more;) { motet_future_t *next = NULL; error = motet_stream_next(stream,
- * &next); error = error != NULL ? error : motet_future_wait(next); more = motet_future_reply(next) != NULL; // the item
+ *     motet_stream_t *stream = motet_stream_new();
+ *     motet_error_t *error = motet_stream_open(stream, target, type, data, size, MOTET_MINUTE);
+ *     for (int more = 1; error == NULL && more;) {
+ *         motet_future_t *next = NULL;
+ *         error = motet_stream_next(stream, &next);
+ *         if (error == NULL) {
+ *             error = motet_future_wait(next);
+ *         }
+ *         more = motet_future_reply(next) != NULL; // the item
  *         motet_future_free(next);
  *     }
+ *     motet_error_free(error);
  *     motet_stream_free(stream);
  *
  * The receiver retains the call, and sends each item with motet_call_send(), also after its handler has returned. Then
@@ -68,7 +74,7 @@ MOTET_API int32_t motet_call_is_stream(MOTET_NULLABLE const motet_ref_t *call);
 
 /* Sets the call within which this thread asks, and returns the previous one. NULL: none.
  *
- * motet_ref_ask() and motet_ref_stream() end no later than this call, and are canceled with it. A call that has its
+ * motet_ref_ask() and motet_stream_open() end no later than this call, and are canceled with it. A call that has its
  * reply has no such effect. In a handler, it is the sender of the message at first. The reference is not retained.
  * It must stay valid until you restore the previous one, which is valid as long as its own holder keeps it. Since 0.1.
  */
@@ -80,9 +86,9 @@ MOTET_API MOTET_BORROWED MOTET_NULLABLE const motet_ref_t *motet_call_enter(MOTE
  * Free the future with motet_future_free(). This has no effect on the call. Errors: INVALID, INVALID_STATE (the
  * reference is not the sender of an ask), CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_call_wait(const motet_ref_t *call, int32_t until,
-                                                                    MOTET_OWNED motet_future_t **out);
+                                                                    MOTET_GIVES motet_future_t **out);
 
-/* Sends an item of a stream. sender: the actor that produces it, or NULL. Returns
+/* Sends an item of a stream, in the trace of this thread. sender: the actor that produces it, or NULL. Returns
  *
  *   MOTET_OK           the item is on its way
  *   QUEUE_FULL         the reader or the network is behind, and nothing was sent. Wait for WRITABLE, and send it again
@@ -91,33 +97,43 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_call_wait(const motet_
  *
  * or an error of motet_ref_tell(), with which the stream fails too. Since 0.1. */
 MOTET_API int32_t motet_call_send(const motet_ref_t *call, MOTET_NULLABLE const motet_ref_t *sender, motet_type_t type,
-                                  MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_NULLABLE const uint8_t *trace,
-                                  size_t trace_size);
+                                  MOTET_NULLABLE const uint8_t *data, size_t size);
 
 /* Ends a stream behind its items. Returns MOTET_OK, TIMEOUT, CANCELED or INVALID_STATE, as motet_call_send() does; or
  * NO_MEMORY. Since 0.1. */
 MOTET_API int32_t motet_call_finish(const motet_ref_t *call);
 
-/* Sends a message as motet_ref_ask() does, and returns the stream of its replies. Free it with motet_stream_free().
+/* Creates a stream that is not open yet. Free it with motet_stream_free(). Returns NULL only if there is no memory.
+ * Since 0.1. */
+MOTET_API MOTET_OWNED motet_stream_t *motet_stream_new(void);
+
+/* Sets an option, before the stream is opened. The options, with their defaults:
  *
- *   timeout_ms  for the whole stream; above 0
- *   window      how many items the receiver may send that were not read yet: 1 to MOTET_STREAM_MAX_WINDOW. It also
- *               waits while these have 1 MiB or more, or 64 KiB before the first one is read
- *   silence_ms  the stream fails with TIMEOUT if all items were read, and none comes for this time. 0: no such limit
+ *   window (256)  how many items the receiver may send that were not read yet: 1 to MOTET_STREAM_MAX_WINDOW. It also
+ *                 waits while these have 1 MiB or more, or 64 KiB before the first one is read
+ *   silence (0s)  the stream fails with TIMEOUT if all items were read, and none comes for this time. 0s: no such limit
  *
- * Errors: those of motet_ref_ask(). Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_ref_stream(const motet_ref_t *target, motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
-                 int64_t timeout_ms, int64_t window, int64_t silence_ms, MOTET_NULLABLE const uint8_t *trace,
-                 size_t trace_size, MOTET_OWNED motet_stream_t **out);
+ * Errors: UNKNOWN_SETTING, BAD_VALUE, INVALID_STATE (the stream is open). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_stream_set(motet_stream_t *stream, const char *option,
+                                                                     const char *value);
+
+/* Sends a message as motet_ref_ask() does. Its replies are the items of the stream. timeout_ns: for the whole stream;
+ * above 0.
+ *
+ * Errors: those of motet_ref_ask(), INVALID (also for an option that is out of range), INVALID_STATE (the stream is
+ * open). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_stream_open(motet_stream_t *stream, const motet_ref_t *target,
+                                                                      motet_type_t type,
+                                                                      MOTET_NULLABLE const uint8_t *data, size_t size,
+                                                                      int64_t timeout_ns);
 
 /* Returns a future of the next item. After the last item, the future completes without a reply. If the stream has
  * failed, the items that have arrived come first, and then the future fails as that of an ask does.
  *
  * Free the future with motet_future_free(). If it is not complete then, the stream is canceled. Errors: INVALID,
- * INVALID_STATE (the previous future is not complete). Since 0.1. */
+ * INVALID_STATE (the stream is not open, or the previous future is not complete). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_stream_next(motet_stream_t *stream,
-                                                                      MOTET_OWNED motet_future_t **out);
+                                                                      MOTET_GIVES motet_future_t **out);
 
 /* Frees a stream, and cancels it unless it has ended. Its futures stay valid. Since 0.1. */
 MOTET_API void motet_stream_free(MOTET_TAKES MOTET_NULLABLE motet_stream_t *stream);

@@ -5,7 +5,7 @@
  *
  *     motet_error_t *error = motet_cluster_join_seeds(system, "motet.tcp://shop@10.0.0.1:2551");
  *     if (error == NULL) {
- *         error = motet_cluster_wait_up(system, 30000);
+ *         error = motet_cluster_wait_up(system, 30 * MOTET_SECOND);
  *     }
  *     motet_error_free(error);
  *
@@ -106,11 +106,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_on_removed(mot
  * tables of the rows that this node hosts exist (docs/rows.md). If one of them cannot be used, it fails with
  * INVALID_STATE and the reason.
  *
- * timeout_ms: the longest wait in milliseconds; negative: without limit. Do not call it in a handler. Errors: TIMEOUT,
+ * timeout_ns: the longest wait; negative: without limit. Do not call it in a handler. Errors: TIMEOUT,
  * JOIN_REFUSED (the message has the reason), INVALID_STATE, CLOSED (the system is closed, or the node is no longer a
  * member). Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ms);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ns);
 
 /* Member data: small values that a node shares with all members, such as the port of another service, or the version
  * of a model. They spread like changes of the membership, and end with the member.
@@ -136,7 +136,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_remove_data(mo
 /* Returns the members and the leader as this node sees them now. motet_cluster_report() has more details. Free the
  * state with motet_cluster_state_free(). Errors: INVALID_STATE, CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_state(motet_system_t *system,
-                                                                        MOTET_OWNED motet_cluster_state_t **out);
+                                                                        MOTET_GIVES motet_cluster_state_t **out);
 
 /* Returns the number of members. Since 0.1. */
 MOTET_API int64_t motet_cluster_state_size(const motet_cluster_state_t *state);
@@ -165,7 +165,7 @@ MOTET_API void motet_cluster_state_free(MOTET_TAKES MOTET_NULLABLE motet_cluster
  * Free the result with motet_bytes_free(). Errors: INVALID_STATE, CLOSED. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_report(motet_system_t *system,
-                                                                         MOTET_OWNED motet_bytes_t **out);
+                                                                         MOTET_GIVES motet_bytes_t **out);
 
 /* Returns all that this node knows about its cluster as a JSON object, for operators and their tools.
  *
@@ -187,7 +187,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_report(motet_s
  * Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_snapshot(motet_system_t *system,
-                                                                           MOTET_OWNED motet_bytes_t **out);
+                                                                           MOTET_GIVES motet_bytes_t **out);
 
 #ifdef __cplusplus
 }

@@ -18,7 +18,7 @@
  *     const char *json = "{\"count\": 2}";
  *     motet_error_t *error = motet_json_to_msgpack((const uint8_t *)json, strlen(json), &payload);
  *     if (error == NULL) {
- *         motet_ref_tell(target, NULL, type, motet_bytes_data(payload), motet_bytes_size(payload), NULL, 0);
+ *         motet_ref_tell(target, NULL, type, motet_bytes_data(payload), motet_bytes_size(payload));
  *         motet_bytes_free(payload);
  *     }
  *     motet_error_free(error);
@@ -54,7 +54,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_msgpack_check(MOTET_NU
  * Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_json_from_msgpack(MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_OWNED motet_bytes_t **out);
+motet_json_from_msgpack(MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_GIVES motet_bytes_t **out);
 
 /* Converts JSON to MessagePack. Integers of up to 64 bits stay integers; all other numbers become floats. {"$ref":
  * path} becomes an actor reference, and {"$date": time} a timestamp. Other uses of the keys "$ref" and "$date" are
@@ -64,7 +64,7 @@ motet_json_from_msgpack(MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_O
  * 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_json_to_msgpack(MOTET_NULLABLE const uint8_t *data,
-                                                                          size_t size, MOTET_OWNED motet_bytes_t **out);
+                                                                          size_t size, MOTET_GIVES motet_bytes_t **out);
 
 /* Returns the bytes. A NUL follows them, which motet_bytes_size() does not count. Valid until the object is freed; NULL
  * for NULL. Since 0.1. */

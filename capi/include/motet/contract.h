@@ -53,17 +53,17 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_declare(motet_s
 /* Returns all schemas of a system as JSON, which `motet types --check` reads: {"types": [...]}, sorted by name. Free
  * the result with motet_bytes_free(). Errors: INVALID, CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas(motet_system_t *system,
-                                                                         MOTET_OWNED motet_bytes_t **out);
+                                                                         MOTET_GIVES motet_bytes_t **out);
 
 /* Returns the same for the node at an address, such as "motet.tcp://shop@10.0.0.1:2551". It is for tools that send
  * messages without classes of their own, as `motet ask` does. A client may call it too. A node with messages.contracts
- * = off reports no schemas. Waits for at most timeout_ms, which is above 0.
+ * = off reports no schemas. Waits for at most timeout_ns, which is above 0.
  *
  * Free the result with motet_bytes_free(). Errors: INVALID, CLOSED, MALFORMED, and those of motet_future_wait(). Since
  * 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas_of(motet_system_t *system, const char *address,
-                                                                            int64_t timeout_ms,
-                                                                            MOTET_OWNED motet_bytes_t **out);
+                                                                            int64_t timeout_ns,
+                                                                            MOTET_GIVES motet_bytes_t **out);
 
 /* Compares two results of motet_system_schemas(), of an older and a newer release, in both directions. Returns a line
  * for each difference that matters: a word, a tab, and a description. The words come in this order:
@@ -76,7 +76,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas_of(mote
  *
  * Free the result with motet_bytes_free(). Errors: INVALID (the message names the file and the reason). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schemas_compare(const char *older, const char *newer,
-                                                                          MOTET_OWNED motet_bytes_t **out);
+                                                                          MOTET_GIVES motet_bytes_t **out);
 
 #ifdef __cplusplus
 }

@@ -5,7 +5,7 @@
  * The program motet (docs/command-line.md) is built on this interface.
  *
  *     motet_control_reply_t *reply = NULL;
- *     motet_error_t *error = motet_control_call("/run/shop/motet.sock", "members", 10000, &reply);
+ *     motet_error_t *error = motet_control_call("/run/shop/motet.sock", "members", 10 * MOTET_SECOND, &reply);
  *     if (error == NULL) {
  *         printf("%s", motet_control_reply_text(reply));
  *         motet_control_reply_free(reply);
@@ -27,7 +27,7 @@ extern "C" {
 typedef struct motet_control motet_control_t;
 typedef struct motet_control_reply motet_control_reply_t;
 
-/* Sends a command to the node that listens on a socket. Waits for the reply, at most timeout_ms milliseconds.
+/* Sends a command to the node that listens on a socket. Waits for the reply, at most timeout_ns.
  *
  *   command                               effect
  *   status, members, leader, unreachable  returns what the node knows about its cluster
@@ -59,8 +59,8 @@ typedef struct motet_control_reply motet_control_reply_t;
  * listens there), IO (access denied), TIMEOUT. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call(const char *socket, const char *command,
-                                                                       int64_t timeout_ms,
-                                                                       MOTET_OWNED motet_control_reply_t **out);
+                                                                       int64_t timeout_ns,
+                                                                       MOTET_GIVES motet_control_reply_t **out);
 
 /* Sends a command to a node on any machine, over an encrypted connection. Otherwise like motet_control_call(). Free the
  * reply with motet_control_reply_free().
@@ -74,26 +74,26 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call(const cha
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_remote(const char *address, const char *key_file,
                                                                               const char *node_key_file,
-                                                                              const char *command, int64_t timeout_ms,
-                                                                              MOTET_OWNED motet_control_reply_t **out);
+                                                                              const char *command, int64_t timeout_ns,
+                                                                              MOTET_GIVES motet_control_reply_t **out);
 
 /* Finds the running members of a cluster in its database, and creates nothing there. config: it uses cluster.url, or
  * store.url without one. That must have the login of the members. system.name is needed only if several clusters use
- * the database. timeout_ms: of each request to the database. Free the result with motet_control_free().
+ * the database. timeout_ns: of each request to the database. Free the result with motet_control_free().
  *
  * Errors: INVALID, BAD_VALUE, NOT_FOUND (no node runs), UNTRUSTED (it is the login of a client), INCOMPATIBLE, IO.
  * Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_ms,
-                                                                       MOTET_OWNED motet_control_t **out);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_ns,
+                                                                       MOTET_GIVES motet_control_t **out);
 
 /* Connects to the control.socket of one node, for the commands of motet_control_call_member(), whose member must then
  * be NULL. After a timeout, the connection is closed. Free the result with motet_control_free().
  *
  * Errors: those of motet_control_call(), and QUEUE_FULL. Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_open_socket(const char *socket, int64_t timeout_ms,
-                                                                              MOTET_OWNED motet_control_t **out);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_open_socket(const char *socket, int64_t timeout_ns,
+                                                                              MOTET_GIVES motet_control_t **out);
 
 /* Returns the addresses of the members, each on a line, with the oldest first; nothing for a socket. Valid until the
  * next call with this control. Since 0.1. */
@@ -102,13 +102,13 @@ MOTET_API MOTET_BORROWED const char *motet_control_members(motet_control_t *cont
 /* Sends a command to the member with this address. NULL: to any member, and to the same one as long as it answers.
  * Otherwise like motet_control_call(), but a command can be as long as a message, and there are four more:
  *
- *   ask target=PATH type=TYPE timeout=MS [payload=BYTES] [stream=on]
+ *   ask target=PATH type=TYPE timeout=DURATION [payload=BYTES] [stream=on]
  *                     the member sends this request. Returns the type and the payload of the reply or the first item,
  *                     with a space between them, and both escaped as arguments are
  *   next              returns the next item of that stream; nothing at its end
- *   find path=PATH [timeout=MS]
+ *   find path=PATH [timeout=DURATION]
  *                     is refused with NOT_FOUND unless an actor is there. A path on another node needs the timeout
- *   schemas node=ADDRESS timeout=MS
+ *   schemas node=ADDRESS timeout=DURATION
  *                     returns what motet_system_schemas_of() returns on the member
  *
  * Errors: INVALID, NOT_FOUND (no member has got the command), TIMEOUT, OUTCOME_UNKNOWN (the connection has ended), and
@@ -116,13 +116,13 @@ MOTET_API MOTET_BORROWED const char *motet_control_members(motet_control_t *cont
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_member(motet_control_t *control,
                                                                               MOTET_NULLABLE const char *member,
-                                                                              const char *command, int64_t timeout_ms,
-                                                                              MOTET_OWNED motet_control_reply_t **out);
+                                                                              const char *command, int64_t timeout_ns,
+                                                                              MOTET_GIVES motet_control_reply_t **out);
 
 /* Closes the connections of a control, which cancels its stream, and frees it. Since 0.1. */
 MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *control);
 
-/* Runs a command on the store of durable entities, without a node. url: a value of the setting store.url. timeout_ms:
+/* Runs a command on the store of durable entities, without a node. url: a value of the setting store.url. timeout_ns:
  * of each request to PostgreSQL. docs/command-line.md describes the effect and the output of the commands:
  *
  *   state list|export [path=PATH] [key=KEY]
@@ -158,8 +158,8 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  * Errors: INVALID (an argument is NULL). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_store(const char *url, const char *command,
-                                                                             int64_t timeout_ms,
-                                                                             MOTET_OWNED motet_control_reply_t **out);
+                                                                             int64_t timeout_ns,
+                                                                             MOTET_GIVES motet_control_reply_t **out);
 
 /* Returns MOTET_OK, or the code with which the node refused the command. Since 0.1. */
 MOTET_API int32_t motet_control_reply_code(const motet_control_reply_t *reply);

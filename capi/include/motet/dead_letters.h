@@ -67,7 +67,7 @@ typedef struct motet_dead_letters motet_dead_letters_t;
 /* Returns a copy of the counts and the last dead letters of a system. Free it with motet_dead_letters_free(). Errors:
  * INVALID, CLOSED, FORKED, NO_MEMORY. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_dead_letters(motet_system_t *system,
-                                                                              MOTET_OWNED motet_dead_letters_t **out);
+                                                                              MOTET_GIVES motet_dead_letters_t **out);
 
 /* Returns how many dead letters with this cause there have been since the start. cause: a MOTET_E_* code, or 0 for all.
  * Since 0.1. */

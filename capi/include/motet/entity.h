@@ -12,7 +12,7 @@
  *     motet_ref_t *room = NULL;
  *     motet_error_t *error = motet_system_entity(system, "rooms", (const uint8_t *)"a", 1, &room);
  *     if (error == NULL) {
- *         motet_ref_tell(room, NULL, type, data, size, NULL, 0);
+ *         motet_ref_tell(room, NULL, type, data, size);
  *         motet_ref_free(room);
  *     }
  *     motet_error_free(error);
@@ -41,7 +41,7 @@ extern "C" {
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_host(motet_system_t *system, const char *name,
                                                                       const motet_props_t *props,
-                                                                      MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
+                                                                      MOTET_GIVES MOTET_NULLABLE motet_ref_t **out);
 
 /* Returns the reference of an entity. This sends nothing, and does not check whether a node hosts the name. Messages
  * wait until one does; an ask waits until its deadline.
@@ -56,7 +56,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_host(motet_syst
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_entity(motet_system_t *system, const char *name,
                                                                         const uint8_t *data, size_t size,
-                                                                        MOTET_OWNED motet_ref_t **out);
+                                                                        MOTET_GIVES motet_ref_t **out);
 
 #ifdef __cplusplus
 }

@@ -47,11 +47,11 @@ MOTET_API MOTET_OWNED motet_log_t *motet_log_new(void);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_set_log(motet_config_t *config,
                                                                          MOTET_NULLABLE motet_log_t *log);
 
-/* Takes the oldest line. If there is none, waits for one, at most timeout_ms milliseconds (negative: without limit).
+/* Takes the oldest line. If there is none, waits for one, at most timeout_ns (negative: without limit).
  * Free the line with motet_log_line_free(). Errors: TIMEOUT, CLOSED (the log is closed, and all lines were taken),
  * INVALID, NO_MEMORY, FORKED. Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ms,
-                                                                   MOTET_OWNED motet_log_line_t **out);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ns,
+                                                                   MOTET_GIVES motet_log_line_t **out);
 
 /* Returns the level, one of MOTET_LOG_*. Since 0.1. */
 MOTET_API int32_t motet_log_line_level(const motet_log_line_t *line);

@@ -86,7 +86,7 @@ typedef struct motet_member {
  * before), BAD_VALUE (an option), INCOMPATIBLE (docs/contracts.md), CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_system_declare_class(motet_system_t *system, const char *name, const motet_member_t *members, size_t member_size,
-                           MOTET_OWNED MOTET_NULLABLE motet_props_t **out);
+                           MOTET_GIVES MOTET_NULLABLE motet_props_t **out);
 
 /* ---- In a method
  *

@@ -6,7 +6,7 @@
  *
  *     motet_payload_t *payload = motet_payload_new(size);
  *     encode(motet_payload_data(payload), size);
- *     motet_ref_tell(model, NULL, type, motet_payload_data(payload), size, NULL, 0);
+ *     motet_ref_tell(model, NULL, type, motet_payload_data(payload), size);
  *     motet_payload_free(payload);
  *
  * A payload counts for actor.total-mailbox-size until its last holder has freed it. It needs no system.

@@ -24,7 +24,7 @@ typedef struct motet_process_kit motet_process_kit_t;
 /* Creates a kit for the nodes with the numbers from 1 to size, which is at most 32. No node runs yet. Free it with
  * motet_process_kit_free(). Errors: INVALID, IO, NO_THREAD. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_process_kit_new(int32_t size,
-                                                                          MOTET_OWNED motet_process_kit_t **out);
+                                                                          MOTET_GIVES motet_process_kit_t **out);
 
 /* Kills all nodes, and frees the kit. The nodes also end if the process of the test crashes. Since 0.1. */
 MOTET_API void motet_process_kit_free(MOTET_TAKES MOTET_NULLABLE motet_process_kit_t *kit);

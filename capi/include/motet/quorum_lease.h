@@ -46,13 +46,13 @@ typedef struct motet_quorum_lease motet_quorum_lease_t;
 /* Returns the quorum lease of this node. Free it with motet_quorum_lease_free(). Errors: INVALID_STATE (cluster.enabled
  * is off), INVALID, CLOSED, FORKED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_quorum_lease_open(motet_system_t *system,
-                                                                            MOTET_OWNED motet_quorum_lease_t **out);
+                                                                            MOTET_GIVES motet_quorum_lease_t **out);
 
 /* Returns 0 if this node may not act now. Otherwise returns the epoch for the storage, which never decreases. The call
  * only reads a clock and takes no lock, so it is cheap enough for each message. Since 0.1. */
 MOTET_API int64_t motet_quorum_lease_epoch(MOTET_NULLABLE const motet_quorum_lease_t *lease);
 
-/* Returns how many milliseconds this node must wait before it may take over the work of a removed member; 0: it may do
+/* Returns how many nanoseconds this node must wait before it may take over the work of a removed member; 0: it may do
  * so now. After the wait, call it again. uid: the uid of the member, as in MOTET_TYPE_MEMBER_REMOVED.
  *
  * Errors: INVALID_STATE (the member is not removed yet, or this node is not a member), NOT_FOUND (no member with this

@@ -4,9 +4,9 @@
  * Messages to a stopped actor become dead letters. Two references are equal if they name the same incarnation of the
  * same actor, or the same entity (motet/entity.h).
  *
- *     int32_t code = motet_ref_tell(target, NULL, type, data, size, NULL, 0);
+ *     int32_t code = motet_ref_tell(target, NULL, type, data, size);
  *     if (code == MOTET_E_QUEUE_FULL) {
- *         code = motet_ref_wait_writable(target, size, 5000); // then try again; not in a handler
+ *         code = motet_ref_wait_writable(target, size, 5 * MOTET_SECOND); // then try again; not in a handler
  *     }
  *
  * Threads: every function may be called from any thread.
@@ -47,11 +47,10 @@ MOTET_API int32_t motet_ref_equal(MOTET_NULLABLE const motet_ref_t *left, MOTET_
 /* Returns a number that is the same for equal references. Since 0.1. */
 MOTET_API uint64_t motet_ref_hash(MOTET_NULLABLE const motet_ref_t *ref);
 
-/* Sends a message. Copies the payload, and does not block.
+/* Sends a message in the trace of this thread (motet_trace_enter()). Copies the payload, and does not block.
  *
  *   sender      the actor that receives replies; NULL: none
  *   data, size  the payload
- *   trace       a trace context of MOTET_TRACE_SIZE bytes, or size 0
  *
  * Returns MOTET_OK if the message was accepted. It can still be lost: delivery is at most once. Messages from one
  * sender to one target stay in order.
@@ -64,13 +63,12 @@ MOTET_API uint64_t motet_ref_hash(MOTET_NULLABLE const motet_ref_t *ref);
  * Since 0.1.
  */
 MOTET_API int32_t motet_ref_tell(const motet_ref_t *target, MOTET_NULLABLE const motet_ref_t *sender, motet_type_t type,
-                                 MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_NULLABLE const uint8_t *trace,
-                                 size_t trace_size);
+                                 MOTET_NULLABLE const uint8_t *data, size_t size);
 
 /* Waits until the target can accept a message with a payload of size bytes. An actor of this node needs free space in
  * its mailbox. An actor of another node needs free space in the queue to that node.
  *
- * timeout_ms: the longest wait in milliseconds; negative: without limit. Do not call it in a handler, because it blocks
+ * timeout_ns: the longest wait; negative: without limit. Do not call it in a handler, because it blocks
  * a thread of the engine. Use motet_ref_notify_writable() there.
  *
  * MOTET_OK is not a reservation. If another sender uses the space first, wait again. Errors:
@@ -84,7 +82,7 @@ MOTET_API int32_t motet_ref_tell(const motet_ref_t *target, MOTET_NULLABLE const
  *
  * Since 0.1.
  */
-MOTET_API int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t timeout_ms);
+MOTET_API int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t timeout_ns);
 
 /* Sends one MOTET_TYPE_WRITABLE to an actor of this node as soon as motet_ref_wait_writable() would return. The sender
  * of that message is the target. Returns MOTET_OK, INVALID, NO_MEMORY or FORKED. Since 0.1. */
@@ -95,7 +93,7 @@ MOTET_API int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t si
  * stopped.
  *
  * trace: the trace to which the end of the actor belongs, a context of MOTET_TRACE_SIZE bytes. With size 0, it is the
- * trace of the calling handler, if there is one.
+ * trace of this thread (motet_trace_enter()).
  *
  * Returns MOTET_OK, also if the actor has stopped already; or INVALID for an actor of another node or of the engine,
  * such as "/user". Since 0.1.

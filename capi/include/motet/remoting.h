@@ -30,7 +30,7 @@ extern "C" {
  * off), TIMEOUT (remoting was too busy to reply within 10 seconds). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_peers(motet_system_t *system,
-                                                                       MOTET_OWNED motet_bytes_t **out);
+                                                                       MOTET_GIVES motet_bytes_t **out);
 
 #ifdef __cplusplus
 }

@@ -7,7 +7,7 @@
  *
  * To run it in a phase:
  *
- *     motet_error_t *error = motet_shutdown_add(system, "service-stop", "flush", flush, NULL, NULL, NULL);
+ *     motet_error_t *error = motet_shutdown_add(system, "service-stop/flush", flush, NULL, NULL, NULL);
  *
  * Every end of a system runs the same shutdown, once. These are its causes:
  *
@@ -65,24 +65,22 @@ extern "C" {
 #define MOTET_SHUTDOWN_CLUSTER_JOIN_UNSUCCESSFUL 6
 #define MOTET_SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED 7
 
-/* Runs a task, on its own thread, so it may block. The task ends when motet_shutdown_complete() is called with its
- * number, which can be after the function has returned. */
-typedef void (*motet_task_fn)(motet_system_t *system, uint64_t task, void *argument);
+/* Runs a shutdown task, on its own thread, so it may block. The task ends when motet_shutdown_complete() is called with
+ * its number, which can be after the function has returned. */
+typedef void (*motet_shutdown_fn)(motet_system_t *system, uint64_t task, void *argument);
 
 /* Adds a task to a phase. This is possible until the phase begins, also during the shutdown.
  *
- *   name     for the log
+ *   name     the phase, a slash, and a name for the log, such as "service-stop/flush"
  *   release  called once with argument, when the task has ended or will never run. This includes calls that return an
  *            error
  *   task     receives the number of the task; may be NULL
  *
  * Errors: INVALID, NOT_FOUND (no such phase), INVALID_STATE (the phase has begun), CLOSED. Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_shutdown_add(motet_system_t *system, const char *phase,
-                                                                       const char *name, motet_task_fn run,
-                                                                       MOTET_NULLABLE void *argument,
-                                                                       MOTET_NULLABLE motet_release_fn release,
-                                                                       MOTET_NULLABLE uint64_t *task);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
+motet_shutdown_add(motet_system_t *system, const char *name, motet_shutdown_fn run, MOTET_NULLABLE void *argument,
+                   MOTET_NULLABLE motet_release_fn release, MOTET_NULLABLE uint64_t *task);
 
 /* Ends a running task of motet_shutdown_add(). code: MOTET_OK, or the code of a failure; message: a description, or
  * NULL. Failures are logged. Returns MOTET_OK, NOT_FOUND (there is no such task, or it has ended already), INVALID or
@@ -99,7 +97,7 @@ MOTET_API int32_t motet_shutdown_cancel(motet_system_t *system, uint64_t task);
  *   reason      one of MOTET_SHUTDOWN_*
  *   from        the first phase to run; NULL: all phases. If the shutdown runs already, it skips the phases before this
  *               one
- *   timeout_ms  the time for the whole shutdown, in milliseconds. Each phase can use half of the remaining time. The
+ *   timeout_ns  the time for the whole shutdown. Each phase can use half of the remaining time. The
  *               last one can use all of it, unless it has a timeout in the settings. Negative: each phase has its own
  *               time
  *
@@ -107,12 +105,12 @@ MOTET_API int32_t motet_shutdown_cancel(motet_system_t *system, uint64_t task);
  * is off. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_shutdown_run(motet_system_t *system, int32_t reason, MOTET_NULLABLE const char *from, int64_t timeout_ms);
+motet_shutdown_run(motet_system_t *system, int32_t reason, MOTET_NULLABLE const char *from, int64_t timeout_ns);
 
 /* Does the same, but does not wait. Use motet_system_wait() to wait for the end. A later motet_shutdown_run() returns
  * the result. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_shutdown_begin(motet_system_t *system, int32_t reason, MOTET_NULLABLE const char *from, int64_t timeout_ms);
+motet_shutdown_begin(motet_system_t *system, int32_t reason, MOTET_NULLABLE const char *from, int64_t timeout_ns);
 
 /* Returns the reason for the shutdown, one of MOTET_SHUTDOWN_*; 0 if the shutdown has not begun; INVALID or CLOSED.
  * Since 0.1. */

@@ -4,7 +4,7 @@
  *     motet_error_t *error = motet_system_start(NULL, &system); // NULL: default settings
  *     if (error == NULL) {
  *         // ... motet_system_spawn(), motet_ref_tell() ...
- *         error = motet_system_close(system, 10000);
+ *         error = motet_system_close(system, 10 * MOTET_SECOND);
  *     }
  *     motet_error_free(error);
  *     motet_system_free(system);
@@ -44,7 +44,7 @@ typedef int32_t motet_type_t;
  * actor.deployment), INVALID_STATE (cluster.seed-nodes in untrusted mode without keys). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_start(MOTET_NULLABLE const motet_config_t *config,
-                                                                       MOTET_OWNED motet_system_t **out);
+                                                                       MOTET_GIVES motet_system_t **out);
 
 /* Closes a system, and waits until it has closed. This runs the coordinated shutdown (motet/shutdown.h) with the reason
  * MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE:
@@ -54,13 +54,13 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_start(MOTET_NUL
  * - Other nodes receive the messages that were sent to them.
  * - The threads end.
  *
- * timeout_ms: the longest time for this, in milliseconds. Even with a shorter time, the close can take two seconds. A
+ * timeout_ns: the longest time for this. Even with a shorter time, the close can take two seconds. A
  * member of a cluster also leaves in order in any case. This usually takes some tenths of a second, and at most 6 s.
  *
  * If handlers still run at the end of this time, the call returns TIMEOUT. Such a handler may continue, and the memory
- * that it uses stays valid. The state of its actor is freed when it returns. No other handler begins after the call has
- * returned MOTET_OK or TIMEOUT. It returns UNREACHABLE if changes of a replicated map have reached no other copy
- * (motet/map.h). The system is closed then too.
+ * that it uses stays valid. The state of its actor is freed when it returns: see motet_system_wait_threads(). No other
+ * handler begins after the call has returned MOTET_OK or TIMEOUT. It returns UNREACHABLE if changes of a replicated map
+ * have reached no other copy (motet/map.h). The system is closed then too.
  *
  * Further calls join the first one. If a later call has less time left, its time applies. In a handler or a shutdown
  * task the call only starts the close, and returns at once.
@@ -68,12 +68,12 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_start(MOTET_NUL
  * Errors: INVALID (a negative time), TIMEOUT, FORKED, and the error of a failed phase whose setting "recover" is off.
  * Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_close(motet_system_t *system, int64_t timeout_ms);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_close(motet_system_t *system, int64_t timeout_ns);
 
 /* Frees the handle of a system. If the system is not closed yet, closes it first, with the time 0. Since 0.1. */
 MOTET_API void motet_system_free(MOTET_TAKES MOTET_NULLABLE motet_system_t *system);
 
-/* Waits until the system has closed, at most timeout_ms milliseconds (negative: without limit). Returns NULL if it has
+/* Waits until the system has closed, at most timeout_ns (negative: without limit). Returns NULL if it has
  * closed, except after one of these:
  *
  *   TIMEOUT       the system has not closed yet
@@ -83,7 +83,20 @@ MOTET_API void motet_system_free(MOTET_TAKES MOTET_NULLABLE motet_system_t *syst
  *
  * After the last three, a service should exit with a code other than 0, so that it is started again. Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_wait(motet_system_t *system, int64_t timeout_ms);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_wait(motet_system_t *system, int64_t timeout_ns);
+
+/* Waits until the system has closed, and its threads no longer run a function of the program, at most
+ * timeout_ns (negative: without limit).
+ *
+ * A close does not wait for ever: it leaves a handler, a task of an entity or a shutdown task behind if that does not
+ * end in time. So before you unload the library with these functions, or free what they use, close the system, call
+ * this function, and then free the system and its other objects.
+ *
+ * Errors: TIMEOUT, INVALID_STATE (a thread of the engine would wait for itself), CLOSED (the system was freed). Since
+ * 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_wait_threads(motet_system_t *system,
+                                                                              int64_t timeout_ns);
 
 /* Writes the address and a NUL to buffer: "motet.tcp://System@host:port", or "motet://System" without remoting.
  * Truncates it if capacity is too small. Returns the full length, or a negative code. Since 0.1. */
@@ -125,13 +138,13 @@ MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_system_type_name(const
  * Free the reference with motet_ref_free(). Errors: BAD_NAME, BAD_ADDRESS, CLOSED. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_ref(motet_system_t *system, const char *path,
-                                                                     MOTET_OWNED motet_ref_t **out);
+                                                                     MOTET_GIVES motet_ref_t **out);
 
 /* Checks whether an actor exists on any node, and returns a reference to this incarnation of it. path: as for
  * motet_system_ref(). If several actors match, the first one that replies is returned; the other replies become dead
  * letters.
  *
- * Waits at most timeout_ms milliseconds (above 0), so do not call it in a handler. There, send MOTET_TYPE_IDENTIFY to
+ * Waits at most timeout_ns (above 0), so do not call it in a handler. There, send MOTET_TYPE_IDENTIFY to
  * the path with motet_ref_ask(). The sender of the reply is the actor. A reply without a sender means that there is
  * none.
  *
@@ -139,7 +152,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_ref(motet_syste
  * BAD_ADDRESS, CLOSED, and those of motet_ref_tell(). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_system_resolve(motet_system_t *system, const char *path, int64_t timeout_ms, MOTET_OWNED motet_ref_t **out);
+motet_system_resolve(motet_system_t *system, const char *path, int64_t timeout_ns, MOTET_GIVES motet_ref_t **out);
 
 /* Returns the stall time of a dispatcher: for how many nanoseconds it has had work, but has finished none. Only calls
  * of this function measure it, so call it regularly. A growing value means that handlers block or do not end.
@@ -211,18 +224,17 @@ motet_system_subscribe(motet_system_t *system, const motet_ref_t *subscriber, co
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_system_unsubscribe(motet_system_t *system, const motet_ref_t *subscriber, const char *event);
 
-/* Publishes an event of the program: sends it to every actor that subscribes to its type.
+/* Publishes an event of the program: sends it to every actor that subscribes to its type. The event belongs to
+ * the trace of this thread (motet_trace_enter()).
  *
  *   type    a type of the program, not of the engine
  *   sender  the actor that receives replies; NULL: none
- *   trace   a trace context of MOTET_TRACE_SIZE bytes, or size 0
  *
  * Returns the number of subscribers that accepted the event. For the others it is a dead letter. Errors: INVALID,
  * TOO_LARGE, NO_MEMORY, CLOSED, FORKED. Since 0.1.
  */
 MOTET_API int64_t motet_system_publish(motet_system_t *system, MOTET_NULLABLE const motet_ref_t *sender,
-                                       motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
-                                       MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+                                       motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size);
 
 #ifdef __cplusplus
 }

@@ -9,8 +9,8 @@
  *         error = motet_probe_new(system, NULL, &probe);
  *     }
  *     if (error == NULL) {
- *         motet_ref_tell(target, motet_probe_ref(probe), type, NULL, 0, NULL, 0);
- *         error = motet_probe_expect(probe, type, 1000); // a reply of this type, within 1 s of simulated time
+ *         motet_ref_tell(target, motet_probe_ref(probe), type, NULL, 0);
+ *         error = motet_probe_expect(probe, type, MOTET_SECOND); // a reply of this type, in simulated time
  *     }
  *     motet_error_free(error);
  *     motet_probe_free(probe);
@@ -56,9 +56,9 @@ MOTET_API MOTET_OWNED motet_testkit_t *motet_testkit_new(uint64_t seed);
 /* Frees a test kit. Systems that are not closed end as with motet_testkit_crash(). Since 0.1. */
 MOTET_API void motet_testkit_free(MOTET_TAKES MOTET_NULLABLE motet_testkit_t *kit);
 
-/* Sets the date at which the kit starts, in milliseconds since 1970 UTC. The default is 2023-11-14 22:13:20 UTC.
+/* Sets the date at which the kit starts, in nanoseconds since 1970 UTC. The default is 2023-11-14 22:13:20 UTC.
  * Errors: BAD_VALUE (not in the years 1971 to 2199), INVALID_STATE (a system has started). Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_testkit_start_at(motet_testkit_t *kit, int64_t time_ms);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_testkit_start_at(motet_testkit_t *kit, int64_t time_ns);
 
 /* Keeps the store in a new SQLite file instead of in memory, so that the test can query it with any driver. The kit
  * never waits for a lock, so its commits fail while the test has an open transaction that writes. Errors:
@@ -70,10 +70,6 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_testkit_store_in(motet
  * skips = 0 it simulates all of them. Since 0.1. */
 MOTET_API void motet_testkit_skip_idle(motet_testkit_t *kit, int32_t skips);
 
-/* Returns what keeps the kit from skipping time at present, for the error of a test that has run out of time. Valid
- * until the next call. Since 0.1. */
-MOTET_API MOTET_BORROWED const char *motet_testkit_activity(motet_testkit_t *kit);
-
 /* Starts a system in a test kit, as motet_system_start() does. Free it with motet_system_free().
  *
  * node: a number from 1 to 255, or 0 for the lowest free one. With remoting, the address of the system is
@@ -82,7 +78,7 @@ MOTET_API MOTET_BORROWED const char *motet_testkit_activity(motet_testkit_t *kit
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_testkit_start(motet_testkit_t *kit, int32_t node,
                                                                         MOTET_NULLABLE const motet_config_t *config,
-                                                                        MOTET_OWNED motet_system_t **out);
+                                                                        MOTET_GIVES motet_system_t **out);
 
 /* Runs the next step that is possible without passing time: one actor handles one message, or one timer fires. Returns
  * 1, or 0 if there is none. Since 0.1. */
@@ -99,25 +95,20 @@ MOTET_API int64_t motet_testkit_run(motet_testkit_t *kit, int64_t most);
  */
 MOTET_API int32_t motet_testkit_advance(motet_testkit_t *kit, int64_t duration_ns);
 
-/* Passes time until the next timer is due or an idle time ends, but runs nothing. For event loops that run in simulated
- * time. most_ns: the longest time. Returns how much time has passed, in nanoseconds; or INVALID, as
- * motet_testkit_advance(). Since 0.1. */
-MOTET_API int64_t motet_testkit_skip(motet_testkit_t *kit, int64_t most_ns);
-
 /* Returns the time that has passed in a test kit, also skipped time, in nanoseconds. Since 0.1. */
 MOTET_API int64_t motet_testkit_now(const motet_testkit_t *kit);
 
 /* A condition of a test. Returns 0 while it does not hold. */
 typedef int32_t (*motet_condition_fn)(void *state);
 
-/* Waits until a condition holds, and checks it every 10 ms on the calling thread. within_ms: the longest time.
+/* Waits until a condition holds, and checks it every 10 ms on the calling thread. within_ns: the longest time.
  *
  * With a kit, its time passes, and its systems run meanwhile. NULL: waits in real time. state is only used during the
  * call. Errors: ASSERTION_FAILED, INVALID, and INVALID_STATE as in motet_testkit_advance(). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_await_until(MOTET_NULLABLE motet_testkit_t *kit,
                                                                       motet_condition_fn condition,
-                                                                      MOTET_NULLABLE void *state, int64_t within_ms);
+                                                                      MOTET_NULLABLE void *state, int64_t within_ns);
 
 /* Ends a system as if its process was killed. Its handlers do not run again, and other nodes receive nothing more from
  * it. The handle is closed, and must still be freed. Returns MOTET_OK, or NOT_FOUND. Since 0.1. */
@@ -174,7 +165,7 @@ MOTET_API void motet_testkit_heal_all(motet_testkit_t *kit);
  * hold 100,000 messages that the test has not taken; further ones become dead letters. Free it with motet_probe_free().
  * Errors: BAD_NAME, ALREADY_EXISTS, CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_probe_new(motet_system_t *system, MOTET_NULLABLE const char *name, MOTET_OWNED motet_probe_t **out);
+motet_probe_new(motet_system_t *system, MOTET_NULLABLE const char *name, MOTET_GIVES motet_probe_t **out);
 
 /* Frees a probe, and stops its actor. Since 0.1. */
 MOTET_API void motet_probe_free(MOTET_TAKES MOTET_NULLABLE motet_probe_t *probe);
@@ -193,34 +184,34 @@ MOTET_API MOTET_BORROWED MOTET_NULLABLE const motet_ref_t *motet_probe_ref(const
 MOTET_API void motet_probe_auto_reply(motet_probe_t *probe, MOTET_NULLABLE motet_receive_fn receive,
                                       MOTET_NULLABLE void *state);
 
-/* Expects that the next message has this type. All expectations take a time in milliseconds of the system's clock, 0 or
+/* Expects that the next message has this type. All expectations take a time in nanoseconds of the system's clock, 0 or
  * more. Their errors are ASSERTION_FAILED and INVALID. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_probe_expect(motet_probe_t *probe, motet_type_t type,
-                                                                       int64_t within_ms);
+                                                                       int64_t within_ns);
 
 /* Expects that the next message has this type and exactly this payload. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_probe_expect_data(motet_probe_t *probe, motet_type_t type,
                                                                             MOTET_NULLABLE const uint8_t *data,
-                                                                            size_t size, int64_t within_ms);
+                                                                            size_t size, int64_t within_ns);
 
 /* Expects that the next message has one of these types. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_probe_expect_any_of(motet_probe_t *probe, const motet_type_t *types, size_t count, int64_t within_ms);
+motet_probe_expect_any_of(motet_probe_t *probe, const motet_type_t *types, size_t count, int64_t within_ns);
 
 /* Expects that the next messages have these types in this order. The time is for all of them. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_probe_expect_in_order(motet_probe_t *probe, const motet_type_t *types, size_t count, int64_t within_ms);
+motet_probe_expect_in_order(motet_probe_t *probe, const motet_type_t *types, size_t count, int64_t within_ns);
 
 /* Expects that the next messages have these types in any order. The time is for all of them. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_probe_expect_all_of(motet_probe_t *probe, const motet_type_t *types, size_t count, int64_t within_ms);
+motet_probe_expect_all_of(motet_probe_t *probe, const motet_type_t *types, size_t count, int64_t within_ns);
 
 /* Expects that the next message is a MOTET_TYPE_TERMINATED of this actor. The probe must watch it. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_probe_expect_terminated(motet_probe_t *probe, const motet_ref_t *actor, int64_t within_ms);
+motet_probe_expect_terminated(motet_probe_t *probe, const motet_ref_t *actor, int64_t within_ns);
 
 /* Expects that no message is waiting, and that none arrives during this time. Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_probe_expect_none(motet_probe_t *probe, int64_t during_ms);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_probe_expect_none(motet_probe_t *probe, int64_t during_ns);
 
 /* Returns a message that the last expectation took. index: from 0; NULL if there is no such message. Valid until the
  * next expectation. Since 0.1. */
@@ -239,7 +230,7 @@ MOTET_API int32_t motet_probe_forward(motet_probe_t *probe, const motet_ref_t *t
 /* Collects the dead letters of a system from now on, including unhandled messages. Free it with
  * motet_dead_letter_watch_free(). Errors: CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_dead_letter_watch_new(motet_system_t *system, MOTET_OWNED motet_dead_letter_watch_t **out);
+motet_dead_letter_watch_new(motet_system_t *system, MOTET_GIVES motet_dead_letter_watch_t **out);
 
 /* Ends a dead letter watch, and frees it. Since 0.1. */
 MOTET_API void motet_dead_letter_watch_free(MOTET_TAKES MOTET_NULLABLE motet_dead_letter_watch_t *letters);
@@ -253,11 +244,11 @@ MOTET_API void motet_dead_letter_watch_free(MOTET_TAKES MOTET_NULLABLE motet_dea
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_dead_letter_watch_expect(motet_dead_letter_watch_t *letters,
                                                                                    int32_t cause, motet_type_t type,
-                                                                                   int64_t count, int64_t within_ms);
+                                                                                   int64_t count, int64_t within_ns);
 
 /* Expects that all dead letters were taken, and that no further one arrives during this time. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_dead_letter_watch_expect_none(motet_dead_letter_watch_t *letters, int64_t during_ms);
+motet_dead_letter_watch_expect_none(motet_dead_letter_watch_t *letters, int64_t during_ns);
 
 /* Returns the number of dead letters with this cause and type that were not taken; or INVALID. Since 0.1. */
 MOTET_API int64_t motet_dead_letter_watch_count(const motet_dead_letter_watch_t *letters, int32_t cause,

@@ -10,7 +10,7 @@
  *     motet_ref_t *news = NULL;
  *     motet_error_t *error = motet_system_topic(system, "news", 0, &news);
  *     if (error == NULL) {
- *         motet_ref_tell(news, NULL, type, data, size, NULL, 0);
+ *         motet_ref_tell(news, NULL, type, data, size);
  *         motet_ref_free(news);
  *     }
  *     motet_error_free(error);
@@ -47,12 +47,12 @@ extern "C" {
  * motet_ref_free(). Errors: INVALID, BAD_NAME (the name is empty or too long, or a part of it is "*"), CLOSED, FORKED,
  * NO_MEMORY. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_topic(motet_system_t *system, const char *name,
-                                                                       int32_t required, MOTET_OWNED motet_ref_t **out);
+                                                                       int32_t required, MOTET_GIVES motet_ref_t **out);
 
 /* Returns the service with a name. Free the result with motet_ref_free(). Errors: those of motet_system_topic().
  * Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_service(motet_system_t *system, const char *name,
-                                                                         MOTET_OWNED motet_ref_t **out);
+                                                                         MOTET_GIVES motet_ref_t **out);
 
 #ifdef __cplusplus
 }

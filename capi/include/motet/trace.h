@@ -1,12 +1,14 @@
 /* Trace: the path of a request through the actors that handle it, on all nodes. See docs/tracing.md.
  *
- * Every message carries a trace context (W3C Trace Context, level 2). Messages that a handler sends through its context
+ * Every message carries a trace context (W3C Trace Context, level 2). Messages that a handler sends
  * belong to the trace of the message that it handles. So a program only creates the first span:
  *
  *     motet_span_t *span = NULL;
  *     motet_error_t *error = motet_span_start(system, "sell", NULL, 0, &span);
  *     if (error == NULL) {
- *         motet_ref_tell(target, NULL, type, NULL, 0, motet_span_trace(span), MOTET_TRACE_SIZE);
+ *         const uint8_t *outer = motet_trace_enter(motet_span_trace(span));
+ *         motet_ref_tell(target, NULL, type, NULL, 0);
+ *         motet_trace_enter(outer);
  *         motet_span_end(span, MOTET_OK, NULL);
  *     }
  *     motet_error_free(error);
@@ -43,11 +45,18 @@ typedef struct motet_span motet_span_t;
  * with motet_span_end(). Errors: INVALID, CLOSED, FORKED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_span_start(motet_system_t *system, const char *name,
                                                                      MOTET_NULLABLE const uint8_t *trace,
-                                                                     size_t trace_size, MOTET_OWNED motet_span_t **out);
+                                                                     size_t trace_size, MOTET_GIVES motet_span_t **out);
 
 /* Returns the context for messages that belong to this span, MOTET_TRACE_SIZE bytes. Valid until the span ends. Since
  * 0.1. */
 MOTET_API MOTET_BORROWED const uint8_t *motet_span_trace(const motet_span_t *span);
+
+/* Sets the trace of this thread, a context of MOTET_TRACE_SIZE bytes, and returns the one that was entered before.
+ *
+ * What the thread sends or spawns without a motet_context_t belongs to this trace. With NULL, that is the trace of the
+ * handler that runs, or none outside of a handler. Each handler begins with NULL. The bytes are not copied, so they
+ * must stay valid until you restore the previous ones, or the handler returns. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE const uint8_t *motet_trace_enter(MOTET_NULLABLE const uint8_t *trace);
 
 /* Adds an attribute to a span. Since 0.1. */
 MOTET_API void motet_span_set(motet_span_t *span, const char *key, const char *value);
@@ -71,11 +80,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_span_add_baggage(motet
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_baggage(motet_system_t *system,
                                                                         MOTET_NULLABLE const uint8_t *trace,
                                                                         size_t trace_size, const char *key,
-                                                                        MOTET_OWNED motet_bytes_t **out);
+                                                                        MOTET_GIVES motet_bytes_t **out);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_baggage_header(motet_system_t *system,
                                                                                MOTET_NULLABLE const uint8_t *trace,
                                                                                size_t trace_size,
-                                                                               MOTET_OWNED motet_bytes_t **out);
+                                                                               MOTET_GIVES motet_bytes_t **out);
 
 /* Hands a span off, so that any node can finish it. out gets its ticket: one line of UTF-8 without a NUL, which you can
  * put into a message. Free it with motet_bytes_free(). To finish the span, send MOTET_TYPE_FINISH_SPAN with the ticket
@@ -85,7 +94,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_baggage_header(m
  * handle. Errors: INVALID, INVALID_STATE (it was handed off before), QUEUE_FULL (trace.ticket-memory), CLOSED, FORKED.
  * After an error, the span is unchanged. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_span_hand_off(motet_span_t *span,
-                                                                        MOTET_OWNED motet_bytes_t **out);
+                                                                        MOTET_GIVES motet_bytes_t **out);
 
 /* Writes a context as the value of a traceparent header, and a NUL. The capacity of buffer must be at least
  * MOTET_TRACEPARENT_SIZE + 1. Returns the length, which is 0 for a context that has only baggage; or INVALID. Since
@@ -101,7 +110,7 @@ MOTET_API int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, si
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_state(motet_system_t *system,
                                                                       MOTET_NULLABLE const uint8_t *trace,
                                                                       size_t trace_size,
-                                                                      MOTET_OWNED motet_bytes_t **out);
+                                                                      MOTET_GIVES motet_bytes_t **out);
 
 /* Makes a context of this system from the values of the headers traceparent, tracestate and baggage, without a new
  * span. Each can be empty. What is malformed or exceeds the limits is left out, and so is the tracestate of a trace
@@ -109,7 +118,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_state(motet_syst
  * Errors: INVALID, CLOSED, FORKED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent,
                                                                        const char *tracestate, const char *baggage,
-                                                                       MOTET_OWNED motet_bytes_t **out);
+                                                                       MOTET_GIVES motet_bytes_t **out);
 
 #ifdef __cplusplus
 }

@@ -69,6 +69,19 @@ Status ActorTimers::start(int64_t key, const TimerPlan &plan, TypeId type, Bytes
     return {};
 }
 
+Status ActorTimers::repeat(int64_t key, Nanos interval, bool fixed_rate) {
+    if (interval <= 0 || interval > kMaxDelay) {
+        return out_of_range("the interval of timer " + std::to_string(key), 1, interval);
+    }
+    const auto found = entries_.find(key);
+    if (found == entries_.end()) {
+        return Status(Code::NOT_FOUND, "timer " + std::to_string(key) + " is not active; start it before it repeats");
+    }
+    found->second.interval = interval;
+    found->second.fixed_rate = fixed_rate;
+    return {};
+}
+
 void ActorTimers::drop(Entry &entry) {
     if (entry.message) {
         owner_.system().timers().cancel(entry.timer);

@@ -38,6 +38,10 @@ class ActorTimers {
     // Starts a timer, and replaces the one with the same key. Only a single message has the trace; a repeated one has
     // none. Errors: INVALID, NO_MEMORY; nothing has changed then.
     Status start(int64_t key, const TimerPlan &plan, TypeId type, Bytes payload, const TraceContext &trace);
+
+    // Makes an active timer repeat after its next message. Errors: INVALID, NOT_FOUND.
+    Status repeat(int64_t key, Nanos interval, bool fixed_rate);
+
     void cancel(int64_t key);
     void cancel_all();
 

@@ -6,7 +6,7 @@
 
 namespace motet {
 
-constinit thread_local const TraceContext *CurrentTrace::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
+constinit thread_local CurrentTrace::Traces CurrentTrace::current_ __attribute__((tls_model("initial-exec"))) = {};
 constinit thread_local OutputGate *CurrentGate::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
 
 // A method always gives its result, also if its call was told without a sender. That loses nothing.

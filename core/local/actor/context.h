@@ -8,20 +8,33 @@
 
 namespace motet {
 
-// The trace of the handler that runs on this thread, for calls that have no context. Outside of a handler there is
-// none.
+// The trace of this thread, for calls that have no context: the one that the program has entered, or else that of the
+// handler that runs. A handler begins without an entered trace, and its end restores the previous one.
 class CurrentTrace {
   public:
-    explicit CurrentTrace(const TraceContext &trace) : outer_(current_) { current_ = &trace; }
+    explicit CurrentTrace(const TraceContext &trace) : outer_(std::exchange(current_, {&trace, nullptr})) {}
     ~CurrentTrace() { current_ = outer_; }
     CurrentTrace(const CurrentTrace &) = delete;
     CurrentTrace &operator=(const CurrentTrace &) = delete;
 
-    static TraceContext get() { return current_ ? *current_ : TraceContext(); }
+    static TraceContext get() {
+        if (current_.entered) [[unlikely]] {
+            return TraceContext::from_local_bytes(current_.entered, TraceContext::kSize);
+        }
+        return current_.of_handler ? *current_.of_handler : TraceContext();
+    }
+
+    // See motet_trace_enter().
+    static const uint8_t *enter(const uint8_t *trace) { return std::exchange(current_.entered, trace); }
 
   private:
-    static constinit thread_local const TraceContext *current_ __attribute__((tls_model("initial-exec")));
-    const TraceContext *outer_;
+    struct Traces {
+        const TraceContext *of_handler;
+        const uint8_t *entered;
+    };
+
+    static constinit thread_local Traces current_ __attribute__((tls_model("initial-exec")));
+    const Traces outer_;
 };
 
 class Context {

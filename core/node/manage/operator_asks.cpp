@@ -27,13 +27,12 @@ static Result<std::map<std::string, std::string>> arguments_of_ask(std::string_v
     return values;
 }
 
-static Result<Nanos> timeout_of_ask(const std::string &milliseconds) {
-    constexpr int64_t kLongestAskMs = 24 * 3600 * 1000;
-    const int64_t timeout_ms = parse_integer(milliseconds).value_or(0);
-    if (timeout_ms <= 0 || timeout_ms > kLongestAskMs) {
-        return Status(Code::INVALID, "timeout " + excerpt(milliseconds) + ": expected milliseconds, at most a day");
+static Result<Nanos> timeout_of_ask(const std::string &text) {
+    const Nanos timeout = parse_duration(text).value_or(0);
+    if (timeout <= 0 || timeout > 24 * 3600 * kSecond) {
+        return Status(Code::INVALID, "timeout " + excerpt(text) + ": expected a duration such as 5s, at most a day");
     }
-    return timeout_ms * kMillisecond;
+    return timeout;
 }
 
 OperatorAsks::OperatorAsks(System &system, std::function<bool()> is_wanted)

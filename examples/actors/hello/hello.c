@@ -80,7 +80,7 @@ int main(void) {
     msgpack_sbuffer request;
     pack(&request, "name", "%.*s", 5, "world");
     motet_type_t type = motet_system_type(system, "hello.Greet");
-    check(motet_ref_ask(greeter, type, (const uint8_t *)request.data, request.size, 5000, NULL, 0, &future));
+    check(motet_ref_ask(greeter, type, (const uint8_t *)request.data, request.size, 5 * MOTET_SECOND, &future));
     check(motet_future_wait(future));
 
     msgpack_unpacked reply;
@@ -93,7 +93,7 @@ int main(void) {
     motet_ref_free(greeter);
     motet_props_free(props);
     motet_config_free(config);
-    check(motet_system_close(system, 5000));
+    check(motet_system_close(system, 5 * MOTET_SECOND));
     motet_system_free(system);
     return 0;
 }

@@ -162,7 +162,7 @@ int main(void) {
     /* The close abandons what still waits, so the loop runs once more to close those sockets. */
     uv_close((uv_handle_t *)&watch, NULL);
     uv_close((uv_handle_t *)&listener, NULL);
-    check(motet_system_close(node, 10000));
+    check(motet_system_close(node, 10 * MOTET_SECOND));
     uv_run(uv_default_loop(), UV_RUN_DEFAULT);
     motet_system_free(node);
     return uv_loop_close(uv_default_loop());

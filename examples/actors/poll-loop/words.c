@@ -98,7 +98,7 @@ int main(void) {
             is_reading = read_lines(&app);
         }
     }
-    check(motet_system_close(app.system, 10000));
+    check(motet_system_close(app.system, 10 * MOTET_SECOND));
     motet_system_free(app.system);
     return 0;
 }

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TIMEOUT_MS 120000
+#define TIMEOUT_NS (2 * MOTET_MINUTE)
 
 static void check(motet_error_t *error) {
     if (error != NULL) {
@@ -51,8 +51,10 @@ static void send_paragraph(motet_system_t *system, long number, const char *text
     size_t size = 0;
     uint8_t *parameters = encode(text, &size);
     motet_future_t *reply = NULL;
-    check(motet_ref_ask(paragraph, motet_system_type(system, "paragraphs.count"), parameters, size, TIMEOUT_MS,
-                        motet_span_trace(span), MOTET_TRACE_SIZE, &reply));
+    motet_trace_enter(motet_span_trace(span));
+    check(
+        motet_ref_ask(paragraph, motet_system_type(system, "paragraphs.count"), parameters, size, TIMEOUT_NS, &reply));
+    motet_trace_enter(NULL);
     motet_future_then(reply, on_reply, span);
     free(parameters);
     motet_ref_free(paragraph);

@@ -9,5 +9,5 @@ int main(int count, char **names) {
     error = error ? error : motet_system_declare_class(system, "customers", customer, sizeof *customer, NULL);
     error = error ? error : motet_request_wait(motet_request_new(system, "customers.visit", names[1]), &visits);
     error ? puts(motet_error_message(error)) : printf("visit %d\n", (int)motet_value_int(visits, NULL));
-    return motet_system_close(system, 10000) || error;
+    return motet_system_close(system, 10 * MOTET_SECOND) || error;
 }

@@ -59,6 +59,6 @@ int main(void) {
         speak(system, "ada", "Lunch?");
     }
     motet_request_free(lines);
-    check(motet_system_close(system, 10000));
+    check(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
 }

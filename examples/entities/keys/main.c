@@ -30,7 +30,7 @@ static void print_keys(motet_system_t *system) {
     const char *json = "{\"prefix\": \"acme/\"}";
     check(motet_json_to_msgpack((const uint8_t *)json, strlen(json), &ask));
     check(motet_system_entity(system, "accounts", (const uint8_t *)"any", 3, &any));
-    check(motet_ref_ask(any, MOTET_TYPE_LIST_KEYS, motet_bytes_data(ask), motet_bytes_size(ask), 30000, NULL, 0,
+    check(motet_ref_ask(any, MOTET_TYPE_LIST_KEYS, motet_bytes_data(ask), motet_bytes_size(ask), 30 * MOTET_SECOND,
                         &future));
     check(motet_future_wait(future));
     const motet_message_t *reply = motet_future_reply(future);
@@ -60,6 +60,6 @@ int main(void) {
         motet_request_free(request);
     }
     print_keys(system);
-    check(motet_system_close(system, 10000));
+    check(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
 }

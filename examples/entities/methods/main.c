@@ -61,6 +61,6 @@ int main(void) {
     for (int i = 0; i < 2; ++i) { /* a retry with the same key counts once */
         call(system, "accounts.withdraw", 30, "rent");
     }
-    check(motet_system_close(system, 10000));
+    check(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
 }

@@ -89,6 +89,6 @@ int main(void) {
         motet_request_free(request);
         print_status(system, keys[i], "paying");
     }
-    check(motet_system_close(system, 10000));
+    check(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
 }

@@ -66,11 +66,11 @@ int main(void) {
     check(motet_request_wait(request, &status));
     printf("The seat is %s\n", motet_value_text(status, NULL));
     motet_request_free(request);
-    check(motet_system_close(system, 10000));
+    check(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
 
     motet_system_t *restarted = start();
     print_status(restarted, "12A", "reserved");
-    check(motet_system_close(restarted, 10000));
+    check(motet_system_close(restarted, 10 * MOTET_SECOND));
     motet_system_free(restarted);
 }

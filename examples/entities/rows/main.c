@@ -71,6 +71,6 @@ int main(void) {
         printf("%s: %s\n", motet_value_text(line, "author"), motet_value_text(line, "text"));
     }
     motet_request_free(request);
-    check(motet_system_close(system, 10000));
+    check(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
 }

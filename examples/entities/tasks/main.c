@@ -82,6 +82,6 @@ int main(void) {
     print_status(system, "ada", "mailing");
     motet_props_free(signups);
     motet_props_free(mailers);
-    check(motet_system_close(system, 10000));
+    check(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
 }

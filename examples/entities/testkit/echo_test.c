@@ -38,17 +38,17 @@ int main(void) {
 
     motet_probe_t *probe = NULL;
     check(motet_probe_new(system, "probe", &probe));
-    motet_ref_tell(actor, motet_probe_ref(probe), word, (const uint8_t *)"la", 2, NULL, 0);
+    motet_ref_tell(actor, motet_probe_ref(probe), word, (const uint8_t *)"la", 2);
     check(motet_probe_expect_data(probe, word, (const uint8_t *)"la", 2, 0));
     printf("the echo works\n");
 
-    motet_error_t *error = motet_probe_expect(probe, word, 1000);
+    motet_error_t *error = motet_probe_expect(probe, word, MOTET_SECOND);
     printf("%s\n", motet_error_message(error));
     motet_error_free(error);
 
     motet_probe_free(probe);
     motet_ref_free(actor);
-    check(motet_system_close(system, 1000));
+    check(motet_system_close(system, MOTET_SECOND));
     motet_system_free(system);
     motet_testkit_free(kit);
     return 0;

@@ -31,8 +31,8 @@ int main(void) {
 
     if (failed(motet_config_set(config, "remote.enabled", "off")) || failed(motet_system_start(config, &system)) ||
         failed(motet_system_spawn(system, props, "echo", NULL, 0, &actor)) ||
-        failed(motet_ref_ask(actor, motet_system_type(system, "outside.Question"), question, sizeof question, 10000,
-                             NULL, 0, &future)) ||
+        failed(motet_ref_ask(actor, motet_system_type(system, "outside.Question"), question, sizeof question,
+                             10 * MOTET_SECOND, &future)) ||
         failed(motet_future_wait(future))) {
         return 1;
     }
@@ -46,7 +46,7 @@ int main(void) {
     motet_ref_free(actor);
     motet_props_free(props);
     motet_config_free(config);
-    int closed = !failed(motet_system_close(system, 10000));
+    int closed = !failed(motet_system_close(system, 10 * MOTET_SECOND));
     motet_system_free(system);
     return same && closed ? 0 : 1;
 }

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PATIENCE_MS 50000
+#define PATIENCE_NS (50 * MOTET_SECOND)
 
 /* The numbers of the message types, which all actors of this node share. */
 static struct { motet_type_t echo, fail, stop, spawn, spawned, run, report, finish, asked, too_late; } types;
@@ -86,7 +86,7 @@ static void on_answer(int32_t code, const char *message, const motet_message_t *
     } else if (!is_what_was_sent(&asking->sent, reply)) {
         problem = "the answer to ask is not what was sent";
     }
-    motet_ref_tell(asking->self, NULL, types.asked, (const uint8_t *)problem, strlen(problem), NULL, 0);
+    motet_ref_tell(asking->self, NULL, types.asked, (const uint8_t *)problem, strlen(problem));
     motet_ref_free(asking->self);
     msgpack_sbuffer_destroy(&asking->sent);
     free(asking);
@@ -116,7 +116,7 @@ static int32_t begin(motet_context_t *context, active_t *active, const motet_mes
     msgpack_packer packer;
     msgpack_packer_init(&packer, &active->sent, msgpack_sbuffer_write);
     pack_value(&packer, active->self);
-    motet_context_timer(context, 1, (int64_t)PATIENCE_MS * 1000000, 0, types.too_late, NULL, 0);
+    motet_context_timer(context, 1, PATIENCE_NS, types.too_late, NULL, 0);
     active->waiting_for = "timeout waiting for the reply to tell";
     return motet_context_tell(context, active->target, types.echo, (const uint8_t *)active->sent.data,
                               active->sent.size);
@@ -127,9 +127,8 @@ static int32_t on_echo(motet_context_t *context, active_t *active, const motet_m
         return report(context, active, "the reply to tell is not what was sent");
     }
     motet_future_t *future = NULL;
-    motet_error_t *error =
-        motet_ref_ask(active->target, types.echo, (const uint8_t *)active->sent.data, active->sent.size, PATIENCE_MS,
-                      motet_context_trace(context), MOTET_TRACE_SIZE, &future);
+    motet_error_t *error = motet_ref_ask(active->target, types.echo, (const uint8_t *)active->sent.data,
+                                         active->sent.size, PATIENCE_NS, &future);
     if (error != NULL) {
         int32_t code = report(context, active, motet_error_message(error));
         motet_error_free(error);
@@ -251,7 +250,7 @@ static int32_t finish_span(motet_context_t *context, const motet_message_t *mess
     motet_ref_t *tickets = NULL;
     program_check(motet_system_ref(motet_context_system(context), "/system/tickets", &tickets));
     int32_t code = motet_ref_tell(tickets, motet_message_sender(message), MOTET_TYPE_FINISH_SPAN,
-                                  motet_message_data(message), motet_message_size(message), NULL, 0);
+                                  motet_message_data(message), motet_message_size(message));
     motet_ref_free(tickets);
     return code;
 }
@@ -285,7 +284,7 @@ static void subscribe(motet_system_t *system, const motet_ref_t *subscriber) {
     pack_ref(&packer, subscriber);
     motet_ref_t *topic = NULL;
     program_check(motet_system_ref(system, "/topics/peers", &topic));
-    motet_ref_tell(topic, NULL, MOTET_TYPE_SUBSCRIBE, (const uint8_t *)buffer.data, buffer.size, NULL, 0);
+    motet_ref_tell(topic, NULL, MOTET_TYPE_SUBSCRIBE, (const uint8_t *)buffer.data, buffer.size);
     motet_ref_free(topic);
     msgpack_sbuffer_destroy(&buffer);
 }
@@ -315,8 +314,8 @@ static void write_on_board(motet_system_t *system) {
     motet_ref_t *board = NULL;
     program_check(motet_system_spawn(system, props, "board", NULL, 0, &board));
     motet_props_free(props);
-    motet_ref_tell(board, NULL, MOTET_TYPE_PUT_ENTRY, (const uint8_t *)put, sizeof put - 1, NULL, 0);
-    motet_ref_tell(board, NULL, MOTET_TYPE_ADD_TO_COUNTER, (const uint8_t *)add, sizeof add - 1, NULL, 0);
+    motet_ref_tell(board, NULL, MOTET_TYPE_PUT_ENTRY, (const uint8_t *)put, sizeof put - 1);
+    motet_ref_tell(board, NULL, MOTET_TYPE_ADD_TO_COUNTER, (const uint8_t *)add, sizeof add - 1);
     motet_ref_free(board);
 }
 

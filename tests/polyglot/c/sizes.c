@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { PATIENCE_MS = 120000 };
+#define PATIENCE_NS (2 * MOTET_MINUTE)
 
 static int32_t echo(motet_context_t *context, const motet_message_t *message, void *state) {
     (void)state;
@@ -30,8 +30,8 @@ static void ask(motet_system_t *system, const char *path, motet_ref_t *target, c
             payload[i] = (uint8_t)i;
         }
         motet_future_t *future = NULL;
-        program_check(motet_ref_ask(target, motet_system_type(system, "test.Blob"), payload, whole, PATIENCE_MS, NULL,
-                                    0, &future));
+        program_check(
+            motet_ref_ask(target, motet_system_type(system, "test.Blob"), payload, whole, PATIENCE_NS, &future));
         program_check(motet_future_wait(future));
         const motet_message_t *reply = motet_future_reply(future);
         if (motet_message_size(reply) == whole && memcmp(motet_message_data(reply), payload, whole) == 0) {
@@ -53,9 +53,9 @@ static void ask_on_all_paths(motet_system_t *here, motet_system_t *there, motet_
     char address[256], path[300];
     motet_system_address(there, address, sizeof address);
     program_check(motet_cluster_join(there, address));
-    program_check(motet_cluster_wait_up(there, PATIENCE_MS));
+    program_check(motet_cluster_wait_up(there, PATIENCE_NS));
     program_check(motet_cluster_join(here, address));
-    program_check(motet_cluster_wait_up(here, PATIENCE_MS));
+    program_check(motet_cluster_wait_up(here, PATIENCE_NS));
     ask(here, "local", spawn(here, props, "echo"), argv + 1);
 
     motet_ref_t *remote = NULL;
@@ -76,8 +76,8 @@ int main(int argc, char **argv) {
     motet_props_t *props = motet_props_new(echo, NULL);
     motet_system_t *there = program_start(NULL);
     ask_on_all_paths(here, there, props, argv);
-    program_check(motet_system_close(here, PATIENCE_MS));
-    program_check(motet_system_close(there, PATIENCE_MS));
+    program_check(motet_system_close(here, PATIENCE_NS));
+    program_check(motet_system_close(there, PATIENCE_NS));
     motet_system_free(there);
     motet_props_free(props);
     motet_system_free(here);

@@ -7,7 +7,7 @@
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
-enum { PATIENCE_MS = 60000, TEXT_SIZE = 200 };
+enum { TEXT_SIZE = 200 };
 
 static motet_system_t *node;
 
@@ -156,7 +156,7 @@ static void host(void) {
     program_check(motet_system_spawn(node, rates, "rates", NULL, 0, NULL));
     motet_props_free(wallets);
     motet_props_free(rates);
-    program_check(motet_cluster_wait_up(node, PATIENCE_MS));
+    program_check(motet_cluster_wait_up(node, MOTET_MINUTE));
     puts("ready");
     fflush(stdout);
     while (getchar() != EOF) {
@@ -295,7 +295,7 @@ int main(int argc, char **argv) {
     } else {
         call_all(argv[2]);
     }
-    program_check(motet_system_close(node, PATIENCE_MS));
+    program_check(motet_system_close(node, MOTET_MINUTE));
     motet_system_free(node);
     return 0;
 }

@@ -71,7 +71,7 @@ class Allocation : public ::testing::Test {
     }
 
     void TearDown() override {
-        EXPECT_EQ(motet_system_close(system_, 20'000), nullptr);
+        EXPECT_EQ(motet_system_close(system_, 20 * MOTET_SECOND), nullptr);
         for (Actor *actor : {&left_, &right_}) {
             motet_ref_free(actor->ref);
         }
@@ -99,7 +99,7 @@ class Allocation : public ::testing::Test {
     void play(int64_t messages, const std::vector<uint8_t> &payload) {
         left_to_tell_ = messages - 1;
         over_ = false;
-        ASSERT_EQ(motet_ref_tell(left_.ref, right_.ref, type_, payload.data(), payload.size(), nullptr, 0), MOTET_OK);
+        ASSERT_EQ(motet_ref_tell(left_.ref, right_.ref, type_, payload.data(), payload.size()), MOTET_OK);
         over_.wait(false);
     }
 

@@ -70,7 +70,7 @@ class ReloadKeys : public testing::Test {
     }
 
     void close() {
-        motet_error_t *error = motet_system_close(system_, 60'000);
+        motet_error_t *error = motet_system_close(system_, 60 * MOTET_SECOND);
         EXPECT_EQ(error, nullptr) << motet_error_message(error);
         motet_error_free(error);
     }

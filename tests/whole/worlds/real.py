@@ -206,7 +206,7 @@ async def control(function: str, target: str, command: str) -> str:
     library, reply = ctypes.CDLL(BUILD / "capi/libmotet.so"), ctypes.c_void_p()
     call = library[function]
     call.restype, library.motet_control_reply_text.restype = ctypes.c_void_p, ctypes.c_char_p
-    arguments = target.encode(), command.encode(), ctypes.c_int64(5000), ctypes.byref(reply)
+    arguments = target.encode(), command.encode(), ctypes.c_int64(5 * 10**9), ctypes.byref(reply)
     if error := await asyncio.to_thread(call, *arguments):
         library.motet_error_free(ctypes.c_void_p(error))
         raise motet.Error(motet.Code.UNREACHABLE, f"no answer to {command}")

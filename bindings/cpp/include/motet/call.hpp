@@ -178,9 +178,9 @@ class Call : public CallStatus {
         if (type < 0) {
             return static_cast<Code>(type);
         }
+        const detail::InTrace within(trace_.data());
         return detail::encode_message(message, [&](Bytes bytes) {
-            return static_cast<Code>(
-                function(sender_.get(), self_.get(), type, bytes.data(), bytes.size(), trace_.data(), trace_.size()));
+            return static_cast<Code>(function(sender_.get(), self_.get(), type, bytes.data(), bytes.size()));
         });
     }
 

@@ -102,7 +102,7 @@ class Cluster {
     // exist. Do not call it in a handler. Throws Code::timeout; join_refused with the reason; invalid_state if a
     // table cannot be used; or closed.
     void wait_up(std::chrono::milliseconds timeout = std::chrono::seconds(20)) const {
-        detail::check(motet_cluster_wait_up(system_, timeout.count()));
+        detail::check(motet_cluster_wait_up(system_, Duration(timeout).nanoseconds()));
     }
 
     // The present state as this node sees it.

@@ -208,13 +208,13 @@ class Context {
     // same key replaces the old one. All timers end with the instance of the actor. This function and the next ones
     // throw Code::invalid if a time is negative or above 146 years, or if an interval is 0.
     template <class T> void timer(std::int64_t key, Duration delay, const T &message) {
-        start_timer(&motet_context_timer, key, delay.nanoseconds(), std::nullopt, message);
+        start_timer(nullptr, key, delay.nanoseconds(), std::nullopt, message);
     }
 
     // Starts a timer that sends the message after a delay, and then repeatedly. Each interval begins when the actor has
     // taken the previous message.
     template <class T> void periodic_timer(std::int64_t key, Duration delay, Duration interval, const T &message) {
-        start_timer(&motet_context_timer, key, delay.nanoseconds(), interval.nanoseconds(), message);
+        start_timer(&motet_context_timer_repeat, key, delay.nanoseconds(), interval.nanoseconds(), message);
     }
 
     // Does the same at a fixed rate. If the actor was busy, it receives the missed messages afterwards.
@@ -254,11 +254,14 @@ class Context {
         return context_ == nullptr ? Code::invalid_state : detail::send(motet_context_system(context_), message, pass);
     }
 
-    template <class T, class Start>
-    void start_timer(Start begin, std::int64_t key, std::int64_t delay, std::optional<std::int64_t> interval,
-                     const T &message) {
-        const Code code = interval == 0 ? Code::invalid : send(message, [&](motet_type_t type, Bytes bytes) {
-            return begin(context_, key, delay, interval.value_or(0), type, bytes.data(), bytes.size());
+    template <class T>
+    void start_timer(decltype(&motet_context_timer_repeat) repeat, std::int64_t key, std::int64_t delay,
+                     std::optional<std::int64_t> interval, const T &message) {
+        // A wrong interval must not replace the previous timer.
+        const bool is_wrong = interval && (*interval <= 0 || *interval > INT64_MAX / 2);
+        const Code code = is_wrong ? Code::invalid : send(message, [&](motet_type_t type, Bytes bytes) {
+            const std::int32_t started = motet_context_timer(context_, key, delay, type, bytes.data(), bytes.size());
+            return started == MOTET_OK && interval ? repeat(context_, key, *interval) : started;
         });
         if (code == Code::invalid) {
             throw Error(code, "timer " + std::to_string(key) + " with a delay of " + std::to_string(delay) + " ns" +

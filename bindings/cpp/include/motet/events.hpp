@@ -57,9 +57,9 @@ class Events {
     template <Sendable Event>
     std::int64_t publish(const Event &event, const Ref &sender = {}, const Trace &trace = {}) const {
         const motet_type_t type = detail::check_number(detail::type_of<Event>(system_), message_name<Event>::value);
+        const detail::InTrace within(trace);
         return detail::encode_message(event, [&](Bytes bytes) {
-            return detail::check_number(motet_system_publish(system_, sender.get(), type, bytes.data(), bytes.size(),
-                                                             trace.data(), trace.size()),
+            return detail::check_number(motet_system_publish(system_, sender.get(), type, bytes.data(), bytes.size()),
                                         message_name<Event>::value);
         });
     }

@@ -42,11 +42,10 @@ template <class Item> std::string reader_of() {
 }
 
 template <class Item> Stream<Item> follow(const Ref &entity, const Follow &wanted, typename Stream<Item>::Read read) {
-    const Trace within = trace_or_current({});
     motet_stream_t *opened = nullptr;
     request(entity, wanted, [&](motet_type_t type, Bytes bytes) {
-        return motet_ref_stream(entity.get(), type, bytes.data(), bytes.size(), Duration(endless).milliseconds(),
-                                MOTET_STREAM_WINDOW, 0, within.data(), within.size(), &opened);
+        opened = open_stream(entity, type, bytes, endless, {}, {});
+        return nullptr;
     });
     return {motet_ref_system(entity.get()), opened, read};
 }

@@ -79,7 +79,7 @@ template <class Reply> class Future {
 
     // Waits at most this time, and returns whether the future is complete. In a handler, the rules for get() apply.
     [[nodiscard]] bool wait_for(Duration time) {
-        motet_error_t *error = motet_future_wait_for(future_.get(), time.milliseconds());
+        motet_error_t *error = motet_future_wait_for(future_.get(), time.nanoseconds());
         if (motet_error_code(error) == MOTET_E_INVALID && !ready()) {
             detail::check(error);
         }

@@ -77,10 +77,9 @@ struct EncodedCall {
     }
 
     [[nodiscard]] motet_future_t *send(motet_type_t sent, Bytes bytes, Duration timeout, const Trace &trace) const {
-        const Trace within = trace_or_current(trace);
+        const InTrace within(trace);
         motet_future_t *future = nullptr;
-        check(motet_ref_ask(target.get(), sent, bytes.data(), bytes.size(), timeout.milliseconds(), within.data(),
-                            within.size(), &future));
+        check(motet_ref_ask(target.get(), sent, bytes.data(), bytes.size(), timeout.nanoseconds(), &future));
         return future;
     }
 
@@ -198,9 +197,8 @@ template <class Result, bool has_temporary = false> class [[nodiscard]] Invocati
     // Sends the call as Ref::tell() does, so it can be lost. The method sends no result.
     Code tell() const {
         check_one_result();
-        const Trace within = detail::trace_or_current({});
-        return static_cast<Code>(motet_ref_tell(call_.target.get(), nullptr, call_.type, call_.data(),
-                                                call_.payload.size(), within.data(), within.size()));
+        return static_cast<Code>(
+            motet_ref_tell(call_.target.get(), nullptr, call_.type, call_.data(), call_.payload.size()));
     }
 
     // Sends the call of a method that returns a motet::Generator, and returns the Stream of its items. timeout: for the
@@ -209,11 +207,8 @@ template <class Result, bool has_temporary = false> class [[nodiscard]] Invocati
                               const Trace &trace = {}) const {
         static_assert(detail::is_stream<Result>, "this method returns no motet::Generator; use ask()");
         if constexpr (detail::is_stream<Result>) {
-            const Trace within = detail::trace_or_current(trace);
-            motet_stream_t *opened = nullptr;
-            detail::check(motet_ref_stream(call_.target.get(), call_.type, call_.data(), call_.payload.size(),
-                                           timeout.milliseconds(), options.window, options.silence.count(),
-                                           within.data(), within.size(), &opened));
+            motet_stream_t *opened = detail::open_stream(call_.target, call_.type, {call_.data(), call_.payload.size()},
+                                                         timeout, options, trace);
             return Stream<Value>(system(), opened, read_);
         }
     }

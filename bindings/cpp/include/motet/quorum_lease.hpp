@@ -32,8 +32,8 @@ class QuorumLease {
 
     // How long this node must wait before it may take over the work of a removed member; 0: it may do so now. After the
     // wait, call it again. uid: that of the member. See motet_quorum_lease_takeover_wait().
-    [[nodiscard]] std::chrono::milliseconds takeover_wait(std::uint64_t uid) const {
-        return std::chrono::milliseconds(
+    [[nodiscard]] std::chrono::nanoseconds takeover_wait(std::uint64_t uid) const {
+        return std::chrono::nanoseconds(
             detail::check_number(motet_quorum_lease_takeover_wait(lease_.get(), uid), "takeover_wait"));
     }
 

@@ -125,7 +125,7 @@ class Ref {
     // or why the actor will not accept it. See motet_ref_wait_writable(). In a handler, use notify_writable().
     [[nodiscard]] Code wait_writable(std::size_t size,
                                      std::chrono::milliseconds timeout = detail::usual_timeout) const {
-        return static_cast<Code>(motet_ref_wait_writable(ref_, size, timeout.count()));
+        return static_cast<Code>(motet_ref_wait_writable(ref_, size, Duration(timeout).nanoseconds()));
     }
 
     // Sends a motet::Writable to an actor of this node as soon as wait_writable() would return. Its sender is the actor

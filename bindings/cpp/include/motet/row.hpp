@@ -44,7 +44,7 @@ Future<Result> ask_reader(const Ref &reader, const char *type, Result (*read)(co
     motet_system_t *system = motet_ref_system(reader.get());
     motet_future_t *future = nullptr;
     check(motet_ref_ask(reader.get(), check_number(motet_system_type(system, type), type), nullptr, 0,
-                        Duration(endless).milliseconds(), nullptr, 0, &future));
+                        Duration(endless).nanoseconds(), &future));
     return {system, future, read};
 }
 

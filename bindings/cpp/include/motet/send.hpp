@@ -13,9 +13,19 @@
 namespace motet {
 namespace detail {
 
-// Returns the trace that the caller has named, or else that of the handler that runs.
-inline Trace trace_or_current(const Trace &trace) {
-    return trace || current_context == nullptr ? trace : Trace(motet_context_trace(current_context));
+// Opens a stream in a trace. The caller owns the result.
+inline motet_stream_t *open_stream(const Ref &target, motet_type_t type, Bytes bytes, Duration timeout,
+                                   const StreamOptions &options, const Trace &trace) {
+    Owned<motet_stream_t, motet_stream_free> stream(motet_stream_new());
+    if (!stream) {
+        throw std::bad_alloc();
+    }
+    const std::chrono::milliseconds silence = std::min<std::chrono::milliseconds>(options.silence, endless);
+    check(motet_stream_set(stream.get(), "window", std::to_string(options.window).c_str()));
+    check(motet_stream_set(stream.get(), "silence", (std::to_string(silence.count()) + "ms").c_str()));
+    const InTrace within(trace);
+    check(motet_stream_open(stream.get(), target.get(), type, bytes.data(), bytes.size(), timeout.nanoseconds()));
+    return stream.release();
 }
 
 // Encodes a message for a system, and passes its type and payload to a function of the C interface.
@@ -58,14 +68,14 @@ template <class T> Code Ref::tell(const T &message) const {
     return detail::send(motet_ref_system(ref_), message, [this](motet_type_t type, Bytes bytes) {
         motet_context_t *context = detail::current_context;
         return context != nullptr ? motet_context_tell(context, ref_, type, bytes.data(), bytes.size())
-                                  : motet_ref_tell(ref_, nullptr, type, bytes.data(), bytes.size(), nullptr, 0);
+                                  : motet_ref_tell(ref_, nullptr, type, bytes.data(), bytes.size());
     });
 }
 
 template <class T> Code Ref::tell(const T &message, const Ref &sender, const Trace &trace) const {
-    const Trace within = detail::trace_or_current(trace);
+    const detail::InTrace within(trace);
     return detail::send(motet_ref_system(ref_), message, [&](motet_type_t type, Bytes bytes) {
-        return motet_ref_tell(ref_, sender.ref_, type, bytes.data(), bytes.size(), within.data(), within.size());
+        return motet_ref_tell(ref_, sender.ref_, type, bytes.data(), bytes.size());
     });
 }
 
@@ -74,22 +84,20 @@ template <class T> Code Ref::tell(const T &message, const Trace &trace) const {
 }
 
 template <class Reply, class T> auto Ref::ask(T &&message, Duration timeout, const Trace &trace) const {
-    const Trace within = detail::trace_or_current(trace);
+    const detail::InTrace within(trace);
     motet_future_t *future = nullptr;
     detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {
-        return motet_ref_ask(ref_, type, bytes.data(), bytes.size(), timeout.milliseconds(), within.data(),
-                             within.size(), &future);
+        return motet_ref_ask(ref_, type, bytes.data(), bytes.size(), timeout.nanoseconds(), &future);
     });
     return detail::Asked<detail::FoundReply<Reply>, T>(motet_ref_system(ref_), future);
 }
 
 template <class Item, class T>
 auto Ref::stream(const T &message, Duration timeout, const StreamOptions &options, const Trace &trace) const {
-    const Trace within = detail::trace_or_current(trace);
     motet_stream_t *opened = nullptr;
     detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {
-        return motet_ref_stream(ref_, type, bytes.data(), bytes.size(), timeout.milliseconds(), options.window,
-                                options.silence.count(), within.data(), within.size(), &opened);
+        opened = detail::open_stream(*this, type, bytes, timeout, options, trace);
+        return nullptr;
     });
     return Stream<detail::FoundReply<Item>>(motet_ref_system(ref_), opened);
 }
@@ -97,7 +105,7 @@ auto Ref::stream(const T &message, Duration timeout, const StreamOptions &option
 template <class T> auto Ref::graceful_stop(Duration timeout, T &&message) const {
     motet_future_t *future = nullptr;
     detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {
-        return motet_ref_graceful_stop(ref_, type, bytes.data(), bytes.size(), timeout.milliseconds(), &future);
+        return motet_ref_graceful_stop(ref_, type, bytes.data(), bytes.size(), timeout.nanoseconds(), &future);
     });
     return detail::Asked<Stopped, T>(motet_ref_system(ref_), future);
 }

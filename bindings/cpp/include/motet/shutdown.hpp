@@ -63,12 +63,12 @@ class Shutdown {
     // calls done() or fail().
     template <class Run> ShutdownTask add(const std::string &phase, const std::string &name, Run run) const {
         static_assert(std::is_invocable_v<Run &> || std::is_invocable_v<Run &, ShutdownTask>);
-        const char *phase_text = detail::to_text(phase);  // can throw, so before kept is released
-        const char *name_text = detail::to_text(name);
+        const std::string both = phase + "/" + name;
+        const char *text = detail::to_text(both);  // can throw, so before kept is released
         auto kept = std::make_unique<Run>(std::move(run));
         std::uint64_t number = 0;
         detail::check(motet_shutdown_add(
-            system_, phase_text, name_text,
+            system_, text,
             [](motet_system_t *system, std::uint64_t task, void *argument) noexcept {
                 begin(*static_cast<Run *>(argument), ShutdownTask(system, task));
             },
@@ -81,7 +81,7 @@ class Shutdown {
     void run(ShutdownReason reason, std::optional<milliseconds> timeout = std::nullopt,
              const std::string &from = {}) const {
         detail::check(motet_shutdown_run(system_, static_cast<std::int32_t>(reason), detail::to_text(from),
-                                         timeout ? timeout->count() : -1));
+                                         timeout ? Duration(*timeout).nanoseconds() : -1));
     }
 
     // The reason for the shutdown; nothing if it has not begun.

@@ -241,7 +241,7 @@ class SystemView {
     // replies. Throws Code::not_found if there is none. Waits for the reply; in a handler, use Context::resolve().
     [[nodiscard]] Ref resolve(const std::string &path, Duration timeout = detail::usual_timeout) const {
         motet_ref_t *ref = nullptr;
-        detail::check(motet_system_resolve(system_, detail::to_text(path), timeout.milliseconds(), &ref));
+        detail::check(motet_system_resolve(system_, detail::to_text(path), timeout.nanoseconds(), &ref));
         return Ref(ref);
     }
 
@@ -303,13 +303,17 @@ class SystemView {
     // have. Without a timeout, each phase of the shutdown has its own time. Throws Code::timeout if handlers still run
     // after that. In a handler, it only starts the close. See motet_system_close().
     void close() const { shutdown().run(ShutdownReason::actor_system_terminate); }
-    void close(milliseconds timeout) const { detail::check(motet_system_close(system_, timeout.count())); }
+    void close(milliseconds timeout) const {
+        detail::check(motet_system_close(system_, Duration(timeout).nanoseconds()));
+    }
 
     // Waits until the system has closed, at most this time. Throws Code::timeout if it has not closed yet. Throws
     // Code::unreachable, join_refused or incompatible if the cluster ended it. A service should then exit with a code
     // other than 0. See motet_system_wait().
     void wait_closed() const { detail::check(motet_system_wait(system_, -1)); }
-    void wait_closed(milliseconds timeout) const { detail::check(motet_system_wait(system_, timeout.count())); }
+    void wait_closed(milliseconds timeout) const {
+        detail::check(motet_system_wait(system_, Duration(timeout).nanoseconds()));
+    }
 
   private:
     Ref host_as(const std::string &name, Props &props, const HostOptions &options) const {

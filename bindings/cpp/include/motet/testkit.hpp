@@ -43,7 +43,7 @@ template <class Condition> void await_until(motet_testkit_t *kit, Condition &con
     };
     check(motet_await_until(
         kit, [](void *state) -> std::int32_t { return (*static_cast<decltype(ends) *>(state))() ? 1 : 0; }, &ends,
-        within.count()));
+        Duration(within).nanoseconds()));
     if (thrown) {
         std::rethrow_exception(thrown);
     }
@@ -71,8 +71,7 @@ class TestKit {
 
     // Sets the date, before the first system starts. The default is 2023-11-14 22:13:20 UTC.
     void start_at(std::chrono::system_clock::time_point time) {
-        const auto since_1970 = std::chrono::floor<std::chrono::milliseconds>(time.time_since_epoch());
-        detail::check(motet_testkit_start_at(kit_.get(), since_1970.count()));
+        detail::check(motet_testkit_start_at(kit_.get(), Duration(time.time_since_epoch()).nanoseconds()));
     }
 
     // Keeps the store in a new SQLite file, which the test can query. Call it before the first system starts.
@@ -198,23 +197,25 @@ class Probe {
         for (const char *former : detail::options_of<T>.was) {
             types.push_back(detail::check_number(motet_system_type(system_.get(), former), former));
         }
-        detail::check(types.size() == 1
-                          ? motet_probe_expect(probe_.get(), types[0], within.count())
-                          : motet_probe_expect_any_of(probe_.get(), types.data(), types.size(), within.count()));
+        detail::check(types.size() == 1 ? motet_probe_expect(probe_.get(), types[0], Duration(within).nanoseconds())
+                                        : motet_probe_expect_any_of(probe_.get(), types.data(), types.size(),
+                                                                    Duration(within).nanoseconds()));
         return message().template as<T>();
     }
 
     // Expects that the next message is equal to this one.
     template <Sendable T> void expect(const T &expected, milliseconds within = patience) {
         detail::check(detail::encode_message(expected, [&](Bytes bytes) {
-            return motet_probe_expect_data(probe_.get(), type<T>(), bytes.data(), bytes.size(), within.count());
+            return motet_probe_expect_data(probe_.get(), type<T>(), bytes.data(), bytes.size(),
+                                           Duration(within).nanoseconds());
         }));
     }
 
     // Expects that the next message is of one of these types, and returns it.
     template <Sendable... T> std::variant<T...> expect_any_of(milliseconds within = patience) {
         const std::array<motet_type_t, sizeof...(T)> types{type<T>()...};
-        detail::check(motet_probe_expect_any_of(probe_.get(), types.data(), types.size(), within.count()));
+        detail::check(
+            motet_probe_expect_any_of(probe_.get(), types.data(), types.size(), Duration(within).nanoseconds()));
         std::optional<std::variant<T...>> taken;
         const Message got = message();
         (void)((got.is<T>() && (taken.emplace(got.as<T>()), true)) || ...);
@@ -224,24 +225,28 @@ class Probe {
     // Expects that the next messages are of these types in this order, and returns them. The time is for all of them.
     template <Sendable... T> std::tuple<T...> expect_in_order(milliseconds within = patience) {
         const std::array<motet_type_t, sizeof...(T)> types{type<T>()...};
-        detail::check(motet_probe_expect_in_order(probe_.get(), types.data(), types.size(), within.count()));
+        detail::check(
+            motet_probe_expect_in_order(probe_.get(), types.data(), types.size(), Duration(within).nanoseconds()));
         return all_taken<T...>();
     }
 
     // Expects that the next messages are of these types in any order, and returns them. The time is for all of them.
     template <Sendable... T> std::tuple<T...> expect_all_of(milliseconds within = patience) {
         const std::array<motet_type_t, sizeof...(T)> types{type<T>()...};
-        detail::check(motet_probe_expect_all_of(probe_.get(), types.data(), types.size(), within.count()));
+        detail::check(
+            motet_probe_expect_all_of(probe_.get(), types.data(), types.size(), Duration(within).nanoseconds()));
         return all_taken<T...>();
     }
 
     // Expects that the next message is the Terminated of this actor. The probe must watch it.
     void expect_terminated(const Ref &actor, milliseconds within = patience) {
-        detail::check(motet_probe_expect_terminated(probe_.get(), actor.get(), within.count()));
+        detail::check(motet_probe_expect_terminated(probe_.get(), actor.get(), Duration(within).nanoseconds()));
     }
 
     // Expects that no message is waiting, and that none arrives during this time.
-    void expect_none(milliseconds during) { detail::check(motet_probe_expect_none(probe_.get(), during.count())); }
+    void expect_none(milliseconds during) {
+        detail::check(motet_probe_expect_none(probe_.get(), Duration(during).nanoseconds()));
+    }
 
     // Returns a message that the last expectation took. Throws an Error if there is none.
     [[nodiscard]] Message message(std::size_t index = 0) const {
@@ -359,7 +364,7 @@ class DeadLetterWatch {
 
     // Expects that all dead letters were taken, and that no further one arrives during this time.
     void expect_none(milliseconds during) {
-        detail::check(motet_dead_letter_watch_expect_none(letters_.get(), during.count()));
+        detail::check(motet_dead_letter_watch_expect_none(letters_.get(), Duration(during).nanoseconds()));
     }
 
   private:
@@ -371,7 +376,7 @@ class DeadLetterWatch {
 
     void expect(Code cause, motet_type_t type, std::int64_t count, milliseconds within) {
         detail::check(motet_dead_letter_watch_expect(letters_.get(), static_cast<std::int32_t>(cause), type, count,
-                                                     within.count()));
+                                                     Duration(within).nanoseconds()));
     }
 
     SystemView system_;

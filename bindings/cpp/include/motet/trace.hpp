@@ -73,6 +73,21 @@ class Trace {
     std::array<std::uint8_t, MOTET_TRACE_SIZE> bytes_{};
 };
 
+namespace detail {
+// While it exists, this thread sends in a trace. An empty Trace leaves that of the handler that runs.
+class InTrace {
+  public:
+    explicit InTrace(const std::uint8_t *trace) : outer_(motet_trace_enter(trace)) {}
+    explicit InTrace(const Trace &trace) : InTrace(trace ? trace.data() : nullptr) {}
+    ~InTrace() { motet_trace_enter(outer_); }
+    InTrace(const InTrace &) = delete;
+    InTrace &operator=(const InTrace &) = delete;
+
+  private:
+    const std::uint8_t *const outer_;
+};
+}  // namespace detail
+
 // A unit of work in a trace. It ends with end(), or with its destructor. The destructor ends it as failed if an
 // exception leaves its scope, and successfully otherwise.
 class Span {

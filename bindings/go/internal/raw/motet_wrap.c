@@ -10,8 +10,8 @@
 
 
 #include <motet/binding/binding.h>
+#include <motet/binding/testkit.h>
 #include <motet/process_kit.h>
-#include <motet/testkit.h>
 
 
 
@@ -739,35 +739,6 @@ motet_error_t *_wrap_system_unsubscribe_raw(motet_system_t *_swig_go_0, motet_re
 }
 
 
-long long _wrap_system_publish_raw(motet_system_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
-  motet_system_t *arg1 = (motet_system_t *) 0 ;
-  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
-  motet_type_t arg3 ;
-  uint8_t *arg4 = (uint8_t *) 0 ;
-  size_t arg5 ;
-  uint8_t *arg6 = (uint8_t *) 0 ;
-  size_t arg7 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_system_t **)&_swig_go_0; 
-  arg2 = *(motet_ref_t **)&_swig_go_1; 
-  arg3 = (motet_type_t)_swig_go_2; 
-  
-  arg4 = (uint8_t *)_swig_go_3.array;
-  arg5 = (size_t)_swig_go_3.len;
-  
-  
-  arg6 = (uint8_t *)_swig_go_4.array;
-  arg7 = (size_t)_swig_go_4.len;
-  
-  
-  result = (int64_t)motet_system_publish(arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
 motet_log_t *_wrap_log_new_raw() {
   motet_log_t *result = 0 ;
   motet_log_t *_swig_go_result;
@@ -1003,35 +974,6 @@ long long _wrap_ref_hash_raw(motet_ref_t *_swig_go_0) {
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   
   result = (uint64_t)motet_ref_hash((struct motet_ref const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-intgo _wrap_ref_tell_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
-  motet_type_t arg3 ;
-  uint8_t *arg4 = (uint8_t *) 0 ;
-  size_t arg5 ;
-  uint8_t *arg6 = (uint8_t *) 0 ;
-  size_t arg7 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = *(motet_ref_t **)&_swig_go_1; 
-  arg3 = (motet_type_t)_swig_go_2; 
-  
-  arg4 = (uint8_t *)_swig_go_3.array;
-  arg5 = (size_t)_swig_go_3.len;
-  
-  
-  arg6 = (uint8_t *)_swig_go_4.array;
-  arg7 = (size_t)_swig_go_4.len;
-  
-  
-  result = (int32_t)motet_ref_tell((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
   _swig_go_result = result; 
   return _swig_go_result;
 }
@@ -1326,15 +1268,13 @@ motet_error_t *_wrap_system_schemas_raw(motet_system_t *_swig_go_0, motet_bytes_
 }
 
 
-motet_error_t *_wrap_ref_ask_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _goslice_ _swig_go_2, long long _swig_go_3, _goslice_ _swig_go_4, motet_future_t **_swig_go_5) {
+motet_error_t *_wrap_ref_ask_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _goslice_ _swig_go_2, long long _swig_go_3, motet_future_t **_swig_go_4) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   motet_type_t arg2 ;
   uint8_t *arg3 = (uint8_t *) 0 ;
   size_t arg4 ;
   int64_t arg5 ;
-  uint8_t *arg6 = (uint8_t *) 0 ;
-  size_t arg7 ;
-  motet_future_t **arg8 = (motet_future_t **) 0 ;
+  motet_future_t **arg6 = (motet_future_t **) 0 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
@@ -1345,13 +1285,9 @@ motet_error_t *_wrap_ref_ask_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _gos
   arg4 = (size_t)_swig_go_2.len;
   
   arg5 = (int64_t)_swig_go_3; 
+  arg6 = *(motet_future_t ***)&_swig_go_4; 
   
-  arg6 = (uint8_t *)_swig_go_4.array;
-  arg7 = (size_t)_swig_go_4.len;
-  
-  arg8 = *(motet_future_t ***)&_swig_go_5; 
-  
-  result = (motet_error_t *)motet_ref_ask((struct motet_ref const *)arg1,arg2,(unsigned char const *)arg3,arg4,arg5,(unsigned char const *)arg6,arg7,arg8);
+  result = (motet_error_t *)motet_ref_ask((struct motet_ref const *)arg1,arg2,(unsigned char const *)arg3,arg4,arg5,arg6);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   return _swig_go_result;
 }
@@ -1427,35 +1363,6 @@ intgo _wrap_call_is_stream_raw(motet_ref_t *_swig_go_0) {
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   
   result = (int32_t)motet_call_is_stream((struct motet_ref const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-intgo _wrap_call_send_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
-  motet_type_t arg3 ;
-  uint8_t *arg4 = (uint8_t *) 0 ;
-  size_t arg5 ;
-  uint8_t *arg6 = (uint8_t *) 0 ;
-  size_t arg7 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = *(motet_ref_t **)&_swig_go_1; 
-  arg3 = (motet_type_t)_swig_go_2; 
-  
-  arg4 = (uint8_t *)_swig_go_3.array;
-  arg5 = (size_t)_swig_go_3.len;
-  
-  
-  arg6 = (uint8_t *)_swig_go_4.array;
-  arg7 = (size_t)_swig_go_4.len;
-  
-  
-  result = (int32_t)motet_call_send((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
   _swig_go_result = result; 
   return _swig_go_result;
 }
@@ -2682,6 +2589,93 @@ intgo _wrap_dispatcher_complete_raw(motet_dispatcher_t *_swig_go_0, long long _s
   result = (int32_t)motet_dispatcher_complete(arg1,arg2,arg3,arg4,(char const *)arg5);
   _swig_go_result = result; 
   free(arg5); 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_ref_tell_traced_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  motet_type_t arg3 ;
+  uint8_t *arg4 = (uint8_t *) 0 ;
+  size_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (motet_type_t)_swig_go_2; 
+  
+  arg4 = (uint8_t *)_swig_go_3.array;
+  arg5 = (size_t)_swig_go_3.len;
+  
+  
+  arg6 = (uint8_t *)_swig_go_4.array;
+  arg7 = (size_t)_swig_go_4.len;
+  
+  
+  result = (int32_t)motet_ref_tell_traced((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_call_send_traced_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  motet_type_t arg3 ;
+  uint8_t *arg4 = (uint8_t *) 0 ;
+  size_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (motet_type_t)_swig_go_2; 
+  
+  arg4 = (uint8_t *)_swig_go_3.array;
+  arg5 = (size_t)_swig_go_3.len;
+  
+  
+  arg6 = (uint8_t *)_swig_go_4.array;
+  arg7 = (size_t)_swig_go_4.len;
+  
+  
+  result = (int32_t)motet_call_send_traced((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+long long _wrap_system_publish_traced_raw(motet_system_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  motet_type_t arg3 ;
+  uint8_t *arg4 = (uint8_t *) 0 ;
+  size_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (motet_type_t)_swig_go_2; 
+  
+  arg4 = (uint8_t *)_swig_go_3.array;
+  arg5 = (size_t)_swig_go_3.len;
+  
+  
+  arg6 = (uint8_t *)_swig_go_4.array;
+  arg7 = (size_t)_swig_go_4.len;
+  
+  
+  result = (int64_t)motet_system_publish_traced(arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
+  _swig_go_result = result; 
   return _swig_go_result;
 }
 
@@ -4647,19 +4641,6 @@ void _wrap_testkit_skip_idle_raw(motet_testkit_t *_swig_go_0, intgo _swig_go_1) 
 }
 
 
-_gostring_ _wrap_testkit_activity_raw(motet_testkit_t *_swig_go_0) {
-  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_testkit_t **)&_swig_go_0; 
-  
-  result = (char *)motet_testkit_activity(arg1);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
 motet_error_t *_wrap_testkit_start_raw(motet_testkit_t *_swig_go_0, intgo _swig_go_1, motet_config_t *_swig_go_2, motet_system_t **_swig_go_3) {
   motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
   int32_t arg2 ;
@@ -4687,21 +4668,6 @@ intgo _wrap_testkit_step_raw(motet_testkit_t *_swig_go_0) {
   arg1 = *(motet_testkit_t **)&_swig_go_0; 
   
   result = (int32_t)motet_testkit_step(arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-long long _wrap_testkit_skip_raw(motet_testkit_t *_swig_go_0, long long _swig_go_1) {
-  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
-  int64_t arg2 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_testkit_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (int64_t)motet_testkit_skip(arg1,arg2);
   _swig_go_result = result; 
   return _swig_go_result;
 }
@@ -4895,6 +4861,34 @@ void _wrap_testkit_heal_all_raw(motet_testkit_t *_swig_go_0) {
   
   motet_testkit_heal_all(arg1);
   
+}
+
+
+long long _wrap_testkit_skip_raw(motet_testkit_t *_swig_go_0, long long _swig_go_1) {
+  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
+  int64_t arg2 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_testkit_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  result = (int64_t)motet_testkit_skip(arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+_gostring_ _wrap_testkit_activity_raw(motet_testkit_t *_swig_go_0) {
+  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  arg1 = *(motet_testkit_t **)&_swig_go_0; 
+  
+  result = (char *)motet_testkit_activity(arg1);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  return _swig_go_result;
 }
 
 

@@ -57,174 +57,174 @@ typedef _gostring_ swig_type_27;
 typedef _gostring_ swig_type_28;
 typedef _gostring_ swig_type_29;
 typedef long long swig_type_30;
-typedef _goslice_ swig_type_31;
-typedef _goslice_ swig_type_32;
-typedef long long swig_type_33;
-typedef long long swig_type_34;
-typedef _gostring_ swig_type_35;
-typedef _gostring_ swig_type_36;
-typedef _gostring_ swig_type_37;
-typedef long long swig_type_38;
-typedef _goslice_ swig_type_39;
+typedef long long swig_type_31;
+typedef _gostring_ swig_type_32;
+typedef _gostring_ swig_type_33;
+typedef _gostring_ swig_type_34;
+typedef long long swig_type_35;
+typedef _goslice_ swig_type_36;
+typedef long long swig_type_37;
+typedef _goslice_ swig_type_38;
+typedef long long swig_type_39;
 typedef long long swig_type_40;
-typedef _goslice_ swig_type_41;
+typedef long long swig_type_41;
 typedef long long swig_type_42;
 typedef _goslice_ swig_type_43;
-typedef _goslice_ swig_type_44;
-typedef long long swig_type_45;
-typedef long long swig_type_46;
+typedef long long swig_type_44;
+typedef _goslice_ swig_type_45;
+typedef _goslice_ swig_type_46;
 typedef long long swig_type_47;
-typedef _goslice_ swig_type_48;
-typedef long long swig_type_49;
+typedef _gostring_ swig_type_48;
+typedef _gostring_ swig_type_49;
 typedef _goslice_ swig_type_50;
-typedef _goslice_ swig_type_51;
-typedef long long swig_type_52;
-typedef _gostring_ swig_type_53;
-typedef _gostring_ swig_type_54;
-typedef _goslice_ swig_type_55;
+typedef _gostring_ swig_type_51;
+typedef _gostring_ swig_type_52;
+typedef _goslice_ swig_type_53;
+typedef long long swig_type_54;
+typedef long long swig_type_55;
 typedef _gostring_ swig_type_56;
-typedef _gostring_ swig_type_57;
-typedef _goslice_ swig_type_58;
-typedef long long swig_type_59;
-typedef _goslice_ swig_type_60;
-typedef long long swig_type_61;
+typedef _goslice_ swig_type_57;
+typedef _gostring_ swig_type_58;
+typedef _gostring_ swig_type_59;
+typedef _gostring_ swig_type_60;
+typedef _gostring_ swig_type_61;
 typedef _goslice_ swig_type_62;
-typedef _goslice_ swig_type_63;
-typedef _gostring_ swig_type_64;
-typedef _goslice_ swig_type_65;
-typedef _gostring_ swig_type_66;
-typedef _gostring_ swig_type_67;
+typedef _gostring_ swig_type_63;
+typedef _goslice_ swig_type_64;
+typedef _gostring_ swig_type_65;
+typedef long long swig_type_66;
+typedef _goslice_ swig_type_67;
 typedef _gostring_ swig_type_68;
 typedef _gostring_ swig_type_69;
 typedef _goslice_ swig_type_70;
-typedef _gostring_ swig_type_71;
-typedef _goslice_ swig_type_72;
-typedef _gostring_ swig_type_73;
+typedef long long swig_type_71;
+typedef long long swig_type_72;
+typedef long long swig_type_73;
 typedef long long swig_type_74;
-typedef _goslice_ swig_type_75;
-typedef _gostring_ swig_type_76;
+typedef long long swig_type_75;
+typedef long long swig_type_76;
 typedef _gostring_ swig_type_77;
-typedef _goslice_ swig_type_78;
-typedef long long swig_type_79;
+typedef long long swig_type_78;
+typedef _goslice_ swig_type_79;
 typedef long long swig_type_80;
 typedef long long swig_type_81;
-typedef long long swig_type_82;
-typedef long long swig_type_83;
-typedef long long swig_type_84;
-typedef _gostring_ swig_type_85;
+typedef _goslice_ swig_type_82;
+typedef _goslice_ swig_type_83;
+typedef _goslice_ swig_type_84;
+typedef _goslice_ swig_type_85;
 typedef long long swig_type_86;
-typedef _goslice_ swig_type_87;
-typedef long long swig_type_88;
-typedef long long swig_type_89;
-typedef _goslice_ swig_type_90;
-typedef _goslice_ swig_type_91;
-typedef _goslice_ swig_type_92;
-typedef _goslice_ swig_type_93;
-typedef long long swig_type_94;
-typedef _gostring_ swig_type_95;
-typedef _gostring_ swig_type_96;
-typedef _goslice_ swig_type_97;
-typedef long long swig_type_98;
-typedef _gostring_ swig_type_99;
-typedef long long swig_type_100;
-typedef long long swig_type_101;
-typedef _gostring_ swig_type_102;
+typedef _gostring_ swig_type_87;
+typedef _gostring_ swig_type_88;
+typedef _goslice_ swig_type_89;
+typedef long long swig_type_90;
+typedef _gostring_ swig_type_91;
+typedef long long swig_type_92;
+typedef long long swig_type_93;
+typedef _gostring_ swig_type_94;
+typedef long long swig_type_95;
+typedef long long swig_type_96;
+typedef long long swig_type_97;
+typedef _gostring_ swig_type_98;
+typedef long long swig_type_99;
+typedef _gostring_ swig_type_100;
+typedef _goslice_ swig_type_101;
+typedef long long swig_type_102;
 typedef long long swig_type_103;
-typedef long long swig_type_104;
+typedef _gostring_ swig_type_104;
 typedef long long swig_type_105;
 typedef _gostring_ swig_type_106;
-typedef long long swig_type_107;
-typedef _gostring_ swig_type_108;
-typedef _goslice_ swig_type_109;
-typedef long long swig_type_110;
-typedef long long swig_type_111;
-typedef _gostring_ swig_type_112;
-typedef long long swig_type_113;
-typedef _gostring_ swig_type_114;
-typedef _gostring_ swig_type_115;
-typedef _goslice_ swig_type_116;
-typedef long long swig_type_117;
-typedef _gostring_ swig_type_118;
+typedef _gostring_ swig_type_107;
+typedef _goslice_ swig_type_108;
+typedef long long swig_type_109;
+typedef _gostring_ swig_type_110;
+typedef _gostring_ swig_type_111;
+typedef long long swig_type_112;
+typedef _gostring_ swig_type_113;
+typedef long long swig_type_114;
+typedef long long swig_type_115;
+typedef _gostring_ swig_type_116;
+typedef _gostring_ swig_type_117;
+typedef long long swig_type_118;
 typedef _gostring_ swig_type_119;
-typedef long long swig_type_120;
+typedef _gostring_ swig_type_120;
 typedef _gostring_ swig_type_121;
 typedef long long swig_type_122;
-typedef long long swig_type_123;
+typedef _gostring_ swig_type_123;
 typedef _gostring_ swig_type_124;
 typedef _gostring_ swig_type_125;
-typedef long long swig_type_126;
-typedef _gostring_ swig_type_127;
-typedef _gostring_ swig_type_128;
-typedef _gostring_ swig_type_129;
+typedef _goslice_ swig_type_126;
+typedef _goslice_ swig_type_127;
+typedef _goslice_ swig_type_128;
+typedef _goslice_ swig_type_129;
 typedef long long swig_type_130;
 typedef _gostring_ swig_type_131;
 typedef _gostring_ swig_type_132;
-typedef _gostring_ swig_type_133;
-typedef _goslice_ swig_type_134;
-typedef _goslice_ swig_type_135;
-typedef _goslice_ swig_type_136;
-typedef _goslice_ swig_type_137;
-typedef long long swig_type_138;
-typedef _gostring_ swig_type_139;
-typedef _gostring_ swig_type_140;
-typedef long long swig_type_141;
-typedef _gostring_ swig_type_142;
+typedef long long swig_type_133;
+typedef _gostring_ swig_type_134;
+typedef long long swig_type_135;
+typedef _gostring_ swig_type_136;
+typedef long long swig_type_137;
+typedef _goslice_ swig_type_138;
+typedef _goslice_ swig_type_139;
+typedef long long swig_type_140;
+typedef _goslice_ swig_type_141;
+typedef _goslice_ swig_type_142;
 typedef long long swig_type_143;
-typedef _gostring_ swig_type_144;
-typedef long long swig_type_145;
-typedef _goslice_ swig_type_146;
-typedef _goslice_ swig_type_147;
+typedef _goslice_ swig_type_144;
+typedef _goslice_ swig_type_145;
+typedef _gostring_ swig_type_146;
+typedef _gostring_ swig_type_147;
 typedef long long swig_type_148;
-typedef _goslice_ swig_type_149;
-typedef _goslice_ swig_type_150;
+typedef long long swig_type_149;
+typedef long long swig_type_150;
 typedef long long swig_type_151;
-typedef _goslice_ swig_type_152;
-typedef _goslice_ swig_type_153;
-typedef _gostring_ swig_type_154;
-typedef _gostring_ swig_type_155;
-typedef long long swig_type_156;
-typedef long long swig_type_157;
+typedef long long swig_type_152;
+typedef _gostring_ swig_type_153;
+typedef _goslice_ swig_type_154;
+typedef _goslice_ swig_type_155;
+typedef _goslice_ swig_type_156;
+typedef _goslice_ swig_type_157;
 typedef long long swig_type_158;
-typedef long long swig_type_159;
-typedef long long swig_type_160;
-typedef _gostring_ swig_type_161;
+typedef _goslice_ swig_type_159;
+typedef _goslice_ swig_type_160;
+typedef _goslice_ swig_type_161;
 typedef _goslice_ swig_type_162;
-typedef _goslice_ swig_type_163;
-typedef long long swig_type_164;
-typedef _goslice_ swig_type_165;
-typedef long long swig_type_166;
-typedef _goslice_ swig_type_167;
+typedef long long swig_type_163;
+typedef _goslice_ swig_type_164;
+typedef long long swig_type_165;
+typedef _goslice_ swig_type_166;
+typedef long long swig_type_167;
 typedef long long swig_type_168;
 typedef long long swig_type_169;
 typedef long long swig_type_170;
-typedef long long swig_type_171;
-typedef _gostring_ swig_type_172;
-typedef _goslice_ swig_type_173;
-typedef long long swig_type_174;
+typedef _gostring_ swig_type_171;
+typedef _goslice_ swig_type_172;
+typedef long long swig_type_173;
+typedef _goslice_ swig_type_174;
 typedef _goslice_ swig_type_175;
-typedef _goslice_ swig_type_176;
+typedef long long swig_type_176;
 typedef long long swig_type_177;
 typedef long long swig_type_178;
 typedef long long swig_type_179;
 typedef long long swig_type_180;
 typedef long long swig_type_181;
-typedef long long swig_type_182;
+typedef _goslice_ swig_type_182;
 typedef _goslice_ swig_type_183;
-typedef _goslice_ swig_type_184;
+typedef long long swig_type_184;
 typedef long long swig_type_185;
 typedef long long swig_type_186;
 typedef long long swig_type_187;
-typedef long long swig_type_188;
+typedef _gostring_ swig_type_188;
 typedef _gostring_ swig_type_189;
-typedef _gostring_ swig_type_190;
-typedef long long swig_type_191;
-typedef _gostring_ swig_type_192;
-typedef long long swig_type_193;
-typedef _goslice_ swig_type_194;
+typedef long long swig_type_190;
+typedef _gostring_ swig_type_191;
+typedef long long swig_type_192;
+typedef _goslice_ swig_type_193;
+typedef long long swig_type_194;
 typedef long long swig_type_195;
 typedef long long swig_type_196;
-typedef long long swig_type_197;
-typedef _goslice_ swig_type_198;
+typedef _goslice_ swig_type_197;
+typedef long long swig_type_198;
 typedef long long swig_type_199;
 typedef long long swig_type_200;
 typedef long long swig_type_201;
@@ -232,111 +232,110 @@ typedef long long swig_type_202;
 typedef long long swig_type_203;
 typedef long long swig_type_204;
 typedef long long swig_type_205;
-typedef long long swig_type_206;
-typedef _goslice_ swig_type_207;
-typedef long long swig_type_208;
-typedef _goslice_ swig_type_209;
+typedef _goslice_ swig_type_206;
+typedef long long swig_type_207;
+typedef _goslice_ swig_type_208;
+typedef long long swig_type_209;
 typedef long long swig_type_210;
 typedef long long swig_type_211;
 typedef long long swig_type_212;
-typedef long long swig_type_213;
+typedef _goslice_ swig_type_213;
 typedef _goslice_ swig_type_214;
-typedef _goslice_ swig_type_215;
+typedef long long swig_type_215;
 typedef long long swig_type_216;
 typedef long long swig_type_217;
-typedef long long swig_type_218;
-typedef _gostring_ swig_type_219;
+typedef _gostring_ swig_type_218;
+typedef _goslice_ swig_type_219;
 typedef _goslice_ swig_type_220;
 typedef _goslice_ swig_type_221;
 typedef _goslice_ swig_type_222;
 typedef _goslice_ swig_type_223;
 typedef _goslice_ swig_type_224;
-typedef _goslice_ swig_type_225;
+typedef long long swig_type_225;
 typedef long long swig_type_226;
 typedef long long swig_type_227;
 typedef long long swig_type_228;
 typedef long long swig_type_229;
-typedef long long swig_type_230;
-typedef _gostring_ swig_type_231;
+typedef _gostring_ swig_type_230;
+typedef _goslice_ swig_type_231;
 typedef _goslice_ swig_type_232;
-typedef _goslice_ swig_type_233;
+typedef long long swig_type_233;
 typedef long long swig_type_234;
 typedef long long swig_type_235;
 typedef long long swig_type_236;
 typedef long long swig_type_237;
 typedef long long swig_type_238;
-typedef long long swig_type_239;
-typedef _gostring_ swig_type_240;
+typedef _gostring_ swig_type_239;
+typedef long long swig_type_240;
 typedef long long swig_type_241;
 typedef long long swig_type_242;
-typedef long long swig_type_243;
+typedef _gostring_ swig_type_243;
 typedef _gostring_ swig_type_244;
 typedef _gostring_ swig_type_245;
-typedef _gostring_ swig_type_246;
+typedef long long swig_type_246;
 typedef long long swig_type_247;
-typedef long long swig_type_248;
+typedef _gostring_ swig_type_248;
 typedef _gostring_ swig_type_249;
-typedef _gostring_ swig_type_250;
-typedef long long swig_type_251;
-typedef _gostring_ swig_type_252;
-typedef _goslice_ swig_type_253;
+typedef long long swig_type_250;
+typedef _gostring_ swig_type_251;
+typedef _goslice_ swig_type_252;
+typedef _gostring_ swig_type_253;
 typedef _gostring_ swig_type_254;
-typedef _gostring_ swig_type_255;
-typedef long long swig_type_256;
-typedef _gostring_ swig_type_257;
-typedef _goslice_ swig_type_258;
-typedef long long swig_type_259;
-typedef _gostring_ swig_type_260;
-typedef long long swig_type_261;
-typedef _gostring_ swig_type_262;
-typedef long long swig_type_263;
+typedef long long swig_type_255;
+typedef _gostring_ swig_type_256;
+typedef _goslice_ swig_type_257;
+typedef long long swig_type_258;
+typedef _gostring_ swig_type_259;
+typedef long long swig_type_260;
+typedef _gostring_ swig_type_261;
+typedef long long swig_type_262;
+typedef _gostring_ swig_type_263;
 typedef _gostring_ swig_type_264;
 typedef _gostring_ swig_type_265;
 typedef _gostring_ swig_type_266;
-typedef _gostring_ swig_type_267;
-typedef long long swig_type_268;
-typedef _gostring_ swig_type_269;
-typedef _goslice_ swig_type_270;
-typedef _gostring_ swig_type_271;
+typedef long long swig_type_267;
+typedef _gostring_ swig_type_268;
+typedef _goslice_ swig_type_269;
+typedef _gostring_ swig_type_270;
+typedef long long swig_type_271;
 typedef long long swig_type_272;
 typedef long long swig_type_273;
-typedef long long swig_type_274;
+typedef _gostring_ swig_type_274;
 typedef _gostring_ swig_type_275;
-typedef _gostring_ swig_type_276;
-typedef _goslice_ swig_type_277;
+typedef _goslice_ swig_type_276;
+typedef _gostring_ swig_type_277;
 typedef _gostring_ swig_type_278;
 typedef _gostring_ swig_type_279;
 typedef _gostring_ swig_type_280;
 typedef _gostring_ swig_type_281;
 typedef _gostring_ swig_type_282;
-typedef _gostring_ swig_type_283;
-typedef _goslice_ swig_type_284;
-typedef _gostring_ swig_type_285;
-typedef _goslice_ swig_type_286;
-typedef long long swig_type_287;
+typedef _goslice_ swig_type_283;
+typedef _gostring_ swig_type_284;
+typedef _goslice_ swig_type_285;
+typedef long long swig_type_286;
+typedef _goslice_ swig_type_287;
 typedef _goslice_ swig_type_288;
-typedef _goslice_ swig_type_289;
-typedef long long swig_type_290;
-typedef _gostring_ swig_type_291;
+typedef long long swig_type_289;
+typedef _gostring_ swig_type_290;
+typedef _goslice_ swig_type_291;
 typedef _goslice_ swig_type_292;
-typedef _goslice_ swig_type_293;
+typedef _gostring_ swig_type_293;
 typedef _gostring_ swig_type_294;
 typedef _gostring_ swig_type_295;
-typedef _gostring_ swig_type_296;
+typedef long long swig_type_296;
 typedef long long swig_type_297;
-typedef long long swig_type_298;
-typedef _gostring_ swig_type_299;
-typedef _gostring_ swig_type_300;
+typedef _gostring_ swig_type_298;
+typedef long long swig_type_299;
+typedef long long swig_type_300;
 typedef long long swig_type_301;
-typedef long long swig_type_302;
+typedef _goslice_ swig_type_302;
 typedef long long swig_type_303;
 typedef long long swig_type_304;
-typedef long long swig_type_305;
-typedef _goslice_ swig_type_306;
+typedef _gostring_ swig_type_305;
+typedef _gostring_ swig_type_306;
 typedef _gostring_ swig_type_307;
 typedef _gostring_ swig_type_308;
-typedef _gostring_ swig_type_309;
-typedef _goslice_ swig_type_310;
+typedef _goslice_ swig_type_309;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -372,232 +371,232 @@ extern uintptr_t _wrap_system_check_ready_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_report_health_raw(uintptr_t arg1, swig_type_26 arg2, swig_type_27 arg3);
 extern uintptr_t _wrap_system_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_28 arg3);
 extern uintptr_t _wrap_system_unsubscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_29 arg3);
-extern swig_type_30 _wrap_system_publish_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_31 arg4, swig_type_32 arg5);
 extern uintptr_t _wrap_log_new_raw(void);
 extern uintptr_t _wrap_config_set_log_raw(uintptr_t arg1, uintptr_t arg2);
-extern uintptr_t _wrap_log_take_raw(uintptr_t arg1, swig_type_33 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_log_take_raw(uintptr_t arg1, swig_type_30 arg2, swig_voidp arg3);
 extern swig_intgo _wrap_log_line_level_raw(uintptr_t arg1);
-extern swig_type_34 _wrap_log_line_time_raw(uintptr_t arg1);
-extern swig_type_35 _wrap_log_line_system_raw(uintptr_t arg1);
-extern swig_type_36 _wrap_log_line_text_raw(uintptr_t arg1);
-extern swig_type_37 _wrap_log_line_category_raw(uintptr_t arg1);
+extern swig_type_31 _wrap_log_line_time_raw(uintptr_t arg1);
+extern swig_type_32 _wrap_log_line_system_raw(uintptr_t arg1);
+extern swig_type_33 _wrap_log_line_text_raw(uintptr_t arg1);
+extern swig_type_34 _wrap_log_line_category_raw(uintptr_t arg1);
 extern void _wrap_log_line_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_log_flush_raw(uintptr_t arg1);
 extern void _wrap_log_close_raw(uintptr_t arg1);
 extern void _wrap_log_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_ref_retain_raw(uintptr_t arg1);
 extern void _wrap_ref_free_raw(uintptr_t arg1);
-extern swig_type_38 _wrap_ref_path_raw(uintptr_t arg1, swig_type_39 arg2);
-extern swig_type_40 _wrap_ref_name_raw(uintptr_t arg1, swig_type_41 arg2);
+extern swig_type_35 _wrap_ref_path_raw(uintptr_t arg1, swig_type_36 arg2);
+extern swig_type_37 _wrap_ref_name_raw(uintptr_t arg1, swig_type_38 arg2);
 extern swig_intgo _wrap_ref_equal_raw(uintptr_t arg1, uintptr_t arg2);
-extern swig_type_42 _wrap_ref_hash_raw(uintptr_t arg1);
-extern swig_intgo _wrap_ref_tell_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_43 arg4, swig_type_44 arg5);
-extern swig_intgo _wrap_ref_wait_writable_raw(uintptr_t arg1, swig_type_45 arg2, swig_type_46 arg3);
-extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_47 arg2, uintptr_t arg3);
-extern swig_intgo _wrap_ref_stop_raw(uintptr_t arg1, swig_type_48 arg2);
+extern swig_type_39 _wrap_ref_hash_raw(uintptr_t arg1);
+extern swig_intgo _wrap_ref_wait_writable_raw(uintptr_t arg1, swig_type_40 arg2, swig_type_41 arg3);
+extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_42 arg2, uintptr_t arg3);
+extern swig_intgo _wrap_ref_stop_raw(uintptr_t arg1, swig_type_43 arg2);
 extern swig_intgo _wrap_message_type_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_data_raw(uintptr_t arg1);
-extern swig_type_49 _wrap_message_size_raw(uintptr_t arg1);
+extern swig_type_44 _wrap_message_size_raw(uintptr_t arg1);
 extern uintptr_t _wrap_message_sender_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_trace_raw(uintptr_t arg1);
-extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_50 arg1, swig_voidp arg2);
-extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_51 arg1, swig_voidp arg2);
+extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_45 arg1, swig_voidp arg2);
+extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_46 arg1, swig_voidp arg2);
 extern swig_voidp _wrap_bytes_data_raw(uintptr_t arg1);
-extern swig_type_52 _wrap_bytes_size_raw(uintptr_t arg1);
+extern swig_type_47 _wrap_bytes_size_raw(uintptr_t arg1);
 extern void _wrap_bytes_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_schema_verify_raw(swig_type_53 arg1);
-extern uintptr_t _wrap_schema_check_raw(swig_type_54 arg1, swig_type_55 arg2);
-extern uintptr_t _wrap_config_declare_raw(uintptr_t arg1, swig_type_56 arg2);
-extern uintptr_t _wrap_system_declare_raw(uintptr_t arg1, swig_type_57 arg2);
+extern uintptr_t _wrap_schema_verify_raw(swig_type_48 arg1);
+extern uintptr_t _wrap_schema_check_raw(swig_type_49 arg1, swig_type_50 arg2);
+extern uintptr_t _wrap_config_declare_raw(uintptr_t arg1, swig_type_51 arg2);
+extern uintptr_t _wrap_system_declare_raw(uintptr_t arg1, swig_type_52 arg2);
 extern uintptr_t _wrap_system_schemas_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_58 arg3, swig_type_59 arg4, swig_type_60 arg5, swig_voidp arg6);
+extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_53 arg3, swig_type_54 arg4, swig_voidp arg5);
 extern uintptr_t _wrap_future_wait_raw(uintptr_t arg1);
 extern uintptr_t _wrap_future_reply_raw(uintptr_t arg1);
 extern void _wrap_future_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_status_raw(uintptr_t arg1);
-extern swig_type_61 _wrap_call_time_left_raw(uintptr_t arg1);
+extern swig_type_55 _wrap_call_time_left_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_is_stream_raw(uintptr_t arg1);
-extern swig_intgo _wrap_call_send_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_62 arg4, swig_type_63 arg5);
 extern swig_intgo _wrap_call_finish_raw(uintptr_t arg1);
-extern uintptr_t _wrap_props_of_type_raw(swig_type_64 arg1, swig_type_65 arg2);
-extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_66 arg2, uintptr_t arg3);
-extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_67 arg2, swig_type_68 arg3);
+extern uintptr_t _wrap_props_of_type_raw(swig_type_56 arg1, swig_type_57 arg2);
+extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_58 arg2, uintptr_t arg3);
+extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_59 arg2, swig_type_60 arg3);
 extern void _wrap_props_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_spawn_raw(uintptr_t arg1, uintptr_t arg2, swig_type_69 arg3, swig_type_70 arg4, swig_voidp arg5);
-extern uintptr_t _wrap_ref_spawn_raw(uintptr_t arg1, uintptr_t arg2, swig_type_71 arg3, swig_type_72 arg4, swig_voidp arg5);
-extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_73 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_system_spawn_raw(uintptr_t arg1, uintptr_t arg2, swig_type_61 arg3, swig_type_62 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_ref_spawn_raw(uintptr_t arg1, uintptr_t arg2, swig_type_63 arg3, swig_type_64 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_65 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_ref_parent_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_74 _wrap_ref_children_raw(uintptr_t arg1, swig_type_75 arg2);
+extern swig_type_66 _wrap_ref_children_raw(uintptr_t arg1, swig_type_67 arg2);
 extern swig_intgo _wrap_ref_watch_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_ref_unwatch_raw(uintptr_t arg1, uintptr_t arg2);
-extern uintptr_t _wrap_system_host_raw(uintptr_t arg1, swig_type_76 arg2, uintptr_t arg3, swig_voidp arg4);
-extern uintptr_t _wrap_system_entity_raw(uintptr_t arg1, swig_type_77 arg2, swig_type_78 arg3, swig_voidp arg4);
-extern swig_type_79 _wrap_step_number_raw(uintptr_t arg1);
-extern swig_intgo _wrap_step_state_type_raw(uintptr_t arg1, swig_type_80 arg2);
-extern uintptr_t _wrap_step_state_raw(uintptr_t arg1, swig_type_81 arg2, swig_voidp arg3);
-extern swig_intgo _wrap_step_must_load_raw(uintptr_t arg1, swig_type_82 arg2);
-extern swig_intgo _wrap_step_must_save_raw(uintptr_t arg1, swig_type_83 arg2);
-extern uintptr_t _wrap_step_reject_state_raw(uintptr_t arg1, swig_type_84 arg2, swig_type_85 arg3);
-extern uintptr_t _wrap_step_save_raw(uintptr_t arg1, swig_type_86 arg2, swig_intgo arg3, swig_type_87 arg4);
-extern uintptr_t _wrap_step_delete_state_raw(uintptr_t arg1, swig_type_88 arg2);
-extern uintptr_t _wrap_step_post_call_raw(uintptr_t arg1, swig_type_89 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_90 arg5, swig_intgo arg6, swig_type_91 arg7, swig_intgo arg8, swig_type_92 arg9, swig_type_93 arg10);
-extern uintptr_t _wrap_step_remind_raw(uintptr_t arg1, swig_type_94 arg2, swig_type_95 arg3, swig_type_96 arg4, swig_intgo arg5, swig_type_97 arg6);
-extern uintptr_t _wrap_step_cancel_reminder_raw(uintptr_t arg1, swig_type_98 arg2, swig_type_99 arg3);
-extern swig_type_100 _wrap_step_now_raw(uintptr_t arg1, swig_type_101 arg2);
-extern swig_type_102 _wrap_step_message_id_raw(uintptr_t arg1, swig_type_103 arg2);
-extern swig_intgo _wrap_step_attempt_raw(uintptr_t arg1, swig_type_104 arg2);
-extern void _wrap_step_abort_raw(uintptr_t arg1, swig_type_105 arg2, swig_type_106 arg3);
-extern uintptr_t _wrap_step_append_row_raw(uintptr_t arg1, swig_type_107 arg2, swig_type_108 arg3, swig_intgo arg4, swig_type_109 arg5);
-extern swig_type_110 _wrap_step_last_row_raw(uintptr_t arg1, swig_type_111 arg2, swig_type_112 arg3);
-extern uintptr_t _wrap_step_put_row_raw(uintptr_t arg1, swig_type_113 arg2, swig_type_114 arg3, swig_type_115 arg4, swig_intgo arg5, swig_type_116 arg6);
-extern uintptr_t _wrap_step_delete_row_raw(uintptr_t arg1, swig_type_117 arg2, swig_type_118 arg3, swig_type_119 arg4);
-extern uintptr_t _wrap_step_clear_rows_raw(uintptr_t arg1, swig_type_120 arg2, swig_type_121 arg3, swig_type_122 arg4);
-extern uintptr_t _wrap_step_get_row_raw(uintptr_t arg1, swig_type_123 arg2, swig_type_124 arg3, swig_type_125 arg4, swig_voidp arg5);
-extern uintptr_t _wrap_step_read_rows_raw(uintptr_t arg1, swig_type_126 arg2, swig_type_127 arg3, swig_type_128 arg4, swig_type_129 arg5, swig_intgo arg6, swig_voidp arg7);
-extern uintptr_t _wrap_step_start_task_raw(uintptr_t arg1, swig_type_130 arg2, swig_type_131 arg3, swig_type_132 arg4, swig_intgo arg5, swig_type_133 arg6, swig_intgo arg7, swig_type_134 arg8, swig_intgo arg9, swig_type_135 arg10, swig_intgo arg11, swig_type_136 arg12, swig_type_137 arg13);
-extern uintptr_t _wrap_step_cancel_task_raw(uintptr_t arg1, swig_type_138 arg2, swig_type_139 arg3);
-extern swig_type_140 _wrap_step_task_id_raw(uintptr_t arg1, swig_type_141 arg2, swig_type_142 arg3);
-extern uintptr_t _wrap_step_task_progress_raw(uintptr_t arg1, swig_type_143 arg2, swig_type_144 arg3, swig_voidp arg4);
-extern swig_intgo _wrap_step_tell_raw(uintptr_t arg1, swig_type_145 arg2, uintptr_t arg3, uintptr_t arg4, swig_intgo arg5, swig_type_146 arg6, swig_type_147 arg7);
-extern swig_intgo _wrap_step_reply_raw(uintptr_t arg1, swig_type_148 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_149 arg5, swig_type_150 arg6);
-extern uintptr_t _wrap_step_publish_raw(uintptr_t arg1, swig_type_151 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_152 arg5, swig_type_153 arg6);
+extern uintptr_t _wrap_system_host_raw(uintptr_t arg1, swig_type_68 arg2, uintptr_t arg3, swig_voidp arg4);
+extern uintptr_t _wrap_system_entity_raw(uintptr_t arg1, swig_type_69 arg2, swig_type_70 arg3, swig_voidp arg4);
+extern swig_type_71 _wrap_step_number_raw(uintptr_t arg1);
+extern swig_intgo _wrap_step_state_type_raw(uintptr_t arg1, swig_type_72 arg2);
+extern uintptr_t _wrap_step_state_raw(uintptr_t arg1, swig_type_73 arg2, swig_voidp arg3);
+extern swig_intgo _wrap_step_must_load_raw(uintptr_t arg1, swig_type_74 arg2);
+extern swig_intgo _wrap_step_must_save_raw(uintptr_t arg1, swig_type_75 arg2);
+extern uintptr_t _wrap_step_reject_state_raw(uintptr_t arg1, swig_type_76 arg2, swig_type_77 arg3);
+extern uintptr_t _wrap_step_save_raw(uintptr_t arg1, swig_type_78 arg2, swig_intgo arg3, swig_type_79 arg4);
+extern uintptr_t _wrap_step_delete_state_raw(uintptr_t arg1, swig_type_80 arg2);
+extern uintptr_t _wrap_step_post_call_raw(uintptr_t arg1, swig_type_81 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_82 arg5, swig_intgo arg6, swig_type_83 arg7, swig_intgo arg8, swig_type_84 arg9, swig_type_85 arg10);
+extern uintptr_t _wrap_step_remind_raw(uintptr_t arg1, swig_type_86 arg2, swig_type_87 arg3, swig_type_88 arg4, swig_intgo arg5, swig_type_89 arg6);
+extern uintptr_t _wrap_step_cancel_reminder_raw(uintptr_t arg1, swig_type_90 arg2, swig_type_91 arg3);
+extern swig_type_92 _wrap_step_now_raw(uintptr_t arg1, swig_type_93 arg2);
+extern swig_type_94 _wrap_step_message_id_raw(uintptr_t arg1, swig_type_95 arg2);
+extern swig_intgo _wrap_step_attempt_raw(uintptr_t arg1, swig_type_96 arg2);
+extern void _wrap_step_abort_raw(uintptr_t arg1, swig_type_97 arg2, swig_type_98 arg3);
+extern uintptr_t _wrap_step_append_row_raw(uintptr_t arg1, swig_type_99 arg2, swig_type_100 arg3, swig_intgo arg4, swig_type_101 arg5);
+extern swig_type_102 _wrap_step_last_row_raw(uintptr_t arg1, swig_type_103 arg2, swig_type_104 arg3);
+extern uintptr_t _wrap_step_put_row_raw(uintptr_t arg1, swig_type_105 arg2, swig_type_106 arg3, swig_type_107 arg4, swig_intgo arg5, swig_type_108 arg6);
+extern uintptr_t _wrap_step_delete_row_raw(uintptr_t arg1, swig_type_109 arg2, swig_type_110 arg3, swig_type_111 arg4);
+extern uintptr_t _wrap_step_clear_rows_raw(uintptr_t arg1, swig_type_112 arg2, swig_type_113 arg3, swig_type_114 arg4);
+extern uintptr_t _wrap_step_get_row_raw(uintptr_t arg1, swig_type_115 arg2, swig_type_116 arg3, swig_type_117 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_step_read_rows_raw(uintptr_t arg1, swig_type_118 arg2, swig_type_119 arg3, swig_type_120 arg4, swig_type_121 arg5, swig_intgo arg6, swig_voidp arg7);
+extern uintptr_t _wrap_step_start_task_raw(uintptr_t arg1, swig_type_122 arg2, swig_type_123 arg3, swig_type_124 arg4, swig_intgo arg5, swig_type_125 arg6, swig_intgo arg7, swig_type_126 arg8, swig_intgo arg9, swig_type_127 arg10, swig_intgo arg11, swig_type_128 arg12, swig_type_129 arg13);
+extern uintptr_t _wrap_step_cancel_task_raw(uintptr_t arg1, swig_type_130 arg2, swig_type_131 arg3);
+extern swig_type_132 _wrap_step_task_id_raw(uintptr_t arg1, swig_type_133 arg2, swig_type_134 arg3);
+extern uintptr_t _wrap_step_task_progress_raw(uintptr_t arg1, swig_type_135 arg2, swig_type_136 arg3, swig_voidp arg4);
+extern swig_intgo _wrap_step_tell_raw(uintptr_t arg1, swig_type_137 arg2, uintptr_t arg3, uintptr_t arg4, swig_intgo arg5, swig_type_138 arg6, swig_type_139 arg7);
+extern swig_intgo _wrap_step_reply_raw(uintptr_t arg1, swig_type_140 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_141 arg5, swig_type_142 arg6);
+extern uintptr_t _wrap_step_publish_raw(uintptr_t arg1, swig_type_143 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_144 arg5, swig_type_145 arg6);
 extern uintptr_t _wrap_step_ask_target_raw(uintptr_t arg1, uintptr_t arg2, swig_voidp arg3);
-extern uintptr_t _wrap_system_topic_raw(uintptr_t arg1, swig_type_154 arg2, swig_intgo arg3, swig_voidp arg4);
-extern uintptr_t _wrap_system_service_raw(uintptr_t arg1, swig_type_155 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_system_topic_raw(uintptr_t arg1, swig_type_146 arg2, swig_intgo arg3, swig_voidp arg4);
+extern uintptr_t _wrap_system_service_raw(uintptr_t arg1, swig_type_147 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_dispatcher_new_raw(uintptr_t arg1, swig_voidp arg2);
 extern void _wrap_dispatcher_close_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_dispatcher_fd_raw(uintptr_t arg1);
-extern swig_type_156 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_157 arg3, swig_type_158 arg4);
-extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_159 arg2, swig_type_160 arg3, swig_intgo arg4, swig_type_161 arg5);
-extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_162 arg4, swig_type_163 arg5);
-extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_164 arg3, swig_intgo arg4, swig_type_165 arg5, swig_type_166 arg6, uintptr_t arg7, swig_type_167 arg8);
-extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_168 arg2);
+extern swig_type_148 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_149 arg3, swig_type_150 arg4);
+extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_151 arg2, swig_type_152 arg3, swig_intgo arg4, swig_type_153 arg5);
+extern swig_intgo _wrap_ref_tell_traced_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_154 arg4, swig_type_155 arg5);
+extern swig_intgo _wrap_call_send_traced_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_156 arg4, swig_type_157 arg5);
+extern swig_type_158 _wrap_system_publish_traced_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_159 arg4, swig_type_160 arg5);
+extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_161 arg4, swig_type_162 arg5);
+extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_163 arg3, swig_intgo arg4, swig_type_164 arg5, swig_type_165 arg6, uintptr_t arg7, swig_type_166 arg8);
+extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_167 arg2);
 extern uintptr_t _wrap_batch_new_raw(void);
 extern void _wrap_batch_free_raw(uintptr_t arg1);
-extern swig_type_169 _wrap_batch_stride_raw(uintptr_t arg1);
+extern swig_type_168 _wrap_batch_stride_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_records_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_arena_raw(uintptr_t arg1);
-extern swig_type_170 _wrap_batch_complete_raw(uintptr_t arg1);
+extern swig_type_169 _wrap_batch_complete_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_wakeup_raw(uintptr_t arg1);
 extern swig_intgo _wrap_ref_interrupted_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_begin_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_171 arg2, swig_intgo arg3, swig_type_172 arg4);
-extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_173 arg4);
-extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_174 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_175 arg5, swig_type_176 arg6);
-extern swig_type_177 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_178 arg2);
-extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_179 arg2, swig_type_180 arg3, swig_type_181 arg4, swig_type_182 arg5, swig_intgo arg6, swig_intgo arg7, swig_type_183 arg8, swig_type_184 arg9);
-extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_185 arg2, swig_type_186 arg3);
-extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_187 arg2, swig_type_188 arg3);
-extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_189 arg2, swig_type_190 arg3, swig_voidp arg4);
+extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_170 arg2, swig_intgo arg3, swig_type_171 arg4);
+extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_172 arg4);
+extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_173 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_174 arg5, swig_type_175 arg6);
+extern swig_type_176 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_177 arg2);
+extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_178 arg2, swig_type_179 arg3, swig_type_180 arg4, swig_type_181 arg5, swig_intgo arg6, swig_intgo arg7, swig_type_182 arg8, swig_type_183 arg9);
+extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_184 arg2, swig_type_185 arg3);
+extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_186 arg2, swig_type_187 arg3);
+extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_188 arg2, swig_type_189 arg3, swig_voidp arg4);
 extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
-extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_191 arg2, swig_intgo arg3, swig_type_192 arg4);
-extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_193 arg3, swig_intgo arg4, swig_type_194 arg5, swig_type_195 arg6, swig_type_196 arg7, swig_type_197 arg8, uintptr_t arg9, swig_type_198 arg10);
-extern void _wrap_dispatcher_read_raw(uintptr_t arg1, swig_type_199 arg2, swig_type_200 arg3);
-extern swig_intgo _wrap_dispatcher_wait_raw(uintptr_t arg1, uintptr_t arg2, swig_type_201 arg3, swig_intgo arg4);
-extern void _wrap_dispatcher_cancel_raw(uintptr_t arg1, swig_type_202 arg2);
-extern swig_type_203 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_204 arg3, swig_type_205 arg4);
-extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_206 arg3, swig_intgo arg4, swig_type_207 arg5, swig_type_208 arg6, swig_type_209 arg7);
-extern swig_type_210 _wrap_batch_count_raw(uintptr_t arg1);
-extern swig_type_211 _wrap_batch_arena_size_raw(uintptr_t arg1);
-extern swig_type_212 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
+extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_190 arg2, swig_intgo arg3, swig_type_191 arg4);
+extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_192 arg3, swig_intgo arg4, swig_type_193 arg5, swig_type_194 arg6, swig_type_195 arg7, swig_type_196 arg8, uintptr_t arg9, swig_type_197 arg10);
+extern void _wrap_dispatcher_read_raw(uintptr_t arg1, swig_type_198 arg2, swig_type_199 arg3);
+extern swig_intgo _wrap_dispatcher_wait_raw(uintptr_t arg1, uintptr_t arg2, swig_type_200 arg3, swig_intgo arg4);
+extern void _wrap_dispatcher_cancel_raw(uintptr_t arg1, swig_type_201 arg2);
+extern swig_type_202 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_203 arg3, swig_type_204 arg4);
+extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_205 arg3, swig_intgo arg4, swig_type_206 arg5, swig_type_207 arg6, swig_type_208 arg7);
+extern swig_type_209 _wrap_batch_count_raw(uintptr_t arg1);
+extern swig_type_210 _wrap_batch_arena_size_raw(uintptr_t arg1);
+extern swig_type_211 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_direct_is_proxy_raw(uintptr_t arg1);
-extern swig_type_213 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_214 arg3);
-extern uintptr_t _wrap_direct_entity_raw(uintptr_t arg1, swig_type_215 arg2);
+extern swig_type_212 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_213 arg3);
+extern uintptr_t _wrap_direct_entity_raw(uintptr_t arg1, swig_type_214 arg2);
 extern swig_intgo _wrap_direct_holds_lease_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_records_spans_raw(uintptr_t arg1);
-extern swig_type_216 _wrap_direct_state_raw(uintptr_t arg1);
-extern swig_type_217 _wrap_direct_open_raw(uintptr_t arg1);
-extern swig_type_218 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
+extern swig_type_215 _wrap_direct_state_raw(uintptr_t arg1);
+extern swig_type_216 _wrap_direct_open_raw(uintptr_t arg1);
+extern swig_type_217 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_reserve_raw(uintptr_t arg1);
 extern void _wrap_direct_release_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_219 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_220 arg6, swig_type_221 arg7);
-extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_222 arg5, swig_type_223 arg6);
-extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_224 arg4, swig_type_225 arg5);
-extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_226 arg3, swig_intgo arg4, swig_type_227 arg5, swig_type_228 arg6, uintptr_t arg7, swig_voidp arg8);
+extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_218 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_219 arg6, swig_type_220 arg7);
+extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_221 arg5, swig_type_222 arg6);
+extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_223 arg4, swig_type_224 arg5);
+extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_225 arg3, swig_intgo arg4, swig_type_226 arg5, swig_type_227 arg6, uintptr_t arg7, swig_voidp arg8);
 extern void _wrap_direct_unanswered_raw(uintptr_t arg1, uintptr_t arg2);
 extern void _wrap_direct_make_room_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_229 arg2, swig_type_230 arg3, swig_intgo arg4, swig_type_231 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_232 arg8, swig_type_233 arg9);
+extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_228 arg2, swig_type_229 arg3, swig_intgo arg4, swig_type_230 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_231 arg8, swig_type_232 arg9);
 extern swig_intgo _wrap_METER_WAITING_raw(void);
-extern swig_type_234 _wrap_meter_open_raw(uintptr_t arg1);
-extern void _wrap_meter_close_raw(swig_type_235 arg1);
+extern swig_type_233 _wrap_meter_open_raw(uintptr_t arg1);
+extern void _wrap_meter_close_raw(swig_type_234 arg1);
 extern swig_intgo _wrap_meter_group_raw(uintptr_t arg1);
-extern void _wrap_meter_record_raw(swig_type_236 arg1, uintptr_t arg2, swig_type_237 arg3);
-extern void _wrap_meter_describe_raw(swig_type_238 arg1, swig_type_239 arg2, swig_type_240 arg3);
-extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_241 arg2);
-extern void _wrap_meter_heap_raw(uintptr_t arg1, swig_type_242 arg2, swig_type_243 arg3);
-extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_244 arg3, swig_type_245 arg4, swig_type_246 arg5, swig_type_247 arg6);
-extern swig_type_248 _wrap_log_line_tag_raw(uintptr_t arg1);
-extern swig_intgo _wrap_log_level_override_raw(uintptr_t arg1, swig_type_249 arg2);
-extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_250 arg2);
+extern void _wrap_meter_record_raw(swig_type_235 arg1, uintptr_t arg2, swig_type_236 arg3);
+extern void _wrap_meter_describe_raw(swig_type_237 arg1, swig_type_238 arg2, swig_type_239 arg3);
+extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_240 arg2);
+extern void _wrap_meter_heap_raw(uintptr_t arg1, swig_type_241 arg2, swig_type_242 arg3);
+extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_243 arg3, swig_type_244 arg4, swig_type_245 arg5, swig_type_246 arg6);
+extern swig_type_247 _wrap_log_line_tag_raw(uintptr_t arg1);
+extern swig_intgo _wrap_log_level_override_raw(uintptr_t arg1, swig_type_248 arg2);
+extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_249 arg2);
 extern uintptr_t _wrap_log_failed_actor_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_251 _wrap_public_path_raw(swig_type_252 arg1, swig_type_253 arg2);
-extern swig_type_254 _wrap_type_codec_raw(swig_type_255 arg1);
-extern swig_type_256 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_257 arg2, swig_type_258 arg3);
-extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_259 arg2);
-extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_260 arg3, swig_type_261 arg4);
-extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_262 arg3, swig_type_263 arg4);
+extern swig_type_250 _wrap_public_path_raw(swig_type_251 arg1, swig_type_252 arg2);
+extern swig_type_253 _wrap_type_codec_raw(swig_type_254 arg1);
+extern swig_type_255 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_256 arg2, swig_type_257 arg3);
+extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_258 arg2);
+extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_259 arg3, swig_type_260 arg4);
+extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_261 arg3, swig_type_262 arg4);
 extern swig_intgo _wrap_shutdown_reason_raw(uintptr_t arg1);
-extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_264 arg2);
-extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_265 arg2);
-extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_266 arg2);
-extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_267 arg2);
+extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_263 arg2);
+extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_264 arg2);
+extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_265 arg2);
+extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_266 arg2);
 extern uintptr_t _wrap_cluster_prepare_for_full_shutdown_raw(uintptr_t arg1);
 extern uintptr_t _wrap_cluster_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_268 arg2);
-extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_269 arg2, swig_type_270 arg3);
-extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_271 arg2);
+extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_267 arg2);
+extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_268 arg2, swig_type_269 arg3);
+extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_270 arg2);
 extern uintptr_t _wrap_cluster_report_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_cluster_snapshot_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_272 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
-extern swig_type_273 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_274 arg2);
+extern swig_type_271 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
+extern swig_type_272 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_273 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_keys_create_raw(swig_type_275 arg1);
+extern uintptr_t _wrap_keys_create_raw(swig_type_274 arg1);
 extern uintptr_t _wrap_system_reload_keys_raw(uintptr_t arg1);
-extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_276 arg2, swig_type_277 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_275 arg2, swig_type_276 arg3, swig_voidp arg4);
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
-extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_278 arg2, swig_type_279 arg3);
-extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_280 arg3);
-extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_281 arg2, swig_type_282 arg3);
-extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_283 arg2);
-extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_284 arg2, swig_type_285 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_286 arg2, swig_voidp arg3);
+extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_277 arg2, swig_type_278 arg3);
+extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_279 arg3);
+extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_280 arg2, swig_type_281 arg3);
+extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_282 arg2);
+extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_283 arg2, swig_type_284 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_285 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_span_hand_off_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_287 _wrap_trace_format_raw(swig_type_288 arg1, swig_type_289 arg2);
-extern swig_type_290 _wrap_trace_parse_raw(swig_type_291 arg1, swig_type_292 arg2);
-extern uintptr_t _wrap_trace_state_raw(uintptr_t arg1, swig_type_293 arg2, swig_voidp arg3);
-extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_294 arg2, swig_type_295 arg3, swig_type_296 arg4, swig_voidp arg5);
-extern uintptr_t _wrap_testkit_new_raw(swig_type_297 arg1);
+extern swig_type_286 _wrap_trace_format_raw(swig_type_287 arg1, swig_type_288 arg2);
+extern swig_type_289 _wrap_trace_parse_raw(swig_type_290 arg1, swig_type_291 arg2);
+extern uintptr_t _wrap_trace_state_raw(uintptr_t arg1, swig_type_292 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_293 arg2, swig_type_294 arg3, swig_type_295 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_testkit_new_raw(swig_type_296 arg1);
 extern void _wrap_testkit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_testkit_start_at_raw(uintptr_t arg1, swig_type_298 arg2);
-extern uintptr_t _wrap_testkit_store_in_raw(uintptr_t arg1, swig_type_299 arg2);
+extern uintptr_t _wrap_testkit_start_at_raw(uintptr_t arg1, swig_type_297 arg2);
+extern uintptr_t _wrap_testkit_store_in_raw(uintptr_t arg1, swig_type_298 arg2);
 extern void _wrap_testkit_skip_idle_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_300 _wrap_testkit_activity_raw(uintptr_t arg1);
 extern uintptr_t _wrap_testkit_start_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_voidp arg4);
 extern swig_intgo _wrap_testkit_step_raw(uintptr_t arg1);
-extern swig_type_301 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_302 arg2);
-extern swig_type_303 _wrap_testkit_now_raw(uintptr_t arg1);
+extern swig_type_299 _wrap_testkit_now_raw(uintptr_t arg1);
 extern swig_intgo _wrap_testkit_crash_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_store_faults_raw(uintptr_t arg1, double arg2);
 extern swig_intgo _wrap_testkit_store_away_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_table_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_304 arg2);
+extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_300 arg2);
 extern swig_intgo _wrap_testkit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_heal_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, double arg4);
-extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_305 arg4);
-extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_306 arg2);
+extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_301 arg4);
+extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_302 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
+extern swig_type_303 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_304 arg2);
+extern swig_type_305 _wrap_testkit_activity_raw(uintptr_t arg1);
 extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
 extern void _wrap_process_kit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_307 arg3);
+extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_306 arg3);
 extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_308 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_309 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_type_307 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_308 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_310 arg2);
+extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_309 arg2);
 extern void _wrap_process_kit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
@@ -961,23 +960,6 @@ func System_unsubscribe(arg1 uintptr, arg2 uintptr, arg3 string) (_swig_ret uint
 	return swig_r
 }
 
-func System_publish(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int64) {
-	var swig_r int64
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	_swig_i_3 := arg4
-	_swig_i_4 := arg5
-	swig_r = (int64)(C._wrap_system_publish_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_31)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_32)(unsafe.Pointer(&_swig_i_4))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg4
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg5
-	}
-	return swig_r
-}
-
 const LOG_DEBUG int = 0
 const LOG_INFO int = 1
 const LOG_WARNING int = 2
@@ -1001,7 +983,7 @@ func Log_take(arg1 uintptr, arg2 int64, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_log_take_raw(C.uintptr_t(_swig_i_0), C.swig_type_33(_swig_i_1), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_log_take_raw(C.uintptr_t(_swig_i_0), C.swig_type_30(_swig_i_1), C.swig_voidp(_swig_i_2)))
 	return swig_r
 }
 
@@ -1087,7 +1069,7 @@ func Ref_path(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_path_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_39)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_path_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_36)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1098,7 +1080,7 @@ func Ref_name(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_name_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_41)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_name_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_38)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1120,29 +1102,12 @@ func Ref_hash(arg1 uintptr) (_swig_ret uint64) {
 	return swig_r
 }
 
-func Ref_tell(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int) {
-	var swig_r int
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	_swig_i_3 := arg4
-	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_tell_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_43)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_44)(unsafe.Pointer(&_swig_i_4))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg4
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg5
-	}
-	return swig_r
-}
-
 func Ref_wait_writable(arg1 uintptr, arg2 int64, arg3 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_wait_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_45(_swig_i_1), C.swig_type_46(_swig_i_2)))
+	swig_r = (int)(C._wrap_ref_wait_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_40(_swig_i_1), C.swig_type_41(_swig_i_2)))
 	return swig_r
 }
 
@@ -1151,7 +1116,7 @@ func Ref_notify_writable(arg1 uintptr, arg2 int64, arg3 uintptr) (_swig_ret int)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_47(_swig_i_1), C.uintptr_t(_swig_i_2)))
+	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_42(_swig_i_1), C.uintptr_t(_swig_i_2)))
 	return swig_r
 }
 
@@ -1159,7 +1124,7 @@ func Ref_stop(arg1 uintptr, arg2 []byte) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_ref_stop_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_48)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_ref_stop_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_43)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1292,7 +1257,7 @@ func Json_from_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_50)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_45)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1303,7 +1268,7 @@ func Json_to_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_51)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_46)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1332,7 +1297,7 @@ func Bytes_free(arg1 uintptr) {
 func Schema_verify(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_schema_verify_raw(*(*C.swig_type_53)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_schema_verify_raw(*(*C.swig_type_48)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1343,7 +1308,7 @@ func Schema_check(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_schema_check_raw(*(*C.swig_type_54)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_55)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_schema_check_raw(*(*C.swig_type_49)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_50)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1357,7 +1322,7 @@ func Config_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_config_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_56)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_config_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_51)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1368,7 +1333,7 @@ func System_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_system_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_57)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_system_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_52)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1383,20 +1348,16 @@ func System_schemas(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 	return swig_r
 }
 
-func Ref_ask(arg1 uintptr, arg2 int, arg3 []byte, arg4 int64, arg5 []byte, arg6 *uintptr) (_swig_ret uintptr) {
+func Ref_ask(arg1 uintptr, arg2 int, arg3 []byte, arg4 int64, arg5 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_58)(unsafe.Pointer(&_swig_i_2)), C.swig_type_59(_swig_i_3), *(*C.swig_type_60)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
+	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_53)(unsafe.Pointer(&_swig_i_2)), C.swig_type_54(_swig_i_3), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg5
 	}
 	return swig_r
 }
@@ -1445,23 +1406,6 @@ func Call_is_stream(arg1 uintptr) (_swig_ret int) {
 	return swig_r
 }
 
-func Call_send(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int) {
-	var swig_r int
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	_swig_i_3 := arg4
-	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_call_send_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_62)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_4))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg4
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg5
-	}
-	return swig_r
-}
-
 func Call_finish(arg1 uintptr) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
@@ -1473,7 +1417,7 @@ func Props_of_type(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_64)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_56)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_57)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1488,7 +1432,7 @@ func System_register_actor(arg1 uintptr, arg2 string, arg3 uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_66)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_58)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1500,7 +1444,7 @@ func Props_set(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_67)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_68)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_59)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_60)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1522,7 +1466,7 @@ func System_spawn(arg1 uintptr, arg2 uintptr, arg3 string, arg4 []byte, arg5 *ui
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_system_spawn_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_69)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_70)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_system_spawn_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_61)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_62)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1539,7 +1483,7 @@ func Ref_spawn(arg1 uintptr, arg2 uintptr, arg3 string, arg4 []byte, arg5 *uintp
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_ref_spawn_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_71)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_72)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_ref_spawn_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_64)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1554,7 +1498,7 @@ func Ref_child(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_73)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1573,7 +1517,7 @@ func Ref_children(arg1 uintptr, arg2 []uintptr) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_75)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_67)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1602,7 +1546,7 @@ func System_host(arg1 uintptr, arg2 string, arg3 uintptr, arg4 *uintptr) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_system_host_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_76)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_system_host_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_68)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1615,7 +1559,7 @@ func System_entity(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_system_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_77)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_78)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_system_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_69)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_70)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1640,7 +1584,7 @@ func Step_state_type(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_step_state_type_raw(C.uintptr_t(_swig_i_0), C.swig_type_80(_swig_i_1)))
+	swig_r = (int)(C._wrap_step_state_type_raw(C.uintptr_t(_swig_i_0), C.swig_type_72(_swig_i_1)))
 	return swig_r
 }
 
@@ -1649,7 +1593,7 @@ func Step_state(arg1 uintptr, arg2 int64, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_81(_swig_i_1), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_step_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_73(_swig_i_1), C.swig_voidp(_swig_i_2)))
 	return swig_r
 }
 
@@ -1657,7 +1601,7 @@ func Step_must_load(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_step_must_load_raw(C.uintptr_t(_swig_i_0), C.swig_type_82(_swig_i_1)))
+	swig_r = (int)(C._wrap_step_must_load_raw(C.uintptr_t(_swig_i_0), C.swig_type_74(_swig_i_1)))
 	return swig_r
 }
 
@@ -1665,7 +1609,7 @@ func Step_must_save(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_step_must_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_83(_swig_i_1)))
+	swig_r = (int)(C._wrap_step_must_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_75(_swig_i_1)))
 	return swig_r
 }
 
@@ -1674,7 +1618,7 @@ func Step_reject_state(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_reject_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_84(_swig_i_1), *(*C.swig_type_85)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_step_reject_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_76(_swig_i_1), *(*C.swig_type_77)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1687,7 +1631,7 @@ func Step_save(arg1 uintptr, arg2 int64, arg3 int, arg4 []byte) (_swig_ret uintp
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_step_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_86(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (uintptr)(C._wrap_step_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_78(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_79)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1698,7 +1642,7 @@ func Step_delete_state(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_step_delete_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_88(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_step_delete_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_80(_swig_i_1)))
 	return swig_r
 }
 
@@ -1714,7 +1658,7 @@ func Step_post_call(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byt
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
 	_swig_i_9 := arg10
-	swig_r = (uintptr)(C._wrap_step_post_call_raw(C.uintptr_t(_swig_i_0), C.swig_type_89(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_90)(unsafe.Pointer(&_swig_i_4)), C.swig_intgo(_swig_i_5), *(*C.swig_type_91)(unsafe.Pointer(&_swig_i_6)), C.swig_intgo(_swig_i_7), *(*C.swig_type_92)(unsafe.Pointer(&_swig_i_8)), *(*C.swig_type_93)(unsafe.Pointer(&_swig_i_9))))
+	swig_r = (uintptr)(C._wrap_step_post_call_raw(C.uintptr_t(_swig_i_0), C.swig_type_81(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_82)(unsafe.Pointer(&_swig_i_4)), C.swig_intgo(_swig_i_5), *(*C.swig_type_83)(unsafe.Pointer(&_swig_i_6)), C.swig_intgo(_swig_i_7), *(*C.swig_type_84)(unsafe.Pointer(&_swig_i_8)), *(*C.swig_type_85)(unsafe.Pointer(&_swig_i_9))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1738,7 +1682,7 @@ func Step_remind(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 int, a
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_step_remind_raw(C.uintptr_t(_swig_i_0), C.swig_type_94(_swig_i_1), *(*C.swig_type_95)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_96)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_97)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (uintptr)(C._wrap_step_remind_raw(C.uintptr_t(_swig_i_0), C.swig_type_86(_swig_i_1), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_88)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_89)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1756,7 +1700,7 @@ func Step_cancel_reminder(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret uint
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_cancel_reminder_raw(C.uintptr_t(_swig_i_0), C.swig_type_98(_swig_i_1), *(*C.swig_type_99)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_step_cancel_reminder_raw(C.uintptr_t(_swig_i_0), C.swig_type_90(_swig_i_1), *(*C.swig_type_91)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1767,7 +1711,7 @@ func Step_now(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_step_now_raw(C.uintptr_t(_swig_i_0), C.swig_type_101(_swig_i_1)))
+	swig_r = (int64)(C._wrap_step_now_raw(C.uintptr_t(_swig_i_0), C.swig_type_93(_swig_i_1)))
 	return swig_r
 }
 
@@ -1775,7 +1719,7 @@ func Step_message_id(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_step_message_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_103(_swig_i_1))
+	swig_r_p := C._wrap_step_message_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_95(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1786,7 +1730,7 @@ func Step_attempt(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_step_attempt_raw(C.uintptr_t(_swig_i_0), C.swig_type_104(_swig_i_1)))
+	swig_r = (int)(C._wrap_step_attempt_raw(C.uintptr_t(_swig_i_0), C.swig_type_96(_swig_i_1)))
 	return swig_r
 }
 
@@ -1794,7 +1738,7 @@ func Step_abort(arg1 uintptr, arg2 int64, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_step_abort_raw(C.uintptr_t(_swig_i_0), C.swig_type_105(_swig_i_1), *(*C.swig_type_106)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_step_abort_raw(C.uintptr_t(_swig_i_0), C.swig_type_97(_swig_i_1), *(*C.swig_type_98)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1808,7 +1752,7 @@ func Step_append_row(arg1 uintptr, arg2 int64, arg3 string, arg4 int, arg5 []byt
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_step_append_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_107(_swig_i_1), *(*C.swig_type_108)(unsafe.Pointer(&_swig_i_2)), C.swig_intgo(_swig_i_3), *(*C.swig_type_109)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (uintptr)(C._wrap_step_append_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_99(_swig_i_1), *(*C.swig_type_100)(unsafe.Pointer(&_swig_i_2)), C.swig_intgo(_swig_i_3), *(*C.swig_type_101)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1823,7 +1767,7 @@ func Step_last_row(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int64)(C._wrap_step_last_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_111(_swig_i_1), *(*C.swig_type_112)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (int64)(C._wrap_step_last_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_103(_swig_i_1), *(*C.swig_type_104)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1838,7 +1782,7 @@ func Step_put_row(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 int, 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_step_put_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_113(_swig_i_1), *(*C.swig_type_114)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_115)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_116)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (uintptr)(C._wrap_step_put_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_105(_swig_i_1), *(*C.swig_type_106)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_107)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_108)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1857,7 +1801,7 @@ func Step_delete_row(arg1 uintptr, arg2 int64, arg3 string, arg4 string) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_step_delete_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_117(_swig_i_1), *(*C.swig_type_118)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_119)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (uintptr)(C._wrap_step_delete_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_109(_swig_i_1), *(*C.swig_type_110)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_111)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1873,7 +1817,7 @@ func Step_clear_rows(arg1 uintptr, arg2 int64, arg3 string, arg4 int64) (_swig_r
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_step_clear_rows_raw(C.uintptr_t(_swig_i_0), C.swig_type_120(_swig_i_1), *(*C.swig_type_121)(unsafe.Pointer(&_swig_i_2)), C.swig_type_122(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_step_clear_rows_raw(C.uintptr_t(_swig_i_0), C.swig_type_112(_swig_i_1), *(*C.swig_type_113)(unsafe.Pointer(&_swig_i_2)), C.swig_type_114(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1887,7 +1831,7 @@ func Step_get_row(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 *uint
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_step_get_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_123(_swig_i_1), *(*C.swig_type_124)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_125)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_step_get_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_115(_swig_i_1), *(*C.swig_type_116)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_117)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1906,7 +1850,7 @@ func Step_read_rows(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 str
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_step_read_rows_raw(C.uintptr_t(_swig_i_0), C.swig_type_126(_swig_i_1), *(*C.swig_type_127)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_128)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_129)(unsafe.Pointer(&_swig_i_4)), C.swig_intgo(_swig_i_5), C.swig_voidp(_swig_i_6)))
+	swig_r = (uintptr)(C._wrap_step_read_rows_raw(C.uintptr_t(_swig_i_0), C.swig_type_118(_swig_i_1), *(*C.swig_type_119)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_120)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_121)(unsafe.Pointer(&_swig_i_4)), C.swig_intgo(_swig_i_5), C.swig_voidp(_swig_i_6)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1934,7 +1878,7 @@ func Step_start_task(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 in
 	_swig_i_10 := arg11
 	_swig_i_11 := arg12
 	_swig_i_12 := arg13
-	swig_r = (uintptr)(C._wrap_step_start_task_raw(C.uintptr_t(_swig_i_0), C.swig_type_130(_swig_i_1), *(*C.swig_type_131)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_132)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_133)(unsafe.Pointer(&_swig_i_5)), C.swig_intgo(_swig_i_6), *(*C.swig_type_134)(unsafe.Pointer(&_swig_i_7)), C.swig_intgo(_swig_i_8), *(*C.swig_type_135)(unsafe.Pointer(&_swig_i_9)), C.swig_intgo(_swig_i_10), *(*C.swig_type_136)(unsafe.Pointer(&_swig_i_11)), *(*C.swig_type_137)(unsafe.Pointer(&_swig_i_12))))
+	swig_r = (uintptr)(C._wrap_step_start_task_raw(C.uintptr_t(_swig_i_0), C.swig_type_122(_swig_i_1), *(*C.swig_type_123)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_124)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_125)(unsafe.Pointer(&_swig_i_5)), C.swig_intgo(_swig_i_6), *(*C.swig_type_126)(unsafe.Pointer(&_swig_i_7)), C.swig_intgo(_swig_i_8), *(*C.swig_type_127)(unsafe.Pointer(&_swig_i_9)), C.swig_intgo(_swig_i_10), *(*C.swig_type_128)(unsafe.Pointer(&_swig_i_11)), *(*C.swig_type_129)(unsafe.Pointer(&_swig_i_12))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1964,7 +1908,7 @@ func Step_cancel_task(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret uintptr)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_cancel_task_raw(C.uintptr_t(_swig_i_0), C.swig_type_138(_swig_i_1), *(*C.swig_type_139)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_step_cancel_task_raw(C.uintptr_t(_swig_i_0), C.swig_type_130(_swig_i_1), *(*C.swig_type_131)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1976,7 +1920,7 @@ func Step_task_id(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r_p := C._wrap_step_task_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_141(_swig_i_1), *(*C.swig_type_142)(unsafe.Pointer(&_swig_i_2)))
+	swig_r_p := C._wrap_step_task_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_133(_swig_i_1), *(*C.swig_type_134)(unsafe.Pointer(&_swig_i_2)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
@@ -1992,7 +1936,7 @@ func Step_task_progress(arg1 uintptr, arg2 int64, arg3 string, arg4 *uintptr) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_step_task_progress_raw(C.uintptr_t(_swig_i_0), C.swig_type_143(_swig_i_1), *(*C.swig_type_144)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_step_task_progress_raw(C.uintptr_t(_swig_i_0), C.swig_type_135(_swig_i_1), *(*C.swig_type_136)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2008,7 +1952,7 @@ func Step_tell(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 uintptr, arg5 int, a
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_step_tell_raw(C.uintptr_t(_swig_i_0), C.swig_type_145(_swig_i_1), C.uintptr_t(_swig_i_2), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_147)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_step_tell_raw(C.uintptr_t(_swig_i_0), C.swig_type_137(_swig_i_1), C.uintptr_t(_swig_i_2), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_138)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_139)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg6
 	}
@@ -2026,7 +1970,7 @@ func Step_reply(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byte, a
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_step_reply_raw(C.uintptr_t(_swig_i_0), C.swig_type_148(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_149)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_150)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_step_reply_raw(C.uintptr_t(_swig_i_0), C.swig_type_140(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_141)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_142)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2044,7 +1988,7 @@ func Step_publish(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byte,
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_step_publish_raw(C.uintptr_t(_swig_i_0), C.swig_type_151(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_152)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_153)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (uintptr)(C._wrap_step_publish_raw(C.uintptr_t(_swig_i_0), C.swig_type_143(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_144)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_145)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2069,7 +2013,7 @@ func System_topic(arg1 uintptr, arg2 string, arg3 int, arg4 *uintptr) (_swig_ret
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_system_topic_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_154)(unsafe.Pointer(&_swig_i_1)), C.swig_intgo(_swig_i_2), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_system_topic_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_1)), C.swig_intgo(_swig_i_2), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2081,7 +2025,7 @@ func System_service(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_service_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_155)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_service_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_147)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2125,7 +2069,7 @@ func Dispatcher_poll(arg1 uintptr, arg2 uintptr, arg3 int64, arg4 int64) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_157(_swig_i_2), C.swig_type_158(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_149(_swig_i_2), C.swig_type_150(_swig_i_3)))
 	return swig_r
 }
 
@@ -2136,7 +2080,58 @@ func Dispatcher_complete(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 s
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_159(_swig_i_1), C.swig_type_160(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_161)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_151(_swig_i_1), C.swig_type_152(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_153)(unsafe.Pointer(&_swig_i_4))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	return swig_r
+}
+
+func Ref_tell_traced(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	swig_r = (int)(C._wrap_ref_tell_traced_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_154)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_155)(unsafe.Pointer(&_swig_i_4))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg4
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	return swig_r
+}
+
+func Call_send_traced(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	swig_r = (int)(C._wrap_call_send_traced_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_156)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_157)(unsafe.Pointer(&_swig_i_4))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg4
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	return swig_r
+}
+
+func System_publish_traced(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	swig_r = (int64)(C._wrap_system_publish_traced_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_159)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_160)(unsafe.Pointer(&_swig_i_4))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg4
+	}
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2150,7 +2145,7 @@ func Ref_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_162)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_163)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_161)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_162)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2170,7 +2165,7 @@ func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []by
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_164(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_165)(unsafe.Pointer(&_swig_i_4)), C.swig_type_166(_swig_i_5), C.uintptr_t(_swig_i_6), *(*C.swig_type_167)(unsafe.Pointer(&_swig_i_7))))
+	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_163(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_164)(unsafe.Pointer(&_swig_i_4)), C.swig_type_165(_swig_i_5), C.uintptr_t(_swig_i_6), *(*C.swig_type_166)(unsafe.Pointer(&_swig_i_7))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2184,7 +2179,7 @@ func Props_new_polled(arg1 uintptr, arg2 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_168(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_167(_swig_i_1)))
 	return swig_r
 }
 
@@ -2260,7 +2255,7 @@ func Dispatcher_unhandled(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_sw
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_171(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_172)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_170(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_171)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2273,7 +2268,7 @@ func Dispatcher_late_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_173)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_172)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2288,7 +2283,7 @@ func Dispatcher_stash(arg1 uintptr, arg2 uint64, arg3 uintptr, arg4 int, arg5 []
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_174(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_175)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_176)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_173(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_174)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_175)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2302,7 +2297,7 @@ func Dispatcher_unstash_all(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_178(_swig_i_1)))
+	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_177(_swig_i_1)))
 	return swig_r
 }
 
@@ -2317,7 +2312,7 @@ func Dispatcher_timer(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int64, arg5 in
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_179(_swig_i_1), C.swig_type_180(_swig_i_2), C.swig_type_181(_swig_i_3), C.swig_type_182(_swig_i_4), C.swig_intgo(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_183)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_184)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_178(_swig_i_1), C.swig_type_179(_swig_i_2), C.swig_type_180(_swig_i_3), C.swig_type_181(_swig_i_4), C.swig_intgo(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_182)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_183)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg8
 	}
@@ -2332,7 +2327,7 @@ func Dispatcher_timer_cancel(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_185(_swig_i_1), C.swig_type_186(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_184(_swig_i_1), C.swig_type_185(_swig_i_2)))
 	return swig_r
 }
 
@@ -2341,7 +2336,7 @@ func Dispatcher_receive_timeout(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_re
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_187(_swig_i_1), C.swig_type_188(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_186(_swig_i_1), C.swig_type_187(_swig_i_2)))
 	return swig_r
 }
 
@@ -2351,7 +2346,7 @@ func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_189)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_190)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_188)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_189)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2374,7 +2369,7 @@ func Dispatcher_answer(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_191(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_192)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_190(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_191)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2393,7 +2388,7 @@ func Dispatcher_stream(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 [
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
 	_swig_i_9 := arg10
-	swig_r = (int)(C._wrap_dispatcher_stream_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_193(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_194)(unsafe.Pointer(&_swig_i_4)), C.swig_type_195(_swig_i_5), C.swig_type_196(_swig_i_6), C.swig_type_197(_swig_i_7), C.uintptr_t(_swig_i_8), *(*C.swig_type_198)(unsafe.Pointer(&_swig_i_9))))
+	swig_r = (int)(C._wrap_dispatcher_stream_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_192(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_193)(unsafe.Pointer(&_swig_i_4)), C.swig_type_194(_swig_i_5), C.swig_type_195(_swig_i_6), C.swig_type_196(_swig_i_7), C.uintptr_t(_swig_i_8), *(*C.swig_type_197)(unsafe.Pointer(&_swig_i_9))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2407,7 +2402,7 @@ func Dispatcher_read(arg1 uintptr, arg2 uint64, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_dispatcher_read_raw(C.uintptr_t(_swig_i_0), C.swig_type_199(_swig_i_1), C.swig_type_200(_swig_i_2))
+	C._wrap_dispatcher_read_raw(C.uintptr_t(_swig_i_0), C.swig_type_198(_swig_i_1), C.swig_type_199(_swig_i_2))
 }
 
 func Dispatcher_wait(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int) (_swig_ret int) {
@@ -2416,14 +2411,14 @@ func Dispatcher_wait(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int) (_swig_r
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_wait_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_201(_swig_i_2), C.swig_intgo(_swig_i_3)))
+	swig_r = (int)(C._wrap_dispatcher_wait_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_200(_swig_i_2), C.swig_intgo(_swig_i_3)))
 	return swig_r
 }
 
 func Dispatcher_cancel(arg1 uintptr, arg2 uint64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	C._wrap_dispatcher_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_202(_swig_i_1))
+	C._wrap_dispatcher_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_201(_swig_i_1))
 }
 
 func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swig_ret int64) {
@@ -2432,7 +2427,7 @@ func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swi
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_204(_swig_i_2), C.swig_type_205(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_203(_swig_i_2), C.swig_type_204(_swig_i_3)))
 	return swig_r
 }
 
@@ -2445,7 +2440,7 @@ func Dispatcher_graceful_stop(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int,
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_206(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_207)(unsafe.Pointer(&_swig_i_4)), C.swig_type_208(_swig_i_5), *(*C.swig_type_209)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_205(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_206)(unsafe.Pointer(&_swig_i_4)), C.swig_type_207(_swig_i_5), *(*C.swig_type_208)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2502,7 +2497,7 @@ func Direct_receiver(arg1 uintptr, arg2 uintptr, arg3 []byte) (_swig_ret uint64)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_214)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_213)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2514,7 +2509,7 @@ func Direct_entity(arg1 uintptr, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_direct_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_215)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_direct_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_214)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2577,7 +2572,7 @@ func Direct_dead_letter(arg1 uintptr, arg2 int, arg3 string, arg4 uintptr, arg5 
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_219)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_221)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_218)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_219)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2598,7 +2593,7 @@ func Direct_return(arg1 uintptr, arg2 int, arg3 uintptr, arg4 int, arg5 []byte, 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_222)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_221)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_222)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2615,7 +2610,7 @@ func Direct_stash(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_224)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_225)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_224)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2635,7 +2630,7 @@ func Direct_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 int64, a
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_226(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_227(_swig_i_4), C.swig_type_228(_swig_i_5), C.uintptr_t(_swig_i_6), C.swig_voidp(_swig_i_7)))
+	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_225(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_226(_swig_i_4), C.swig_type_227(_swig_i_5), C.uintptr_t(_swig_i_6), C.swig_voidp(_swig_i_7)))
 	return swig_r
 }
 
@@ -2661,7 +2656,7 @@ func Direct_fail(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 string, a
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_229(_swig_i_1), C.swig_type_230(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_231)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_232)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_233)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_228(_swig_i_1), C.swig_type_229(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_230)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_231)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_232)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2702,7 +2697,7 @@ func Meter_open(arg1 uintptr) (_swig_ret uint64) {
 
 func Meter_close(arg1 uint64) {
 	_swig_i_0 := arg1
-	C._wrap_meter_close_raw(C.swig_type_235(_swig_i_0))
+	C._wrap_meter_close_raw(C.swig_type_234(_swig_i_0))
 }
 
 func Meter_group(arg1 uintptr) (_swig_ret int) {
@@ -2716,14 +2711,14 @@ func Meter_record(arg1 uint64, arg2 uintptr, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_record_raw(C.swig_type_236(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_237(_swig_i_2))
+	C._wrap_meter_record_raw(C.swig_type_235(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_236(_swig_i_2))
 }
 
 func Meter_describe(arg1 uint64, arg2 uint64, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_describe_raw(C.swig_type_238(_swig_i_0), C.swig_type_239(_swig_i_1), *(*C.swig_type_240)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_meter_describe_raw(C.swig_type_237(_swig_i_0), C.swig_type_238(_swig_i_1), *(*C.swig_type_239)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2732,14 +2727,14 @@ func Meter_describe(arg1 uint64, arg2 uint64, arg3 string) {
 func Meter_backlog(arg1 uintptr, arg2 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	C._wrap_meter_backlog_raw(C.uintptr_t(_swig_i_0), C.swig_type_241(_swig_i_1))
+	C._wrap_meter_backlog_raw(C.uintptr_t(_swig_i_0), C.swig_type_240(_swig_i_1))
 }
 
 func Meter_heap(arg1 uintptr, arg2 int64, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_heap_raw(C.uintptr_t(_swig_i_0), C.swig_type_242(_swig_i_1), C.swig_type_243(_swig_i_2))
+	C._wrap_meter_heap_raw(C.uintptr_t(_swig_i_0), C.swig_type_241(_swig_i_1), C.swig_type_242(_swig_i_2))
 }
 
 func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6 int64) {
@@ -2749,7 +2744,7 @@ func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_244)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_245)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_246)(unsafe.Pointer(&_swig_i_4)), C.swig_type_247(_swig_i_5))
+	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_243)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_244)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_245)(unsafe.Pointer(&_swig_i_4)), C.swig_type_246(_swig_i_5))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2772,7 +2767,7 @@ func Log_level_override(arg1 uintptr, arg2 string) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_log_level_override_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_249)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_log_level_override_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_248)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2783,7 +2778,7 @@ func Log_admit_stack_trace(arg1 uintptr, arg2 string) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_log_admit_stack_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_250)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_log_admit_stack_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_249)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2802,7 +2797,7 @@ func Public_path(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_public_path_raw(*(*C.swig_type_252)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_253)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_public_path_raw(*(*C.swig_type_251)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_252)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2815,7 +2810,7 @@ func Public_path(arg1 string, arg2 []byte) (_swig_ret int64) {
 func Type_codec(arg1 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
-	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_255)(unsafe.Pointer(&_swig_i_0)))
+	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_254)(unsafe.Pointer(&_swig_i_0)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
@@ -2830,7 +2825,7 @@ func Console_snapshot(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret int64) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_257)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_258)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_256)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_257)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2851,7 +2846,7 @@ func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_259(_swig_i_1)))
+	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_258(_swig_i_1)))
 	return swig_r
 }
 
@@ -2861,7 +2856,7 @@ func Shutdown_run(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret ui
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_260)(unsafe.Pointer(&_swig_i_2)), C.swig_type_261(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_259)(unsafe.Pointer(&_swig_i_2)), C.swig_type_260(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2874,7 +2869,7 @@ func Shutdown_begin(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret 
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_262)(unsafe.Pointer(&_swig_i_2)), C.swig_type_263(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_261)(unsafe.Pointer(&_swig_i_2)), C.swig_type_262(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2892,7 +2887,7 @@ func Cluster_join(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_264)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_263)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2903,7 +2898,7 @@ func Cluster_join_seeds(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_265)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_264)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2914,7 +2909,7 @@ func Cluster_leave(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_266)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_265)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2925,7 +2920,7 @@ func Cluster_down(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_267)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_266)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2954,7 +2949,7 @@ func Cluster_wait_up(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_268(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_267(_swig_i_1)))
 	return swig_r
 }
 
@@ -2963,7 +2958,7 @@ func Cluster_set_data(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_269)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_270)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_268)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_269)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2977,7 +2972,7 @@ func Cluster_remove_data(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_271)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_270)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3019,7 +3014,7 @@ func Quorum_lease_takeover_wait(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_274(_swig_i_1)))
+	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_273(_swig_i_1)))
 	return swig_r
 }
 
@@ -3039,7 +3034,7 @@ func System_peers(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 func Keys_create(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_275)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_274)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -3061,7 +3056,7 @@ func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_re
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_276)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_277)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_275)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_276)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3082,7 +3077,7 @@ func Span_set(arg1 uintptr, arg2 string, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_278)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_279)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_277)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_278)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3095,7 +3090,7 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_280)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_279)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -3106,7 +3101,7 @@ func Span_set_baggage(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_281)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_282)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_280)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_281)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3120,7 +3115,7 @@ func Span_add_baggage(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_283)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_282)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3133,7 +3128,7 @@ func Trace_baggage(arg1 uintptr, arg2 []byte, arg3 string, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_284)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_285)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_283)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_284)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3148,7 +3143,7 @@ func Trace_baggage_header(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_286)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_285)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3167,7 +3162,7 @@ func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_288)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_289)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_287)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_288)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -3181,7 +3176,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_291)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_292)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_290)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_291)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -3196,7 +3191,7 @@ func Trace_state(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_state_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_293)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_state_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_292)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3210,7 +3205,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 string, arg5 *uin
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_294)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_295)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_296)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_293)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_294)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_295)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3226,7 +3221,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 string, arg5 *uin
 func Testkit_new(arg1 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_297(_swig_i_0)))
+	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_296(_swig_i_0)))
 	return swig_r
 }
 
@@ -3239,7 +3234,7 @@ func Testkit_start_at(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_testkit_start_at_raw(C.uintptr_t(_swig_i_0), C.swig_type_298(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_testkit_start_at_raw(C.uintptr_t(_swig_i_0), C.swig_type_297(_swig_i_1)))
 	return swig_r
 }
 
@@ -3247,7 +3242,7 @@ func Testkit_store_in(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_testkit_store_in_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_299)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_testkit_store_in_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_298)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3258,16 +3253,6 @@ func Testkit_skip_idle(arg1 uintptr, arg2 int) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	C._wrap_testkit_skip_idle_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1))
-}
-
-func Testkit_activity(arg1 uintptr) (_swig_ret string) {
-	var swig_r string
-	_swig_i_0 := arg1
-	swig_r_p := C._wrap_testkit_activity_raw(C.uintptr_t(_swig_i_0))
-	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
-	var swig_r_1 string
- swig_r_1 = swigCopyString(swig_r) 
-	return swig_r_1
 }
 
 func Testkit_start(arg1 uintptr, arg2 int, arg3 uintptr, arg4 *uintptr) (_swig_ret uintptr) {
@@ -3284,14 +3269,6 @@ func Testkit_step(arg1 uintptr) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	swig_r = (int)(C._wrap_testkit_step_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
-func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
-	var swig_r int64
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_302(_swig_i_1)))
 	return swig_r
 }
 
@@ -3339,7 +3316,7 @@ func Testkit_table_failover(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_304(_swig_i_1)))
+	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_300(_swig_i_1)))
 	return swig_r
 }
 
@@ -3377,7 +3354,7 @@ func Testkit_delay(arg1 uintptr, arg2 int, arg3 int, arg4 int64) (_swig_ret int)
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_305(_swig_i_3)))
+	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_301(_swig_i_3)))
 	return swig_r
 }
 
@@ -3385,7 +3362,7 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_306)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_302)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3395,6 +3372,24 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 func Testkit_heal_all(arg1 uintptr) {
 	_swig_i_0 := arg1
 	C._wrap_testkit_heal_all_raw(C.uintptr_t(_swig_i_0))
+}
+
+func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_304(_swig_i_1)))
+	return swig_r
+}
+
+func Testkit_activity(arg1 uintptr) (_swig_ret string) {
+	var swig_r string
+	_swig_i_0 := arg1
+	swig_r_p := C._wrap_testkit_activity_raw(C.uintptr_t(_swig_i_0))
+	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
+	var swig_r_1 string
+ swig_r_1 = swigCopyString(swig_r) 
+	return swig_r_1
 }
 
 func Process_kit_new(arg1 int, arg2 *uintptr) (_swig_ret uintptr) {
@@ -3415,7 +3410,7 @@ func Process_kit_start(arg1 uintptr, arg2 int, arg3 string) (_swig_ret uintptr) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_307)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_306)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -3466,7 +3461,7 @@ func Process_kit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_310)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_309)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}

@@ -79,7 +79,7 @@ class QuorumLease:
         wait = _native.quorum_lease_takeover_wait(self._handle, uid)
         if wait < 0:
             raise make_error(wait, f"takeover of {uid}: {_native.code_text(wait)}")
-        return wait / 1000
+        return wait / 1e9
 
 
 class Cluster:

@@ -71,7 +71,8 @@ class TestKit:
         if start is not None:
             if start.utcoffset() is None:
                 raise make_error(Code.BAD_VALUE, f"start: {start} has no time zone; give it a tzinfo")
-            _native.testkit_start_at(self._kit, milliseconds(start.timestamp()))
+            since_1970 = milliseconds(start.timestamp()) * 1_000_000
+            _native.testkit_start_at(self._kit, max(-(2**63), min(since_1970, 2**63 - 1)))
         if file is not None:
             _native.testkit_store_in(self._kit, os.fspath(file))
 

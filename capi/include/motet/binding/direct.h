@@ -164,7 +164,7 @@ MOTET_API int32_t motet_direct_stash(const motet_ref_t *actor, MOTET_NULLABLE co
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type,
                  int64_t timeout_ms, int64_t elapsed_ms, MOTET_NULLABLE const motet_ref_t *within,
-                 MOTET_OWNED motet_ref_t **out);
+                 MOTET_GIVES motet_ref_t **out);
 
 /* Reports that a handler has returned without a reply to the direct message of such an ask. Unless the message was
  * forwarded or stashed, the ask fails when the instance of the actor ends. Call it once, before the actor is completed.

@@ -94,12 +94,12 @@ MOTET_API int32_t motet_dispatcher_stash(motet_dispatcher_t *dispatcher, uint64_
                                          MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
 MOTET_API int64_t motet_dispatcher_unstash_all(motet_dispatcher_t *dispatcher, uint64_t actor);
 
-/* The timers of an actor, as motet_context_timer(), _timer_fixed_rate(), _timer_cancel() and _receive_timeout(). All of
+/* The timers of an actor, as motet_context_timer(), _timer_repeat(), _timer_cancel() and _receive_timeout(). All of
  * these functions work between the poll that delivered a message for the actor and its completion.
  *
  * A message of a timer is always the only delivery for its actor in a batch, because an earlier delivery could cancel
- * the timer. fixed_rate: 1 for a timer like that of motet_context_timer_fixed_rate(), else 0. trace: the trace context
- * for a message that is sent once.
+ * the timer. interval_ns: 0 for a single message. fixed_rate: 1 for a timer like that of
+ * motet_context_timer_fixed_rate(), else 0. trace: the trace context for a message that is sent once.
  *
  * Errors: INVALID, TOO_LARGE, NOT_FOUND (no delivery of the actor is being handled), CLOSED. Since 0.1.
  */
@@ -135,7 +135,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_discovery_set_polled(m
 MOTET_API int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64_t request, int32_t code,
                                           MOTET_NULLABLE const char *text);
 
-/* Starts a stream as motet_ref_stream() does, with the arguments of motet_dispatcher_ask().
+/* Starts a stream as motet_stream_open() does, with the arguments of motet_dispatcher_ask() and the options of
+ * motet_stream_set().
  * Each item is a delivery, and so is the end. Since 0.1. */
 MOTET_API int32_t motet_dispatcher_stream(motet_dispatcher_t *dispatcher, const motet_ref_t *target,
                                           uint64_t correlation, motet_type_t type, MOTET_NULLABLE const uint8_t *data,

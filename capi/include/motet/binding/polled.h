@@ -89,7 +89,7 @@ typedef struct motet_delivery {
 
 /* Creates a polled dispatcher for a system. Free it with motet_dispatcher_free(). Errors: CLOSED, IO. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_dispatcher_new(motet_system_t *system,
-                                                                         MOTET_OWNED motet_dispatcher_t **out);
+                                                                         MOTET_GIVES motet_dispatcher_t **out);
 
 /* Closes a dispatcher. Every poll returns CLOSED from now on. Its actors stop, and their handlers do not run again.
  * Requests without an answer fail. Since 0.1. */
@@ -128,6 +128,19 @@ MOTET_API int64_t motet_dispatcher_poll(motet_dispatcher_t *dispatcher, motet_ba
  */
 MOTET_API int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled,
                                             int32_t code, MOTET_NULLABLE const char *message);
+
+/* Do the same as motet_ref_tell(), motet_call_send() and motet_system_publish(), but ignore the trace of the thread,
+ * because a goroutine or a coroutine has no thread of its own. trace: MOTET_TRACE_SIZE bytes, or size 0 for none. Since
+ * 0.1. */
+MOTET_API int32_t motet_ref_tell_traced(const motet_ref_t *target, MOTET_NULLABLE const motet_ref_t *sender,
+                                        motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
+                                        MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+MOTET_API int32_t motet_call_send_traced(const motet_ref_t *call, MOTET_NULLABLE const motet_ref_t *sender,
+                                         motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
+                                         MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+MOTET_API int64_t motet_system_publish_traced(motet_system_t *system, MOTET_NULLABLE const motet_ref_t *sender,
+                                              motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
+                                              MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
 
 /* Replies to a message, as motet_context_reply() does. The reply of a durable actor waits for its open step.
  * self: the actor that replies. asker: the sender of the message; NULL if it had none. Since 0.1. */

@@ -52,7 +52,7 @@ MOTET_API motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t s
  * durable.version, seems to have a renamed field, or was rejected). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step,
-                                                                     MOTET_OWNED motet_bytes_t **out);
+                                                                     MOTET_GIVES motet_bytes_t **out);
 
 /* Call it once before each method or hook. It
  * returns 1 if the fields must be read from the state: at first, after a deletion, and after a step that has
@@ -185,7 +185,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_clear_rows(const 
  * if the step is lost. Free the reader with motet_ref_free() when the ask is sent. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_get_row(const motet_ref_t *actor, int64_t step,
                                                                        const char *collection, const char *id,
-                                                                       MOTET_OWNED motet_ref_t **out);
+                                                                       MOTET_GIVES motet_ref_t **out);
 
 /* Does the same for the rows between two ids, which are not included. An empty id stands for no bound. It returns the
  * first `limit` rows, or the last ones if the limit is negative.
@@ -195,7 +195,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_get_row(const mot
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_read_rows(const motet_ref_t *actor, int64_t step,
                                                                          const char *collection, const char *after,
                                                                          const char *before, int32_t limit,
-                                                                         MOTET_OWNED motet_ref_t **out);
+                                                                         MOTET_GIVES motet_ref_t **out);
 
 /* ---- Tasks
  *
@@ -232,7 +232,7 @@ MOTET_API MOTET_BORROWED const char *motet_step_task_id(const motet_ref_t *actor
 /* Returns a reader, as motet_step_get_row() does. Its page has the progress that a task of an entity has reported so
  * far, also in the step that cancels the task or handles its outcome. Free it with motet_ref_free(). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_step_task_progress(const motet_ref_t *actor, int64_t step, const char *name, MOTET_OWNED motet_ref_t **out);
+motet_step_task_progress(const motet_ref_t *actor, int64_t step, const char *name, MOTET_GIVES motet_ref_t **out);
 
 /* ---- For polled dispatchers, and for threads that a handler starts
  *
@@ -271,7 +271,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_publish(const mot
 /* Returns the reference to use in place of target for one ask or stream. Its message waits for the earlier steps of the
  * actor, but not for this one. Free it with motet_ref_free() when the ask is sent. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, MOTET_OWNED motet_ref_t **out);
+motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, MOTET_GIVES motet_ref_t **out);
 
 #ifdef __cplusplus
 }

@@ -38,7 +38,7 @@ MOTET_API int32_t motet_log_admit_stack_trace(const motet_system_t *system, cons
  * empty if it must log none: the handler is an attempt that will be repeated, about which the engine writes one line.
  * Free out with motet_bytes_free(). Errors: INVALID, FORKED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_log_failed_actor(const motet_ref_t *actor,
-                                                                           MOTET_OWNED motet_bytes_t **out);
+                                                                           MOTET_GIVES motet_bytes_t **out);
 
 /* Writes the path of a reference as an error or a log line should show it, and a NUL, to buffer. It differs only below
  * an entity, where it leaves out the actors of the engine: "rooms/a/cart#17". Truncates it if capacity is too small.

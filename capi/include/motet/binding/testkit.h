@@ -1,5 +1,5 @@
-/* The commands with which Motet's own tests control a test kit. Only the Python binding wraps them, so
- * motet/binding/binding.h does not include this header.
+/* What a binding needs to run its own event loop in a test kit, and the commands with which Motet's own tests control
+ * a kit. Like motet/testkit.h, this header is not part of motet/binding/binding.h.
  *
  * Threads: as in motet/testkit.h.
  */
@@ -12,6 +12,15 @@
 #ifdef __cplusplus
 extern "C" {
 #endif
+
+/* Passes time until the next timer is due or an idle time ends, but runs nothing. For event loops that run in simulated
+ * time. most_ns: the longest time. Returns how much time has passed, in nanoseconds; or INVALID, as
+ * motet_testkit_advance(). Since 0.1. */
+MOTET_API int64_t motet_testkit_skip(motet_testkit_t *kit, int64_t most_ns);
+
+/* Returns what keeps the kit from skipping time at present, for the error of a test that has run out of time. Valid
+ * until the next call. Since 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_testkit_activity(motet_testkit_t *kit);
 
 /* Runs one command on the store of a test kit. No simulated time passes.
  *
@@ -27,7 +36,7 @@ extern "C" {
  * Free out with motet_bytes_free(). Errors: INVALID, INVALID_STATE, IO, and the code of a state command that has
  * failed. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_testkit_control(motet_testkit_t *kit, const char *line,
-                                                                          MOTET_OWNED motet_bytes_t **out);
+                                                                          MOTET_GIVES motet_bytes_t **out);
 
 #ifdef __cplusplus
 }

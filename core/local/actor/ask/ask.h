@@ -45,7 +45,7 @@ struct AskOptions {
     // Names the task whose last attempt this is, for the log of its handler; mostly empty.
     std::string_view last_attempt_of = {};
 
-    // For a stream; see motet_ref_stream(). on_item takes each item, on any thread, and rarely one after the end.
+    // For a stream; see motet_stream_open(). on_item takes each item, on any thread, and rarely one after the end.
     std::function<void(Envelope *)> on_item;
     int64_t window = 0;
 

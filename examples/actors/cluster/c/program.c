@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define UP_TIMEOUT_MS 30000
-#define CLOSE_TIMEOUT_MS 10000
+#define UP_TIMEOUT_NS (30 * MOTET_SECOND)
+#define CLOSE_TIMEOUT_NS (10 * MOTET_SECOND)
 
 void program_check(motet_error_t *error) {
     if (error != NULL) {
@@ -48,7 +48,7 @@ motet_system_t *program_start(const motet_config_t *config) {
 }
 
 void program_ready(motet_system_t *system) {
-    program_check(motet_cluster_wait_up(system, UP_TIMEOUT_MS));
+    program_check(motet_cluster_wait_up(system, UP_TIMEOUT_NS));
     char address[256];
     motet_system_address(system, address, sizeof address);
     printf("ready %s\n", address);
@@ -59,6 +59,6 @@ void program_wait(motet_system_t *system) {
     sigset_t signals = ending_signals();
     int received = 0;
     sigwait(&signals, &received);
-    program_check(motet_system_close(system, CLOSE_TIMEOUT_MS));
+    program_check(motet_system_close(system, CLOSE_TIMEOUT_NS));
     motet_system_free(system);
 }

@@ -114,7 +114,7 @@ class Context(_native.ContextBase):
             if (sent := cell.scheduler.send(target._handle, message, self._sender, self._trace)) is not None:
                 return sent
             encoded = cell.node.codec.encode(message)
-        return outcome(_native.ref_tell(target._handle, self._sender, *encoded, self._trace))
+        return outcome(_native.ref_tell_traced(target._handle, self._sender, *encoded, self._trace))
 
     @property
     def _forwarded(self) -> tuple[int, bytes] | None:

@@ -47,7 +47,7 @@ class Events:
             scope.step.call(_native.step_publish, node.handle, number, data, node.trace())
             return 0
         sender = scope.self_handle if scope is not None and scope.node is node else None
-        count = _native.system_publish(node.handle, sender, number, data, node.trace())
+        count = _native.system_publish_traced(node.handle, sender, number, data, node.trace())
         if count < 0:
             raise make_error(count, f"publishing {node.codec.name(number)}: {_native.code_text(count)}")
         return count

@@ -196,7 +196,7 @@ async def _send_items(
             break
         if check is not None:
             check(False)
-        while code := _native.call_send(call, cell, number, data, context._trace):
+        while code := _native.call_send_traced(call, cell, number, data, context._trace):
             if code != Code.QUEUE_FULL:
                 return
             try:

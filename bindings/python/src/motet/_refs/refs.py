@@ -78,7 +78,7 @@ class ActorRef(_native.RefBase):
             number, data = self._node.codec.encode(message)
         except ClosedError as error:  # its type has no number yet
             return refusal(error.code)
-        return outcome(_native.ref_tell(self._handle, sender, number, data, trace))
+        return outcome(_native.ref_tell_traced(self._handle, sender, number, data, trace))
 
     async def ask(self, message: Any, timeout: float = TIMEOUT) -> Any:
         """Sends a message, and returns the first reply. Waits at most timeout seconds.

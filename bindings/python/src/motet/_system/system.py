@@ -431,8 +431,8 @@ class System(Hosting):
         if scope is not None and scope.node is node:
             contextvars.Context().run(node.submit, self._shut_down(reason, from_phase, timeout))
             return
-        milliseconds = -1 if timeout is None else round(timeout * 1000)
-        _native.shutdown_begin(node.handle, int(reason), from_phase, milliseconds)
+        nanoseconds = -1 if timeout is None else min(round(timeout * 1e9), 2**63 - 1)
+        _native.shutdown_begin(node.handle, int(reason), from_phase, nanoseconds)
         try:
             while self.uid != 0:
                 await asyncio.sleep(LOOK)
@@ -523,7 +523,7 @@ class System(Hosting):
         self._node.loop_ended = True
         try:
             _native.dispatcher_close(self._node.dispatcher)
-            _native.system_close(self._node.any_handle, round(LAST_CLOSE * 1000))
+            _native.system_close(self._node.any_handle, round(LAST_CLOSE * 1e9))
         except Error as failure:
             self._node.log.warning("%r: %s", self, failure)
         finally:

@@ -333,7 +333,7 @@ public final class ActorRef {
             return step.tell(this, message, sender, trace);
         }
         long from = sender == null ? 0 : sender.handle();
-        int code = withHandle(to -> Motet.ref_tell(to, from, message.type(), message.payload(), trace));
+        int code = withHandle(to -> Motet.ref_tell_traced(to, from, message.type(), message.payload(), trace));
         Reference.reachabilityFence(sender);
         return code == 0 ? Code.OK : Code.of(code);
     }

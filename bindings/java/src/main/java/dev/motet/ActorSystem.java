@@ -519,17 +519,17 @@ public final class ActorSystem implements AutoCloseable {
      * applies. In a handler or a task of the {@link #shutdown}, it only starts the close.
      */
     public void close(Duration timeout) {
-        shutDown(ShutdownReason.ACTOR_SYSTEM_TERMINATE, null, TimeUnit.MILLISECONDS.convert(timeout));
+        shutDown(ShutdownReason.ACTOR_SYSTEM_TERMINATE, null, TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /** A negative timeout means that there is none. */
-    void shutDown(ShutdownReason reason, String from, long timeoutMillis) {
+    void shutDown(ShutdownReason reason, String from, long timeoutNanos) {
         if (scope() == null) {
-            shut(reason, from, timeoutMillis);
+            shut(reason, from, timeoutNanos);
         } else if (Simulation.current() != null) {
-            Motet.shutdown_begin(handle, reason.number(), from, timeoutMillis);
+            Motet.shutdown_begin(handle, reason.number(), from, timeoutNanos);
         } else {
-            new Thread(() -> shut(reason, from, timeoutMillis), "motet-close").start();
+            new Thread(() -> shut(reason, from, timeoutNanos), "motet-close").start();
         }
     }
 
@@ -537,7 +537,7 @@ public final class ActorSystem implements AutoCloseable {
         try {
             log.beforeExit();
             // The ask of a handler that has called System.exit gets no reply, so it would take the whole grace period.
-            shutDown(ShutdownReason.PROCESS_EXIT, null, runner.endExiting() ? 10_000 : -1);
+            shutDown(ShutdownReason.PROCESS_EXIT, null, runner.endExiting() ? TimeUnit.SECONDS.toNanos(10) : -1);
         } catch (MotetException failed) {
             systemLog.write(
                     System.Logger.Level.WARNING,
@@ -547,11 +547,11 @@ public final class ActorSystem implements AutoCloseable {
     }
 
     /** Later calls join the same shutdown. If one has less time, its time applies. An interrupt does not end it. */
-    private void shut(ShutdownReason reason, String from, long timeoutMillis) {
+    private void shut(ShutdownReason reason, String from, long timeoutNanos) {
         if (closed) {
             return;
         }
-        Motet.shutdown_begin(handle, reason.number(), from, timeoutMillis);
+        Motet.shutdown_begin(handle, reason.number(), from, timeoutNanos);
         runner.joinClose();
         end();
         shutdown.checkOutcome();

@@ -64,7 +64,8 @@ public final class Events {
         Scope scope = system.scope();
         ActorRef sender = scope == null ? null : scope.self();
         long from = sender == null ? 0 : sender.handle();
-        long count = Motet.system_publish(system.handle(), from, outgoing.type(), outgoing.payload(), system.trace());
+        long count =
+                Motet.system_publish_traced(system.handle(), from, outgoing.type(), outgoing.payload(), system.trace());
         Reference.reachabilityFence(sender);
         if (count < 0) {
             Code code = Code.of((int) count);

@@ -48,6 +48,6 @@ public final class QuorumLease {
             throw MotetException.of(
                     Code.of(code), "takeover of " + Long.toUnsignedString(uid) + ": " + Motet.code_text(code));
         }
-        return Duration.ofMillis(wait);
+        return Duration.ofNanos(wait);
     }
 }

@@ -58,12 +58,12 @@ public final class Shutdown {
 
     /** Does the same. timeout is the time for the whole shutdown. */
     public void run(ShutdownReason reason, Duration timeout) {
-        system.shutDown(reason, null, TimeUnit.MILLISECONDS.convert(timeout));
+        system.shutDown(reason, null, TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /** Does the same. from is the first phase to run. */
     public void run(ShutdownReason reason, String from, Duration timeout) {
-        system.shutDown(reason, from, TimeUnit.MILLISECONDS.convert(timeout));
+        system.shutDown(reason, from, TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /** Returns the reason for the shutdown; null if it has not begun. */

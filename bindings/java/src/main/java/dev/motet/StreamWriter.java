@@ -161,8 +161,8 @@ final class StreamWriter implements Flow.Subscriber<Object> {
     }
 
     private void send(Types.Outgoing item) {
-        Code code =
-                Code.of(Motet.call_send(asker.handle(), self.handle(), item.type(), item.payload(), origin.trace()));
+        Code code = Code.of(
+                Motet.call_send_traced(asker.handle(), self.handle(), item.type(), item.payload(), origin.trace()));
         if (code == Code.QUEUE_FULL) {
             asker.whenCall(Motet.CALL_WRITABLE).thenRun(() -> later(() -> send(item)));
         } else if (code == Code.OK) {

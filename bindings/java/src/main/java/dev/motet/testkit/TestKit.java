@@ -46,7 +46,7 @@ public final class TestKit {
 
     /** Sets the date, before the first system starts. The default is 2023-11-14 22:13:20 UTC. */
     public void startAt(Instant time) {
-        Motet.testkit_start_at(simulation.handle(), time.toEpochMilli());
+        Motet.testkit_start_at(simulation.handle(), TimeUnit.MILLISECONDS.toNanos(time.toEpochMilli()));
     }
 
     /** Keeps the store in a new SQLite file, which the test can query. Call it before the first system starts. */
