@@ -403,7 +403,11 @@ TEST(Tasks, BrokenNodeLeavesTheLastAttemptToAFullOne) {
         tasks.notes.run_for(5 * kSecond);
         tasks.options.attempts = 3;
         tasks.send("+x");
-        ASSERT_EQ(tasks.state(200 * kSecond), "") << earlier_failures;
+        for (int second = 0; tasks.jobs.back().attempt < 2; ++second) {
+            ASSERT_LT(second, 200);
+            tasks.notes.run_for(kSecond);
+        }
+        ASSERT_EQ(tasks.state(7 * kSecond), "") << earlier_failures;
         tasks.jobs.front().reply("ok");
         tasks.notes.run_for(2 * kSecond);
         ASSERT_EQ(tasks.jobs.back().node, 2);

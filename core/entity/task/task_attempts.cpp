@@ -50,6 +50,12 @@ Nanos longest_silence(const TaskSettings &settings, const store::Task &task) {
 
 bool is_last_attempt(const store::Task &task, const TaskTerms &terms) { return task.attempts + 1 >= terms.attempts; }
 
+// Each time costs a second and a run. The other servers can be full for hours, so the task must not wait for good.
+bool may_be_left(const store::Task &task, const TaskTerms &terms) {
+    constexpr int32_t kMostTimes = 10;
+    return task.attempts > 0 && is_last_attempt(task, terms) && task.runs - task.attempts <= kMostTimes;
+}
+
 std::string name_of_task(const store::Task &task) {
     return "the task " + excerpt(task.name) + " of " + name_in_text({task.path, task.key});
 }
@@ -105,7 +111,7 @@ void TaskAttempts::begin(store::Task task, store::Millis asked_at, const std::sh
         fail(attempt, task_timeout(attempt.task, attempt.terms), true);
     } else if (hanging_.contains(attempt.task.serial)) {
         fail(attempt, {Code::TIMEOUT, "an earlier attempt has exceeded its attempt_timeout, and still runs"}, false);
-    } else if (has_sound_peer && attempt.task.attempts > 0 && is_last_attempt(attempt.task, attempt.terms) &&
+    } else if (has_sound_peer && may_be_left(attempt.task, attempt.terms) &&
                server->has_had_all_runs(attempt.task.serial, attempt.task.runs)) {
         leave_to_peer(attempt, now);
     } else if (const Status asked = ask(attempt, view_of(call), now); !asked.ok()) {
