@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from history import Command, History, Life, Request, Run
 from plan import FOREVER, FROM_OUTSIDE, OUTCOMES, Item, Plan
 
-from judge.promises import SETTLE
+from judge.promises import NOTICES_LOSS, SETTLE
 
 
 def grouped(records: Iterable, field: str) -> defaultdict[object, list]:
@@ -83,7 +83,8 @@ class Facts:
     def may_be_lost(self, span: Request | Run | Command) -> bool:
         """Returns whether the store has gone back over this time."""
         restores = (each for each in self.history.faults if each.kind == "restore")
-        return any(each.begin <= span.end and span.begin <= each.end for each in restores)
+        after = NOTICES_LOSS if isinstance(span, Request) and not span.item else 0
+        return any(each.begin <= span.end and span.begin <= each.end + after for each in restores)
 
     def commands(self, *kinds: str) -> list[Command]:
         return [each for each in self.history.commands if each.kind in kinds]

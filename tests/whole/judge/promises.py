@@ -4,6 +4,8 @@
 SETTLE = 30
 #: For so long in all, work that is due may wait without a reason.
 PATIENCE = 15
+#: For so long after the store has gone back, a node can answer a read from its memory.
+NOTICES_LOSS = 1.5
 #: After so long, the console must name work that waits or keeps failing.
 CONSOLE_NOTICES = 60
 #: So long after the last trouble, it must be quiet again.
