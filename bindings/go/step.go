@@ -89,7 +89,7 @@ func (s *durableStep) store(name string, message any, call func(actor uintptr, s
 func (s *durableStep) reply(ctx *Context, message any) error {
 	return s.store("Reply", message, func(actor uintptr, step int64, number int, data *payload) error {
 		code := raw.Step_reply(actor, step, ctx.senderHandle(), number, data.Bytes(), data.trace(ctx.trace))
-		if ctx.inMethod { // After an error the engine has dropped the step, and tells the caller. That is no bug of the method.
+		if ctx.inMethod { // After an error the engine has dropped the step, and tells the caller. That is not a bug of the method.
 			return nil
 		}
 		return codeError(code, func() string { return fmt.Sprintf("replying with %s", nameOf(message)) })

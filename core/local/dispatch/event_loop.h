@@ -32,7 +32,7 @@ class EventLoop final : public Dispatcher {
 
     bool is_closed() const { return queue_.closed(); }
 
-    // Lets run() call a function once. If the loop is not run any more, shut_down() calls it instead, or this thread.
+    // Lets run() call a function once. If the loop is no longer run, shut_down() calls it instead, or this thread.
     void call(std::function<void()> function);
 
     // Runs a few slices on the calling thread, and returns their number. It is 0 if nothing is ready, or if another

@@ -34,7 +34,7 @@ bool KnownIds::add(const std::string &key, const std::string &once) {
            (found->second.stage == OfKey::Stage::complete || once == found->second.absent);
 }
 
-// Returns whether the hash is new. It moves only the few after the last full run, so a long list is no slower.
+// Returns whether the hash is new. It moves only the few after the last full run, so a long list does not slow it.
 bool KnownIds::insert(OfKey &ids, uint32_t hash) {
     constexpr int64_t kOfRun = 1024, kMaxOfNode = int64_t{8} << 20;
     if (total_ >= kMaxOfNode) {
