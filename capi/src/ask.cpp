@@ -74,7 +74,7 @@ int32_t continue_with(motet_context_t *context, motet_future_t *future, bool is_
         if (context->run != nullptr) {  // its fields would be stored before the function runs
             taken->future->cancel();
             return motet_context_fail(context, MOTET_E_INVALID_STATE,
-                                      "a class waits with motet_context_call() or motet_context_defer()");
+                                      "a method cannot wait for a future; use a request, or defer its call");
         }
         motet::Cell &actor = context->context.self();
         auto made = std::make_unique<CContinuation>(context->behavior, function, state);

@@ -31,7 +31,7 @@ TEST(CppEventLoop, CoroutineContinuesInTheLoopAndCanCloseTheSystem) {
                                                                   const Text &text) -> motet::Coroutine<> {
         seen = (co_await echo.ask<Text>(text, patience)).text;
         EXPECT_EQ(std::this_thread::get_id(), thread);
-        EXPECT_PRED2(contains, error_of([&] { return silent.ask<Ping>(Ping{}).get(); }), "must not block");
+        EXPECT_PRED2(contains, error_of([&] { return silent.ask<Ping>(Ping{}).get(); }), "must not wait");
         context.system().close();
     };
     system.spawn(motet::with_dispatcher(motet::actor(handler), loop.name())).tell(Text{"la"});

@@ -110,10 +110,18 @@ TEST_F(RowsTest, RowsThatWereReadNeedNoFurtherRequest) {
     EXPECT_EQ(run("read - - -3"), "2=b 3=c 4=d");
     EXPECT_EQ(run("get-user ada"), "ada=2");
     EXPECT_EQ(run("get-user bob"), "");
-    EXPECT_EQ(run("put-user dan 4; get-user dan"), "dan=4");
     const Ptr<Future> unread = notes.ask({"a", "get-user cy"});
     notes.run_for(kSecond);
     EXPECT_FALSE(unread->done());
+}
+
+TEST_F(RowsTest, RowThatWasJustWrittenNeedsOnlyItsCommit) {
+    run("say a");
+    notes.store().set_slow_answers(200 * kMillisecond);
+    const Ptr<Future> call = notes.ask({"a", "put-user dan 4; get-user dan"});
+    notes.run_for(390 * kMillisecond);
+    ASSERT_TRUE(call->done());
+    EXPECT_EQ(Notes::reply(call), "dan=4");
 }
 
 TEST_F(RowsTest, LargeRowsThatAStepHasReplacedDoNotCountTowardItsRead) {

@@ -91,7 +91,7 @@ Status Future::check_wait(Nanos &left) {
     if ((EventLoop::is_inside() || (EventLoop::has_caller_had_one() && blocks_loop(left))) && !done()) {
         return {Code::INVALID_STATE,
                 "the thread of an event loop must not wait, because the answer may need that loop: "
-                "go on when it is there (motet_request_next() in C, co_await in C++)"};
+                "go on when it is there (with a callback, or co_await in C++)"};
     }
     if (done() || system_->dispatchers().may_wait()) {
         return {};
