@@ -404,6 +404,9 @@ motet_error_t *motet_request_wait(motet_request_t *request, const motet_value_t 
     return guard({{"request", request}}, [&]() -> Status {
         request->check();
         Result<Value *> value = request->request->wait();
+        if (MethodRun *run = MethodRun::of_thread(); run != nullptr && !request->request->is_caught()) {
+            run->note({value.status().code(), value.status().message()});
+        }
         if (value.ok() && out != nullptr) {
             *out = to_handle(value.value());
         }
@@ -412,9 +415,13 @@ motet_error_t *motet_request_wait(motet_request_t *request, const motet_value_t 
 }
 
 int32_t motet_request_next(motet_request_t *request, const char *loop, motet_result_fn function, void *argument) {
-    return to_number(on_request(request, {{"loop", loop}, {"function", function}}, Code::INVALID, [&](Request &own) {
+    const Code code = on_request(request, {{"loop", loop}, {"function", function}}, Code::INVALID, [&](Request &own) {
         return own.deliver_in(loop, to_deliver(request, function, argument));
-    }));
+    });
+    if (MethodRun *run = MethodRun::of_thread()) {
+        run->note(Status(code));
+    }
+    return to_number(code);
 }
 
 // ---- Requests in a method

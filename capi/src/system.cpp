@@ -170,6 +170,12 @@ motet_error_t *motet_system_wait(motet_system_t *system, int64_t timeout_ns) {
         if (!node) {
             return {};
         }
+        for (const motet::EventLoop *loop : node->system().dispatchers().loops_of_caller()) {
+            if (timeout_ns != 0 && loop->has_run() && !loop->is_closed()) {
+                return {Code::INVALID_STATE, "the thread of an event loop must not wait, because the close needs that "
+                                             "loop: run it until it is closed"};
+            }
+        }
         Status closed = node->wait_closed(to_timeout(timeout_ns));
         return closed.ok() ? why_ended(*node) : std::move(closed);
     });

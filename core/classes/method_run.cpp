@@ -58,7 +58,12 @@ Code MethodRun::receive(const std::shared_ptr<ClassInstance> &instance, Context 
     return run->in_turn([&] { return run->begin(); });
 }
 
+static thread_local MethodRun *run_of_thread = nullptr;
+
+MethodRun *MethodRun::of_thread() { return run_of_thread; }
+
 template <typename Work> Code MethodRun::in_turn(const Work &work) {
+    MethodRun *const outer = std::exchange(run_of_thread, this);
     turn_thread_ = std::this_thread::get_id();
     Code code = Code::NO_MEMORY;
     try {
@@ -66,6 +71,7 @@ template <typename Work> Code MethodRun::in_turn(const Work &work) {
     } catch (const std::bad_alloc &) {
     }
     turn_thread_ = std::thread::id();
+    run_of_thread = outer;
     if (code != Code::OK) {
         abandon({is_given_up(code) ? code : Code::CANCELED, "the method has failed"});
     }
@@ -200,6 +206,9 @@ Code MethodRun::complete() {
     const bool has_result = method_ && !is_stream();
     note(has_changed ? fields_->check() : Status());
     note(has_result ? result_->check() : Status());
+    if (is_stream() && result_->has_changed()) {
+        note({Code::INVALID_STATE, "the stream has set an item in out, but has not yielded it"});
+    }
     if (errors_->ok() && step_ && (has_changed || step_->must_save())) {
         note(step_->save(instance_->of->state_type, bytes_in(fields_->payload())));
     }
@@ -319,7 +328,7 @@ Ptr<Request> MethodRun::read_rows(std::string_view collection) {
 // The first wait begins in a turn, since the program has the run only there until it defers.
 Waits &MethodRun::waits() {
     if (!waits_) {
-        waits_ = std::make_shared<Waits>(*actor_, message_->sender(), errors_);
+        waits_ = Waits::make(*actor_, message_->sender(), errors_);
     }
     return *waits_;
 }

@@ -18,6 +18,9 @@ class MethodRun final : public RefCounted {
   public:
     static Code receive(const std::shared_ptr<ClassInstance> &instance, Context &turn, const Envelope &message);
 
+    // Returns the run whose turn this thread has; nullptr if there is none.
+    static MethodRun *of_thread();
+
     // method: nullptr for another message.
     MethodRun(std::shared_ptr<ClassInstance> instance, const Class::Method *method, const Context &turn,
               durable::OwnedEnvelope message);

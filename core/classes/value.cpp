@@ -204,7 +204,7 @@ bool Value::open(Shape wanted, bool is_strict) {
 void Value::open_records(bool is_strict) {
     if (has_records(type_) && !is_untyped() && !is_nil() && open(Shape::list, is_strict)) {
         is_edited_ = true;
-        for (Value *part : parts_) {
+        for (Value *part : parts()) {
             part->open_records(is_strict);
         }
     }
@@ -270,7 +270,7 @@ Value *Value::look_up(std::string_view name, bool in_any_spelling) {
     constexpr size_t kFewParts = 16;
     if (!index_ && shape_ != Shape::record && parts_.size() > kFewParts) {
         index_ = std::make_unique<std::unordered_multimap<std::string, Value *>>();
-        std::ranges::for_each(parts_, [](Value *part) { part->set_indexed(true); });
+        std::ranges::for_each(parts(), [](Value *part) { part->set_indexed(true); });
     }
     std::vector<Value *> indexed;
     if (index_) {
@@ -278,7 +278,7 @@ Value *Value::look_up(std::string_view name, bool in_any_spelling) {
             indexed.push_back(each->second);
         }
     }
-    const std::vector<Value *> &candidates = index_ ? indexed : parts_;
+    const std::span<Value *const> candidates = index_ ? indexed : parts();
     auto found = std::ranges::find_if(candidates, [&](Value *each) { return each->name_ == name && each->is_named(); });
     if (found == candidates.end() && in_any_spelling) {
         found = std::ranges::find_if(candidates, [&](const Value *each) { return equal_folded(each->name_, name); });
@@ -316,15 +316,23 @@ Value *Value::place_for(std::string_view name) {
     return !open(Shape::map) ? nullptr : shape_ == Shape::map || is_set() ? add(name) : find(name);
 }
 
-size_t Value::count() { return open(Shape::list) ? parts_.size() : 0; }
+std::span<Value *const> Value::parts() {
+    if (gaps_ > 0) {
+        std::erase_if(parts_, [](const Value *part) { return !part->parent_; });
+        first_ = gaps_ = 0;
+    }
+    return std::span(parts_).subspan(first_);
+}
+
+size_t Value::count() { return open(Shape::list) ? parts_.size() - first_ - gaps_ : 0; }
 
 Value *Value::at(size_t index) {
     if (index >= count()) {
         fail(Code::NOT_FOUND,
-             "it has " + std::to_string(parts_.size()) + " parts, so none has the index " + std::to_string(index));
+             "it has " + std::to_string(count()) + " parts, so none has the index " + std::to_string(index));
         return nullptr;
     }
-    return parts_[index];
+    return parts()[index];
 }
 
 Value *Value::add(std::optional<std::string_view> key) {
@@ -363,7 +371,12 @@ Code Value::remove(const Value *part) {
     (*found)->note_change();
     (*found)->set_indexed(false);
     (*found)->parent_ = nullptr;
-    parts_.erase(found);
+    for (++gaps_; first_ < parts_.size() && !parts_[first_]->parent_; --gaps_) {
+        ++first_;
+    }
+    for (; gaps_ > 0 && !parts_.back()->parent_; --gaps_) {
+        parts_.pop_back();
+    }
     return Code::OK;
 }
 
@@ -456,7 +469,7 @@ void Value::write(std::string &out) const {
         return;
     }
     const auto is_written = [&](const Value *part) {
-        return shape_ != Shape::record || part->is_edited_ || !part->packed_.empty();
+        return shape_ != Shape::record ? part->parent_ != nullptr : part->is_edited_ || !part->packed_.empty();
     };
     const auto count = static_cast<uint32_t>(std::ranges::count_if(parts_, is_written));
     pack_into(out,
@@ -489,6 +502,7 @@ Code Value::assign(std::string bytes) {
     for (Value *part : std::exchange(parts_, {})) {
         part->parent_ = nullptr;
     }
+    first_ = gaps_ = 0;
     index_.reset();
     if (parent_ && parent_->is_set()) {
         set_indexed(false);
@@ -600,6 +614,7 @@ void Document::renew_content() {
     while (&values_.back() != &kept) {
         values_.pop_back();
     }
+    has_changed_ = false;
 }
 
 const std::string &Document::payload() {

@@ -9,9 +9,11 @@
 
 #include <atomic>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -33,22 +35,33 @@ class FirstError {
     Code note(Status status) {
         const Code code = status.code();
         if (code != Code::OK) {
-            if (const std::lock_guard lock(mutex_); ok()) {
+            if (std::unique_lock lock(mutex_); ok()) {
                 first_ = std::move(status);
                 is_ok_ = false;
+                const std::function<void()> tell = std::exchange(on_error_, nullptr);
+                lock.unlock();
+                tell ? tell() : void();
             }
         }
         return code;
     }
 
+    void on_error(std::function<void()> tell) {
+        const std::lock_guard lock(mutex_);
+        on_error_ = std::move(tell);
+    }
+
     bool ok() const { return is_ok_; }
     Status status() const { return ok() ? Status() : Status(first_.code(), first_.message()); }
-    const char *text() const { return ok() ? "" : first_.message().c_str(); }
+    const char *text() const {
+        return ok() ? "" : first_.message().empty() ? code_text(first_.code()) : first_.message().c_str();
+    }
 
   private:
     std::mutex mutex_;
     std::atomic<bool> is_ok_{true};
     Status first_;  // constant once it is set
+    std::function<void()> on_error_;
 };
 
 class Document;
@@ -104,6 +117,7 @@ class Value {
     Value *look_up(std::string_view name, bool in_any_spelling);
     std::string index_key(std::string_view name) const;
     bool is_named() const;
+    std::span<Value *const> parts();
     void set_indexed(bool is_indexed);
     void open_collection(Scanner &scanner, uint32_t count);
     Value &adopt(const contract::Type &type, std::string name, std::string packed);
@@ -119,10 +133,12 @@ class Value {
     Value *parent_;  // nullptr for the root, and after it was removed or replaced
     std::string name_;
     const size_t depth_;
-    const size_t serial_;  // rises along the parts of its parent
-    std::string key_;      // in MessagePack, for an entry of a map
-    std::string packed_;   // out of date if is_edited_
-    std::vector<Value *> parts_;
+    const size_t serial_;         // rises along the parts of its parent
+    std::string key_;             // in MessagePack, for an entry of a map
+    std::string packed_;          // out of date if is_edited_
+    std::vector<Value *> parts_;  // also some that were removed, so that a removal moves no others
+    size_t first_ = 0;            // those before it are all removed
+    size_t gaps_ = 0;             // how many later ones are
     std::unique_ptr<std::unordered_multimap<std::string, Value *>> index_;  // of many parts, once one is looked up
     Shape shape_ = Shape::closed;
     bool is_edited_ = false;   // one of its parts has changed

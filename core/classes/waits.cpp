@@ -4,6 +4,18 @@ namespace motet::classes {
 
 static Status is_over() { return {Code::CANCELED, "the call of the method has been abandoned"}; }
 
+// An error ends the call at once, also one on a thread of the program.
+std::shared_ptr<Waits> Waits::make(Cell &actor, const ActorRef *caller, const std::shared_ptr<FirstError> &errors) {
+    const auto made = std::make_shared<Waits>(actor, caller, errors);
+    errors->on_error([weak = std::weak_ptr(made)] {
+        if (const std::shared_ptr<Waits> self = weak.lock()) {
+            std::unique_lock lock(self->mutex_);
+            self->wake(lock);
+        }
+    });
+    return made;
+}
+
 MOTET_UNANALYZED void Waits::wake(std::unique_lock<std::mutex> &lock) {
     has_news_ = true;
     const Ptr<Future> change = std::exchange(change_, nullptr);

@@ -17,6 +17,7 @@ class Waits : public std::enable_shared_from_this<Waits> {
     using Resume = std::function<void(Code)>;
 
     // caller: the sender of the message; can be nullptr. errors: those of the method.
+    static std::shared_ptr<Waits> make(Cell &actor, const ActorRef *caller, const std::shared_ptr<FirstError> &errors);
     Waits(Cell &actor, const ActorRef *caller, std::shared_ptr<FirstError> errors)
         : actor_(&actor), caller_(hold(caller)), errors_(std::move(errors)) {}
 

@@ -80,6 +80,15 @@ METHOD(call_itself) {
     return motet_context_call(context, request, sum_up, context);
 }
 
+METHOD(block) {
+    motet_request_t *request = request_of(motet_context_system(context), "desks.unknown", "z", 1);
+    motet_error_free(motet_request_wait(request, NULL));
+    motet_request_free(request);
+    return motet_value_set_int(self, "total", 1);
+}
+
+METHOD(forget_item) { return motet_value_set_int(out, NULL, 1); }
+
 static void count_on(motet_context_t *context, int32_t code, void *argument) {
     if (code != MOTET_OK) {
         ++seen.abandoned;
@@ -118,6 +127,8 @@ static const motet_member_t DESK[] = {
     {"gather(amount: i64) -> i64", gather},
     {"call_itself(amount: i64) -> i64", call_itself},
     {"count(amount: i64) -> stream of i64", count},
+    {"block(amount: i64)", block},
+    {"forget_item(amount: i64) -> stream of i64", forget_item},
     {"get_code(amount: i64) -> i64", get_code},
     {"describe(amount: i64) -> text", describe, &seen.members, count_up},
     {NULL},
@@ -196,8 +207,9 @@ static void deferring(const world_t *world) {
 
     held = begin(world, "desks.hold", 0);
     motet_context_refuse(deferred(world, 0, 2), "NoFunds", "after a wait");
-    finish_with(seen.deferred[0], 5);
     CHECK_ERROR(MOTET_E_REFUSAL, "NoFunds: after a wait", end(held));
+    await_count(world, &seen.abandoned, 1);
+    finish_with(seen.deferred[0], 5);
 
     held = begin(world, "desks.hold", 0);
     CHECK_CODE(MOTET_E_INVALID_STATE, motet_context_timer(deferred(world, 0, 3), 1, 1, world->word, NULL, 0));
@@ -279,6 +291,17 @@ static void a_long_stream_needs_no_more_memory_and_ends_with_its_reader(void) {
     CHECK_CODE(1, seen.abandoned);
 }
 
+static void ignoring(const world_t *world) {
+    host(world, "default");
+    CHECK_ERROR(MOTET_E_FAILED, "desks.unknown", error_of(request_of(world->system, "desks.block", "a", 0)));
+    CHECK_ERROR(MOTET_E_FAILED, "not yielded", error_of(request_of(world->system, "desks.forget_item", "a", 0)));
+    CHECK_CODE(0, number_of(world, "desks.add", "a", 0));
+}
+
+static void a_blocking_wait_and_an_item_that_is_not_yielded_fail_the_method(void) {
+    in_both_worlds(ignoring, SETTINGS);
+}
+
 static void computing(const world_t *world) {
     host(world, "default");
     const int64_t code = number_of(world, "desks.get_code", "a", 0);
@@ -309,6 +332,7 @@ static void a_close_calls_what_is_pending_and_releases_all(void) {
         CHECK(poll(&work, 1, PATIENCE_MS) == 1 && motet_event_loop_run(world.system, "main") >= 0);
     }
     CHECK_ERROR(MOTET_E_INVALID_STATE, "loop", error_of(request_of(world.system, "desks.add", "b", 1)));
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "loop", motet_system_wait(world.system, -1));
 
     motet_error_free(motet_system_close(world.system, 100 * MOTET_MILLISECOND));
     motet_system_free(world.system);
@@ -341,6 +365,7 @@ int main(int argc, char **argv) {
         TEST(a_method_waits_for_several_calls_at_once),
         TEST(the_first_failure_ends_the_other_waits),
         TEST(a_long_stream_needs_no_more_memory_and_ends_with_its_reader),
+        TEST(a_blocking_wait_and_an_item_that_is_not_yielded_fail_the_method),
         TEST(a_computed_default_is_stored_once_for_each_key),
         TEST(a_close_calls_what_is_pending_and_releases_all),
         TEST(an_instance_has_a_state_of_its_own),

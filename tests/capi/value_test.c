@@ -158,6 +158,15 @@ static void a_map_can_have_very_many_keys(void) {
     }
     CHECK_CODE(KEYS, motet_value_count(counts));
     CHECK_CODE(KEYS + 14, motet_value_int(counts, "k7"));
+    for (int i = 1; i < KEYS; i += 2) {
+        snprintf(key, sizeof key, "k%d", i);
+        motet_value_remove(counts, motet_value_part(counts, key));
+    }
+    while (motet_value_count(counts) > 3) {
+        motet_value_remove(counts, motet_value_at(counts, 0));
+    }
+    motet_value_remove(counts, motet_value_at(counts, 1));
+    check_json("{\"k199994\":599988,\"k199998\":599996}", counts);
 }
 
 static void a_value_without_a_type_takes_any_shape(void) {

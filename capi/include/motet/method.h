@@ -72,7 +72,7 @@ typedef struct motet_member {
     const char *declaration;
     motet_method_fn function; /* of a method, or of receive. That of a field computes its default, and sets it in out */
     void *user_data;          /* for motet_context_user_data() in this member */
-    motet_release_fn release; /* gets user_data when neither props nor actors of the class are left; can be NULL */
+    motet_release_fn release; /* gets user_data when no props or actors of the class are left; can be NULL */
 } motet_member_t;
 
 /* Declares a class, so that this system can call its methods, and compares them with those of other nodes.
@@ -81,6 +81,8 @@ typedef struct motet_member {
  *   member_size  sizeof(motet_member_t), by which a later version of Motet can read the table of an older program
  *   out          receives props that run the class, for motet_system_host() or motet_system_spawn(). They are durable
  *                unless that option is off. Free them with motet_props_free(). NULL if the program only calls
+ *
+ * It takes the user_data of all members. So if it fails, or out is NULL, it releases them at once.
  *
  * Errors: INVALID (with the member, and what is accepted there), ALREADY_EXISTS (a member was declared differently
  * before), BAD_VALUE (an option), INCOMPATIBLE (docs/contracts.md), CLOSED. Since 0.1. */
@@ -148,7 +150,8 @@ MOTET_API int32_t motet_context_retry_after(motet_context_t *context, int64_t de
 MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_error_refusal(MOTET_NULLABLE const motet_error_t *error,
                                                                         const char *refusal);
 
-/* Makes the entity new again: its fields get their defaults, and its rows, reminders and tasks go. Since 0.1. */
+/* Makes the entity new again: its fields get their defaults, and its rows, reminders and tasks go. Nothing is stored,
+ * so the next call computes its defaults again. Since 0.1. */
 MOTET_API int32_t motet_context_delete_state(motet_context_t *context);
 
 /* Returns an empty row for a collection of the class. Fill it, and then append or put it. It is valid until the call
@@ -252,7 +255,8 @@ MOTET_API int32_t motet_request_set(motet_request_t *request, const char *option
  *
  * Errors: the first one in making the request, REFUSAL (see motet_error_refusal()), FAILED (the method has a bug),
  * TYPE_MISMATCH, and those of motet_future_wait(). So it fails with INVALID_STATE in a method or an event loop, which
- * it would block. After TIMEOUT, the call may still take effect. Since 0.1. */
+ * it would block. After TIMEOUT, the call may still take effect. In a method or task, an error also fails that,
+ * unless you have called motet_request_catch() before. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_request_wait(motet_request_t *request, MOTET_BORROWED MOTET_NULLABLE const motet_value_t **out);
 
@@ -317,7 +321,8 @@ MOTET_API MOTET_BORROWED const char *motet_context_started_task_id(const motet_c
  *
  * Motet abandons a call at its first failure, at its time limit, and when its actor or system stops. Each function that
  * waits is then called with that error, so each is called exactly once, and can free its argument. The functions of one
- * call never run at the same time. The last hook of an instance, post_stop or pre_restart, cannot wait.
+ * call never run at the same time. If you free a request before, the method no longer waits for it, and its function
+ * is not called. The last hook of an instance, post_stop or pre_restart, cannot wait.
  *
  * If one of these returns an error, the method has failed, and its function is not called. */
 
@@ -338,7 +343,7 @@ MOTET_API int32_t motet_context_call(motet_context_t *context, motet_request_t *
 MOTET_API void motet_request_catch(motet_request_t *request);
 
 /* Sends out as the next item of a stream, and empties it. The function is called when the item has been sent, which
- * waits while the reader is behind; yield the next item there. It is NULL after the last item. A reader that leaves
+ * waits while the reader is behind; yield the next item only then. It is NULL after the last item. A reader that leaves
  * abandons the call. Since 0.1. */
 MOTET_API int32_t motet_context_yield(motet_context_t *context, MOTET_NULLABLE motet_resume_fn function,
                                       MOTET_NULLABLE void *argument);
@@ -351,9 +356,10 @@ MOTET_API int32_t motet_context_yield(motet_context_t *context, MOTET_NULLABLE m
  * So with those, give the class the dispatcher of the program's loop (motet/event_loop.h), or use a lock.
  *
  *   abandoned  is called once if the call is abandoned before it is finished, also because its caller has left or its
- *              task was canceled. Stop the work there. The context stays valid but has no effect, and you must still
- *              finish it, there or later. It runs on the thread of the actor, or of a close
- *   release    gets the argument once the call is finished and abandoned has returned; can be NULL
+ *              task was canceled; but a post or a call with an idempotency key goes on without its caller. Stop the
+ * work there. The context stays valid but has no effect, and you must still finish it, there or later. It runs on the
+ * thread of the actor, or of a close release    gets the argument once the call is finished and abandoned has returned,
+ * or at once if this function fails; can be NULL
  *
  * Further error: INVALID_STATE if it is deferred already. Since 0.1. */
 MOTET_API int32_t motet_context_defer(motet_context_t *context, motet_resume_fn abandoned,

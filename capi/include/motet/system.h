@@ -77,6 +77,7 @@ MOTET_API void motet_system_free(MOTET_TAKES MOTET_NULLABLE motet_system_t *syst
  * closed, except after one of these:
  *
  *   TIMEOUT       the system has not closed yet
+ *   INVALID_STATE this thread runs an event loop of the system, which the close still needs
  *   UNREACHABLE   it has closed, because the cluster declared this node down
  *   JOIN_REFUSED  it has closed, because no cluster accepted this node
  *   INCOMPATIBLE  it has closed, because its configuration or its message types do not match those of the cluster

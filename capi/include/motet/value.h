@@ -113,7 +113,8 @@ MOTET_API MOTET_BORROWED const char *motet_value_name(const motet_value_t *part)
 MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_value_add(motet_value_t *collection,
                                                                        MOTET_NULLABLE const char *key);
 
-/* Removes a part from its list, set or map. Returns MOTET_OK, or INVALID for a part of another value. Since 0.1. */
+/* Removes a part from its list, set or map. The part stays valid, so its memory is freed only with the whole value.
+ * Returns MOTET_OK, or INVALID for a part of another value. Since 0.1. */
 MOTET_API int32_t motet_value_remove(motet_value_t *collection, const motet_value_t *part);
 
 /* Returns a whole value in MessagePack, which motet/codec.h converts to JSON. Its records have the fields that this

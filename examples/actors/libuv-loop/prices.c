@@ -8,7 +8,15 @@
 #include <string.h>
 
 static motet_system_t *node;
+static uv_tcp_t listener;
 static struct sockaddr_in supplier_address;
+
+static void check(const motet_error_t *error) {
+    if (error != NULL) {
+        fprintf(stderr, "%s\n", motet_error_message(error));
+        exit(1);
+    }
+}
 
 /* ---- The task, which reads a price from the supplier */
 
@@ -82,7 +90,7 @@ static int32_t update(motet_context_t *context, motet_value_t *self, const motet
 
 static int32_t priced(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     printf("%s costs %s\n", motet_context_key(context), motet_value_text(in, "outcome"));
-    uv_stop(uv_default_loop());
+    check(motet_shutdown_begin(node, MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE, NULL, 10 * MOTET_SECOND));
     return motet_value_set(self, "price", motet_value_part(in, "outcome"));
 }
 
@@ -97,34 +105,27 @@ static const motet_member_t article[] = {
 
 static void free_handle(uv_handle_t *handle) { free(handle); }
 
-static void on_client(uv_stream_t *listener, int error) {
+static void on_client(uv_stream_t *server, int error) {
     uv_tcp_t *client = error == 0 ? malloc(sizeof *client) : NULL;
     if (client != NULL) {
         const uv_buf_t price = uv_buf_init("4.20 EUR", 8);
-        uv_tcp_init(listener->loop, client);
-        uv_accept(listener, (uv_stream_t *)client);
+        uv_tcp_init(server->loop, client);
+        uv_accept(server, (uv_stream_t *)client);
         uv_try_write((uv_stream_t *)client, &price, 1);
         uv_close((uv_handle_t *)client, free_handle);
     }
 }
 
-static void open_supplier(uv_tcp_t *listener) {
+static void open_supplier(void) {
     int size = sizeof supplier_address;
     uv_ip4_addr("127.0.0.1", 0, &supplier_address);
-    uv_tcp_init(uv_default_loop(), listener);
-    uv_tcp_bind(listener, (struct sockaddr *)&supplier_address, 0);
-    uv_listen((uv_stream_t *)listener, 16, on_client);
-    uv_tcp_getsockname(listener, (struct sockaddr *)&supplier_address, &size);
+    uv_tcp_init(uv_default_loop(), &listener);
+    uv_tcp_bind(&listener, (struct sockaddr *)&supplier_address, 0);
+    uv_listen((uv_stream_t *)&listener, 16, on_client);
+    uv_tcp_getsockname(&listener, (struct sockaddr *)&supplier_address, &size);
 }
 
 /* ---- The program */
-
-static void check(const motet_error_t *error) {
-    if (error != NULL) {
-        fprintf(stderr, "%s\n", motet_error_message(error));
-        exit(1);
-    }
-}
 
 static motet_props_t *in_loop(const char *name, const motet_member_t *members) {
     motet_props_t *props = NULL;
@@ -133,7 +134,13 @@ static motet_props_t *in_loop(const char *name, const motet_member_t *members) {
     return props;
 }
 
-static void on_work(uv_poll_t *watch, int error, int events) { motet_event_loop_run(node, "main"); }
+/* The loop goes on during a shutdown, so that the tasks can still finish. */
+static void on_work(uv_poll_t *watch, int error, int events) {
+    if (motet_event_loop_run(node, "main") == MOTET_E_CLOSED) {
+        uv_close((uv_handle_t *)watch, NULL);
+        uv_close((uv_handle_t *)&listener, NULL);
+    }
+}
 
 static void on_updated(motet_request_t *request, const motet_error_t *error, const motet_value_t *none, void *unused) {
     check(error);
@@ -141,10 +148,9 @@ static void on_updated(motet_request_t *request, const motet_error_t *error, con
 }
 
 int main(void) {
-    uv_tcp_t listener;
     uv_poll_t watch;
     int work = -1;
-    open_supplier(&listener);
+    open_supplier();
     check(motet_system_start(NULL, &node));
     check(motet_event_loop_add(node, "main", &work));
     uv_poll_init(uv_default_loop(), &watch, work);
@@ -158,12 +164,7 @@ int main(void) {
     motet_props_free(articles);
     motet_request_next(motet_request_new(node, "articles.update", "tea"), "main", on_updated, NULL);
     uv_run(uv_default_loop(), UV_RUN_DEFAULT);
-
-    /* The close abandons what still waits, so the loop runs once more to close those sockets. */
-    uv_close((uv_handle_t *)&watch, NULL);
-    uv_close((uv_handle_t *)&listener, NULL);
-    check(motet_system_close(node, 10 * MOTET_SECOND));
-    uv_run(uv_default_loop(), UV_RUN_DEFAULT);
+    check(motet_system_wait(node, -1));
     motet_system_free(node);
     return uv_loop_close(uv_default_loop());
 }
