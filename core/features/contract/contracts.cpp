@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "core/features/contract/payload_check.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
