@@ -128,6 +128,9 @@ Association::Effects Association::hello(Now now, uint64_t uid, uint64_t session_
         return {{EffectKind::send_reject, *reason}};
     }
     const bool is_known = caller.secret != 0 && caller.secret == secret_;
+    if (is_known && uid == uid_ && session_generation != 0 && session_generation < session_generation_) {
+        return {};  // the frames behind it have the numbers of a session that has ended
+    }
     // A replaced instance has proved its address at an earlier time. That counts only if the current one is silent.
     const bool is_late = state_ == State::active && history_.was_replaced(uid) && !is_verification_overdue(now);
     if (!has_shut_down_ && (is_late || (answered_ && !caller.there && !is_known))) {

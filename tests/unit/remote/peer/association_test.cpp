@@ -39,6 +39,14 @@ Association gated(uint64_t uid, Nanos since) {
     return association;
 }
 
+TEST(Association, LateHelloOfAnEndedSessionIsIgnored) {
+    Association association = active(7);
+    association.hello(at(0), 7, 1, kThere);
+    association.hello(at(0), 7, 5, kThere);
+    EXPECT_EQ(kinds(association.hello(at(0), 7, 1, kThere)), Kinds{});
+    EXPECT_EQ(kinds(association.hello(at(0), 7, 5, kThere)), Kinds{Kind::send_welcome});
+}
+
 TEST(Association, QueuedMessageStartsHandshake) {
     Association association(kSettings);
     EXPECT_EQ(kinds(association.wanted(at(0))), (Kinds{Kind::connect, Kind::send_hello}));
