@@ -27,7 +27,8 @@ def is_due(facts: Facts, item: Item, request: Request) -> bool:
         case "No":
             return item.refuses
         case "ConstraintViolation":
-            return facts.is_taken(item)
+            is_lost = facts.was_restored and any(facts.runs[each.id] for each in facts.rivals(item))
+            return facts.is_taken(item) or is_lost
         case "FAILED" if facts.failures(item):
             return True
         case "TIMEOUT":  # the rules of progress judge all that has an item
