@@ -40,7 +40,7 @@ Association gated(uint64_t uid, Nanos since) {
 }
 
 TEST(Association, LateHelloOfAnEndedSessionIsIgnored) {
-    Association association = active(7);
+    Association association(kSettings);
     association.hello(at(0), 7, 1, kThere);
     association.hello(at(0), 7, 5, kThere);
     EXPECT_EQ(kinds(association.hello(at(0), 7, 1, kThere)), Kinds{});
