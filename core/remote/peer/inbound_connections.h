@@ -17,6 +17,7 @@ class InboundConnections {
   public:
     // A HELLO for a lane was accepted on a connection. Returns whether the connection is new.
     bool accept(wire::Lane lane, InboundId connection) {
+        at(lane).ended = 0;
         return std::exchange(at(lane).connection, connection) != connection;
     }
 
@@ -29,10 +30,11 @@ class InboundConnections {
 
     // Returns whether the peer has opened a later connection in place of this one: for that lane, or for any.
     bool has_replaced(wire::Lane lane, InboundId connection) const {
-        return of(lane) != 0 && is_later(of(lane), connection);
+        return lanes_[static_cast<size_t>(lane)].has_replaced(connection);
     }
     bool has_replaced(InboundId connection) const {
-        return any([connection](InboundId own) { return is_later(own, connection); });
+        return std::any_of(lanes_.begin(), lanes_.end(),
+                           [&](const Lane &lane) { return lane.has_replaced(connection); });
     }
 
     // Returns whether a test is true for any connection.
@@ -45,7 +47,14 @@ class InboundConnections {
     InboundId drop(wire::Lane lane) { return std::exchange(at(lane).connection, 0); }
     void drop_all() {
         for (Lane &lane : lanes_) {
-            lane.connection = 0;
+            lane.connection = lane.ended = 0;
+        }
+    }
+
+    // Does the same, but the connections before them still count as replaced.
+    void end_session() {
+        for (Lane &lane : lanes_) {
+            lane.ended = lane.connection != 0 ? std::exchange(lane.connection, 0) : lane.ended;
         }
     }
 
@@ -68,6 +77,12 @@ class InboundConnections {
 
   private:
     struct Lane {
+        bool has_replaced(InboundId other) const {
+            const InboundId own = connection != 0 ? connection : ended;
+            return own != 0 && is_later(own, other);
+        }
+
+        InboundId ended = 0;  // its connection at the end of a session, until it has another
         InboundId connection = 0;
         size_t unacknowledged = 0;
     };

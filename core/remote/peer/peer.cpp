@@ -188,7 +188,7 @@ void Peer::begin_session() {
 std::vector<ByteBuffer> Peer::end_instance(Now now) {
     node.peers.forget_uid(*this);
     forget_received(now);
-    receiver.connections().drop_all();  // a late frame on them would make all new ones look stale
+    receiver.connections().end_session();  // a late frame on them would make all new ones look stale
     connection.restart();
     return messenger.unacknowledged().restart();
 }
