@@ -351,15 +351,16 @@ MOTET_API int32_t motet_context_yield(motet_context_t *context, MOTET_NULLABLE m
 /* Keeps a call open until motet_context_finish(), so that it can wait for anything in the program's own loop or
  * threads.
  *
- * Until then, the program may use the context with this header and motet/value.h on any thread, but in one at a
- * time. Functions of motet_context_call() and _yield() still run on the thread of the actor.
- * So with those, give the class the dispatcher of the program's loop (motet/event_loop.h), or use a lock.
+ * Until then, the program may use the context with this header and motet/value.h on any thread, but in one at a time.
+ * The functions of motet_context_call() and motet_context_yield() still run on the thread of the actor. So with those,
+ * give the class the dispatcher of the program's loop (motet/event_loop.h), or use a lock.
  *
- *   abandoned  is called once if the call is abandoned before it is finished, also because its caller has left or its
- *              task was canceled; but a post or a call with an idempotency key goes on without its caller. Stop the
- * work there. The context stays valid but has no effect, and you must still finish it, there or later. It runs on the
- * thread of the actor, or of a close release    gets the argument once the call is finished and abandoned has returned,
- * or at once if this function fails; can be NULL
+ * abandoned is called once if the call is abandoned before it is finished. That also happens when its caller has left
+ * or its task was canceled, but a post or a call with an idempotency key goes on without its caller. The function runs
+ * on the thread of the actor, or of a close, and should stop the work. The context stays valid but has no effect, and
+ * you must still finish it, there or later.
+ *
+ * release gets the argument once the call is finished and abandoned has returned, or at once if this function fails.
  *
  * Further error: INVALID_STATE if it is deferred already. Since 0.1. */
 MOTET_API int32_t motet_context_defer(motet_context_t *context, motet_resume_fn abandoned,

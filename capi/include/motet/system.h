@@ -77,12 +77,13 @@ MOTET_API void motet_system_free(MOTET_TAKES MOTET_NULLABLE motet_system_t *syst
  * closed, except after one of these:
  *
  *   TIMEOUT       the system has not closed yet
- *   INVALID_STATE this thread runs an event loop of the system, which the close still needs
  *   UNREACHABLE   it has closed, because the cluster declared this node down
  *   JOIN_REFUSED  it has closed, because no cluster accepted this node
  *   INCOMPATIBLE  it has closed, because its configuration or its message types do not match those of the cluster
  *
- * After the last three, a service should exit with a code other than 0, so that it is started again. Since 0.1.
+ * After the last three, a service should exit with a code other than 0, so that it is started again.
+ *
+ * It fails at once with INVALID_STATE on the thread of an event loop that the close still needs. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_wait(motet_system_t *system, int64_t timeout_ns);
 
