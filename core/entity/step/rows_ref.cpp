@@ -223,13 +223,11 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
     }
     const bool is_cleared = add_edits(read.edits, step, index_, range);
     range.most = count_needed(read);
-    const auto is_edited = [&] {
-        return range.first && range.first == range.last && read.edits.contains(*range.first);
-    };
+    const bool is_current = step && !actor_.is_void(read.load);  // otherwise, its memory may be out of date
     std::optional<store::FoundRows> cached;
     if (const RowCache *cache = open.state().rows.get(); is_cleared || read.limit == 0) {
         cached.emplace();
-    } else if (cache && step && !actor_.is_void(read.load)) {
+    } else if (cache && is_current) {
         cached = cache->find(index_, range);
     }
     if (!cached) {
@@ -240,7 +238,7 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
         }
         read.edits.insert(read.unconfirmed.begin(), read.unconfirmed.end());
         range.most = count_needed(read);
-        if (is_edited() && step && !actor_.is_void(read.load)) {
+        if (is_current && range.first && range.first == range.last && read.edits.contains(*range.first)) {
             cached.emplace();
         }
     }
