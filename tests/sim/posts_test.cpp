@@ -61,6 +61,10 @@ TEST(Durable, RememberedEntitiesStartWithAnotherCount) {
     EXPECT_TRUE(std::ranges::includes(started, all));
 }
 
+int64_t count_parked(Notes &notes) {
+    return std::ranges::count(notes.rows(), store::kParked, [](auto &row) { return row.message.due; });
+}
+
 TEST(Durable, FailingPostIsParkedAndTheNextGoesOn) {
     std::vector<int> attempts;
     Notes notes(1, 1,
@@ -75,7 +79,7 @@ TEST(Durable, FailingPostIsParkedAndTheNextGoesOn) {
     notes.run_for(10 * kSecond);
     EXPECT_EQ(notes.get("a"), "12");
     EXPECT_EQ(attempts, (std::vector{1, 2, 3, 4, 5}));
-    EXPECT_EQ(notes.system().dead_letters().counts()[Code::UNHANDLED], 1u);
+    EXPECT_EQ(count_parked(notes), 1);
 }
 
 TEST(Durable, PostToAnActorThatCannotStartIsGivenUp) {
@@ -90,7 +94,7 @@ TEST(Durable, PostToAnActorThatCannotStartIsGivenUp) {
     (void)notes.add("a", "+");
     notes.run_for(20 * kSecond);
     EXPECT_EQ(starts, 3);
-    EXPECT_EQ(notes.system().dead_letters().counts()[Code::UNHANDLED], 1u);
+    EXPECT_EQ(notes.failures, std::vector<std::string>{"a: notes/broken x"});
 }
 
 TEST(Durable, FailingReminderGoesOnAtItsNextTime) {
@@ -99,12 +103,11 @@ TEST(Durable, FailingReminderGoesOnAtItsNextTime) {
     notes.script = on(
         "r", [](Turn &) {}, Code::FAILED);
     notes.run_for(15 * kSecond);
-    EXPECT_EQ(notes.system().dead_letters().counts()[Code::UNHANDLED], 1u);
+    EXPECT_EQ(count_parked(notes), 1);
     notes.script = nullptr;
     notes.run_for(10 * kSecond);
     EXPECT_EQ(notes.get("a"), "r");
-    const std::vector<store::StoredMessage> rows = notes.rows();
-    EXPECT_EQ(std::ranges::count(rows, store::kParked, [](auto &row) { return row.message.due; }), 1);
+    EXPECT_EQ(count_parked(notes), 1);
 }
 
 TEST(Durable, RepeatedAttemptsDoNotShiftAnInterval) {

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import logging
 import re
 import sqlite3
 from datetime import UTC, datetime
@@ -89,6 +90,21 @@ def test_a_parked_post_is_a_problem_until_an_operator_retries_it(kit):
             assert problems(system) == {}
 
     kit.run(story())
+
+
+def test_parked_posts_are_logged_but_not_reported_as_lost(kit, caplog):
+    async def story():
+        async with motet.System({**SETTINGS, "log.level": "error"}, log=logging.getLogger("diaries")) as system:
+            system.host(Diary)
+            ada = system.entity(Diary, "ada")
+            await ada.lock(True)
+            for _ in range(30):
+                await motet.post(ada.peek())
+            await await_until(lambda: "has 30 parked calls" in problems(system).get("parked", ""), 60)
+            assert list(problems(system)) == ["parked"]
+
+    kit.run(story())
+    assert "(kit-diaries.peek) for kit-diaries/ada was refused, and is parked" in caplog.text
 
 
 def test_no_caller_takes_the_refusal_of_a_parked_post_for_its_end(kit):

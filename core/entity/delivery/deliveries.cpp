@@ -387,7 +387,7 @@ void Deliveries::blame(const store::Message &message) {
     // No caller can be told at once, since it has been repeating its call through the crashes.
     const Listener listener = listener_of(message) == Listener::failed ? Listener::failed : Listener::none;
     const Fate fate = fate_of(Cause::error, listener, crashes >= kMostCrashes);
-    system_.log().error("the stored call " + store::public_id(message) + " (" + printable(message.type) + ") for " +
+    system_.log().error("the stored call " + store::public_id(message) + " (" + type_in_text(message) + ") for " +
                         name_in_text(message.actor) + " seems to end its process, which has ended in " +
                         std::to_string(crashes) + " of its runs; " +
                         (fate == Fate::is_repeated ? "`motet state discard` can delete it"

@@ -89,10 +89,8 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
 // The only line about a failure whose message comes again; see OutputGate::repeats_failure().
 void log_attempt(Cell &actor, const Step &step) {
     log_failure(actor.system(), LogLevel::warning, step.error, [&] {
-        const OwnedEnvelope message(make_envelope(*step.handled));
-        const char *type = actor.system().types().name(message->type());
-        return printable(type ? type : step.handled->type) + " of " + name_in_text(step.handled->actor) +
-               " has failed in attempt " + std::to_string(step.handled->attempts + 1) + ", and will run again";
+        return type_in_text(*step.handled) + " of " + name_in_text(step.handled->actor) + " has failed in attempt " +
+               std::to_string(step.handled->attempts + 1) + ", and will run again";
     });
 }
 

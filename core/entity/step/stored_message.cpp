@@ -146,6 +146,10 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
                       fields->wants_reply && has_lost_caller(post, fields->repetition > 0)};
 }
 
+std::string type_in_text(const store::Message &message) {
+    return printable(Origin::kind_of(message) == Origin::Kind::outcome ? Origin::of(message).done.type : message.type);
+}
+
 Envelope *make_envelope(const store::Message &message, const Contracts *contracts) {
     const auto make = [trace = view_of(message.trace)](const std::string &name, const std::string &data) {
         const TypeId type = name.empty() ? 0 : learn_type(name);

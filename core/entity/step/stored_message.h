@@ -52,6 +52,9 @@ Status refusal_in(TypeId reply, Bytes payload);
 // Returns the number of a type; 0 if this process can learn no further names.
 TypeId learn_type(std::string_view name);
 
+// Returns the method that a row calls, for the log.
+std::string type_in_text(const store::Message &message);
+
 // Returns the message of a row, without a sender. Its type is 0 if this process can learn no further names.
 // contracts: unless nullptr, they give a callback its outcome.
 Envelope *make_envelope(const store::Message &message, const Contracts *contracts = nullptr);

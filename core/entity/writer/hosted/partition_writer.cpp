@@ -14,7 +14,7 @@ namespace motet::durable {
 
 namespace {
 
-// Work that is parked, or that has used up its attempts, is a dead letter.
+// Such work is not lost, and so makes no dead letter: it is parked, or its sender is told.
 void report_given_up(Cell &actor, const Step &step) {
     const store::Message &message = *step.handled;
     const bool is_refused = decode_failure(view_of(step.reply->data)).code() == Code::REFUSAL;
@@ -26,9 +26,11 @@ void report_given_up(Cell &actor, const Step &step) {
     const char *outcome = step.fate != Fate::is_parked ? "its sender is told"
                           : !step.reminders.empty()    ? "is parked under a new id, while its schedule goes on"
                                                        : "is parked until `motet state retry`";
-    const std::string why =
-        "the stored call " + store::public_id(message) + " " + cause + ", and " + outcome + ": " + step.error;
-    actor.system().dead_letters().take(make_envelope(message), Code::UNHANDLED, actor, 0, why);
+    System &system = actor.system();
+    if (const std::optional<std::string> more = system.log().admit("given-up calls", system.clock().mono())) {
+        system.log().error("the stored call " + store::public_id(message) + " (" + type_in_text(message) + ") for " +
+                           name_in_text(message.actor) + " " + cause + ", and " + outcome + ": " + step.error + *more);
+    }
 }
 
 }  // namespace
