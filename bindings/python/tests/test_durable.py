@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import logging
 import signal
 import sqlite3
 import time
@@ -290,6 +291,21 @@ def test_an_unreadable_state_is_never_overwritten(hint, version, reason):
         assert await (await restart(kit, system)).spawn(other, "counter").look() == ["5"]
 
     simulate(story)
+
+
+def test_a_host_logs_once_that_it_cannot_read_a_state(caplog):
+    async def story(kit, system, _):
+        await system.spawn(other_release({"cents": str}), "counter").fill()
+        await (await restart(kit, system)).close()
+        async with motet.System({**LOCAL, "log.level": "warning"}, log=logging.getLogger("shop")) as system:
+            counter = system.spawn(Counter, "counter")
+            for _ in range(3):
+                with pytest.raises(motet.Error, match="cannot be read"):
+                    await counter.get()
+
+    simulate(story)
+    lines = [each.getMessage() for each in caplog.records if each.levelno == logging.WARNING]
+    assert len([line for line in lines if "the stored counters" in line and "cannot be read" in line]) == 1
 
 
 def test_a_state_is_read_under_former_names_and_loses_only_retired_fields():

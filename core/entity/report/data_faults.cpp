@@ -18,16 +18,18 @@ uint64_t digest_of_state(const store::State &state) {
 
 }  // namespace
 
-void DataFaults::note_unreadable(const store::ActorId &actor, const store::State &state, std::string_view why,
+bool DataFaults::note_unreadable(const store::ActorId &actor, const store::State &state, std::string_view why,
                                  Nanos now) {
     constexpr size_t kMaxStates = 10 * kMaxProblemsOfGroup;
     const std::lock_guard lock(mutex_);
     const size_t of_path = std::ranges::count(states_, actor.path, [](const auto &each) { return each.first.path; });
-    if (states_.contains(actor) || (states_.size() < kMaxStates && of_path < kMaxProblemsOfGroup)) {
-        Unreadable &known = states_.try_emplace(actor, Unreadable{0, {}, {}, now}).first->second;
-        known = {digest_of_state(state), printable(state.type), printable(why.substr(0, kMaxFaultText)), known.first,
-                 now};
+    const bool is_new = !states_.contains(actor);
+    if (is_new && (states_.size() >= kMaxStates || of_path >= kMaxProblemsOfGroup)) {
+        return false;
     }
+    Unreadable &known = states_.try_emplace(actor, Unreadable{0, {}, {}, now}).first->second;
+    known = {digest_of_state(state), printable(state.type), printable(why.substr(0, kMaxFaultText)), known.first, now};
+    return is_new;
 }
 
 std::vector<store::ActorId> DataFaults::unreadable() const {

@@ -16,8 +16,8 @@ namespace motet::durable {
 
 class DataFaults {
   public:
-    // It stays a problem until it is replaced or deleted.
-    void note_unreadable(const store::ActorId &actor, const store::State &state, std::string_view why, Nanos now);
+    // It stays a problem until it is replaced or deleted. Returns whether that problem is new.
+    bool note_unreadable(const store::ActorId &actor, const store::State &state, std::string_view why, Nanos now);
     std::vector<store::ActorId> unreadable() const;
     // Takes what the store has for one of them; nullptr: nothing.
     void recheck(const store::ActorId &actor, const store::State *state);

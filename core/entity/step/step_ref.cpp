@@ -24,7 +24,9 @@ static std::string unreadable(std::string_view reason) {
 // Returns the error about a state that does not fit the program, and lets the console show it.
 Status StepRef::unfit(const store::State &state, const std::string &how) const {
     const std::string text = "the stored " + printable(state.type) + " of " + name_in_text(actor_.id) + " " + how;
-    actor_.open_step().queue.faults().note_unreadable(actor_.id, state, text, system().clock().mono());
+    if (actor_.open_step().queue.faults().note_unreadable(actor_.id, state, text, system().clock().mono())) {
+        system().log().warning(printable(text));
+    }
     return {Code::TYPE_MISMATCH, text};
 }
 
