@@ -3,6 +3,7 @@
 import asyncio
 import dataclasses
 import json
+import logging
 import threading
 from collections.abc import AsyncIterator, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -140,9 +141,11 @@ def simulate(story):
     TestKit(1).run(whole())
 
 
-def test_a_close_cancels_a_task_that_outlasts_the_grace_period():
+def test_a_close_cancels_a_task_that_outlasts_the_grace_period(caplog):
+    caplog.set_level(logging.INFO, "shop")
+
     async def whole():
-        async with motet.System(MEMBER) as system:
+        async with motet.System({**MEMBER, "log.level": "info"}, log=logging.getLogger("shop")) as system:
             system.host(Order)
             system.serve(motet.Props(Provider, log := []), limit=1)
             await motet.call(system.entity(Order, "first").begin("long", "hang"), timeout=60)
@@ -151,6 +154,7 @@ def test_a_close_cancels_a_task_that_outlasts_the_grace_period():
         assert log[1:] == ["canceled"] and 30 <= asyncio.get_running_loop().time() - began < 35
 
     TestKit(1).run(whole())
+    assert "the close waits for the tasks that still run" in caplog.text
 
 
 def test_entities_answer_the_tasks_of_a_closing_node():

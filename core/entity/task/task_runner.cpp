@@ -25,6 +25,9 @@ void TaskRunner::serve(std::shared_ptr<TaskServer> server) {
 bool TaskRunner::drain(std::function<void()> done) {
     attempts_.is_closing = true;
     on_drained_ = std::move(done);
+    if (!attempts_.is_idle()) {
+        system_.log().info("the close waits for the tasks that still run, at most for actor.grace-period");
+    }
     return !attempts_.is_idle();
 }
 
