@@ -304,6 +304,17 @@ async def test_erasing_a_key_deletes_its_rows_so_that_they_do_not_bring_it_back(
     assert store.run("SELECT entity, key FROM inbox ORDER BY id") == [("others", "ada"), ("logs", "bob")]
 
 
+async def test_a_key_that_is_erased_during_a_backfill_stays_erased(store):
+    async with hosting(store):
+        store.run("""WITH RECURSIVE numbers(n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM numbers WHERE n < 4999)
+                     INSERT INTO inbox (entity, key, method, arguments, background)
+                     SELECT 'logs', CAST(n % 50 AS text), 'add_line', '{"number": 1}', true FROM numbers""")
+        await expect(lambda: store.field(7, "lines"))
+        await asyncio.to_thread(command, "erase", "logs/7", "--store", store.settings["store.url"])
+        await expect(lambda: not store.run("SELECT id FROM inbox UNION ALL SELECT id FROM messages"))
+        assert [store.field(key, "lines") for key in range(50)] == [[1] * 100] * 7 + [None] + [[1] * 100] * 42
+
+
 @only_on_postgres
 async def test_a_copy_takes_the_rows_along_and_a_fork_deletes_them(store):
     source = Store(store.file)
