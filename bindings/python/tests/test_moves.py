@@ -35,6 +35,10 @@ class Room(motet.Entity, name="rooms", partitions=1, open_to_clients=["work", "w
             self._numbers.append(number)
         return self._numbers
 
+    async def fail(self, after: float) -> None:
+        await asyncio.sleep(after)
+        raise KeyError("a bug")
+
     async def words(self, count: int) -> AsyncIterator[int]:
         for word in range(count):
             await asyncio.sleep(1)
@@ -181,16 +185,33 @@ def test_only_a_method_that_outlasts_the_grace_period_is_interrupted(durable):
     async def story(shop):
         old, new, sender = await shop.start_three()
         stuck = asyncio.ensure_future(motet.call(sender.entity(Room, "a").work(1, 3600), timeout=3600))
-        behind = asyncio.ensure_future(motet.call(sender.entity(Room, "a").work(2), timeout=3600))
+        behind = asyncio.ensure_future(motet.call(sender.entity(Room, "a").work(2, 5), timeout=3600))
         await asyncio.sleep(0.1)
         began = shop.kit.now
         close = asyncio.ensure_future(old.close())
         with pytest.raises(motet.Error, match="grace"):
             await stuck
         assert GRACE <= shop.kit.now - began < GRACE + 3
-        assert await behind == [2]
         await close
         assert shop.kit.now - began < GRACE + 6
+        assert await behind == [2]
+        assert shop.runs[2] == [shop.node(new)]
+
+    run(story, durable=durable)
+
+
+@pytest.mark.parametrize("durable", [True, False])
+def test_a_bug_during_a_move_leaves_the_waiting_messages_to_the_next_host(durable):
+    async def story(shop):
+        old, new, sender = await shop.start_three()
+        room = sender.entity(Room, "a")
+        motet.tell(room.fail(GRACE - 1))
+        for number in 1, 2:
+            motet.tell(room.work(number, 5))
+        await asyncio.sleep(0.1)
+        await old.close()
+        assert await motet.call(room.work(), timeout=30) == [1, 2]
+        assert shop.runs == {1: [shop.node(new)], 2: [shop.node(new)]}
 
     run(story, durable=durable)
 
@@ -251,7 +272,8 @@ def test_a_stream_that_has_waited_outlives_the_old_host(reader):
     kit.run(story(kit))
 
 
-def test_an_open_stream_does_not_let_the_old_host_work_off_its_own_messages():
+@pytest.mark.parametrize("unstashes", [False, True])
+def test_an_open_stream_does_not_let_the_old_host_work_off_its_own_messages(unstashes):
     """Only a plain actor handles messages while one of its streams is open."""
     handled = collections.defaultdict(list)
 
@@ -262,7 +284,12 @@ def test_an_open_stream_does_not_let_the_old_host_work_off_its_own_messages():
 
     async def hall(context, work):
         if not work.number:
+            if unstashes:
+                context.periodic_timer("unstash", 1, 1, Work(-1))
             return words()
+        if work.number < 0:
+            context.unstash_all()
+            return None
         await asyncio.sleep(work.seconds)
         handled[context.system].append(work.number)
         return work if context.sender else None

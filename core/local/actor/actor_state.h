@@ -50,6 +50,7 @@ class Usage {
 struct HandoverState {
     std::atomic<bool> awaits_parent{false};  // it may not terminate yet
     bool has_addressed_children = false;     // it has passed on a ChildEnvelope since its children have last caught up
+    bool has_skipped = false;                // see skip_to_stop()
     int64_t returned = 0;                    // messages, to its parent
 };
 

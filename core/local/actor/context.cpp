@@ -1,5 +1,6 @@
 #include "core/local/actor/context.h"
 
+#include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/method_rules.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
@@ -63,7 +64,11 @@ void Context::drop(Code cause, std::string_view why) {
     }
 }
 
-int64_t Context::unstash_all() { return cell_.stash().unstash_all(); }
+int64_t Context::unstash_all() {
+    const int64_t count = cell_.stash().unstash_all();
+    skip_again(cell_);
+    return count;
+}
 
 Code Context::fail(Code code, std::string text) {
     cell_.state().cold().explanation = std::move(text);

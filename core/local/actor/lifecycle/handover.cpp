@@ -113,7 +113,15 @@ void skip_to_stop(Cell &cell) {
     while (Envelope *message = skipped.pop_front()) {
         cell.stash().keep(message);
     }
-    cell.deliver_unbounded(Envelope::certain(types::stop_after_calls, {}, nullptr, {}));
+    if (!std::exchange(cell.state().cold().ending.has_skipped, true)) {
+        cell.deliver_unbounded(Envelope::certain(types::stop_after_calls, {}, nullptr, {}));
+    }
+}
+
+void skip_again(Cell &cell) {
+    if (cell.inbox().skips_messages()) {
+        cell.deliver_system(SystemMessage::certain({SystemKind::hand_over, {}}));
+    }
 }
 
 void return_messages(Cell &cell, EnvelopeList &unhandled) {

@@ -28,6 +28,10 @@ void return_messages_soon(Cell &cell);
 // Carries out SystemKind::hand_over, in a turn of the actor.
 void skip_to_stop(Cell &cell);
 
+// Follows each unstash by a handler or a restart. In a move, that has brought back the messages for the next actor.
+// This one must not begin them, because the end of its grace period would cut one off.
+void skip_again(Cell &cell);
+
 // Ends the work of an actor that has used up its grace period, from any thread. Its streams and its handler are
 // canceled, so that they can clean up. If it still runs after kTimeToCleanUp, it is stopped without waiting for
 // anything else.

@@ -159,6 +159,7 @@ void LifecycleDriver::apply(LifecycleEffects effects, const Failure *failure) {
     }
     if (effects.unstash_all && state_.cold().stash) {
         (void)cell_.stash().unstash_all();
+        skip_again(cell_);
     }
     if (effects.refuse_children || effects.accept_children) {
         cell_.tree().accept_children(effects.accept_children);

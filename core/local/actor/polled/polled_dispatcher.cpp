@@ -7,6 +7,7 @@
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/polled/checkout.h"
@@ -393,9 +394,15 @@ Code PolledDispatcher::stash(uint64_t actor, const ActorRef *sender, TypeId type
 }
 
 int64_t PolledDispatcher::unstash_all(uint64_t actor) {
-    std::lock_guard lock(mutex_);
-    Cell *cell = running(actor);
-    return cell ? cell->stash().unstash_all() : static_cast<int64_t>(Code::NOT_FOUND);
+    std::unique_lock lock(mutex_);
+    const Ptr<Cell> cell(running(actor));
+    if (!cell) {
+        return static_cast<int64_t>(Code::NOT_FOUND);
+    }
+    const int64_t count = cell->stash().unstash_all();
+    lock.unlock();
+    skip_again(*cell);
+    return count;
 }
 
 void PolledDispatcher::add_replies(Batch &batch) {
