@@ -38,7 +38,7 @@ def is_due(facts: Facts, item: Item, request: Request) -> bool:
         case "QUEUE_FULL" if facts.options.max_backlog:
             moments = request.begin - 5, request.begin - 1, request.begin, request.end
             return bool(item.bytes) or any(has_backlog(facts, item.key, at) for at in moments)
-        case "UNHANDLED" if facts.lacks_release(item, request.begin):
+        case "UNHANDLED" if any(facts.lacks_release(item, at) for at in (request.begin, request.end)):
             return True
         case "UNTRUSTED" if item.is_new and facts.options.caller == "client":  # until a release has opened its method
             return all(life.begin + 2 > request.begin for life in facts.history.lives if life.release == "new")
