@@ -1,6 +1,8 @@
-# The warnings every target of the project is built with; each is an error. Sanitizers are chosen here too.
+# The warnings every target of the project is built with. Sanitizers are chosen here too.
+# Each new compiler has warnings of its own, which must not stop a user's build. So only the presets for development make them errors.
+option(MOTET_WERROR "Treat the warnings of the compiler as errors" OFF)
 add_library(motet_warnings INTERFACE)
-target_compile_options(motet_warnings INTERFACE -Wall -Wextra -Werror -Wshadow -Wcast-align -Wno-missing-field-initializers)
+target_compile_options(motet_warnings INTERFACE -Wall -Wextra $<$<BOOL:${MOTET_WERROR}>:-Werror> -Wshadow -Wcast-align -Wno-missing-field-initializers)
 # GCC 12 finds these in inlined parts of the standard library at -O3 and under the sanitizers, where they are not (GCC bugs
 # 105651, 105562, 107852).
 if(MOTET_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Release")

@@ -200,9 +200,9 @@ class SchemaParser {
         }
     }
 
-    static const Json &required(const Json &object, const std::string &key) {
+    static const Json &required(const Json &object, const char *key) {
         if (!object.contains(key)) {
-            throw BadSchema{"the key \"" + key + "\" is missing"};
+            throw BadSchema{"the key \"" + std::string(key) + "\" is missing"};
         }
         return object[key];
     }
