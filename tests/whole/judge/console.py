@@ -77,14 +77,18 @@ def console_names_work_that_is_put_off(facts: Facts):
 
 
 def each_run_is_counted_once(facts: Facts):
-    """A host also counts the tasks that it ends without a run, and a step can be lost after its method has returned."""
+    """A host also counts the tasks that it ends without a run, and a step can be lost after its method has returned.
+
+    A step counts when it is committed, and schedules go on while the counts are read.
+    """
     for node, counts in facts.history.counts.items():
         born = max(life.begin for life in facts.history.lives if life.node == node)
         own = [run for run in facts.history.runs if run.item and run.node == node and run.begin >= born]
         noted = Counter((method_of(facts.items[run.item]), run.how) for run in own)
         for method, runs in Counter(method for method, _ in noted.elements()).items():
             counted = sum(count for name, count in counts.items() if name.startswith(method + " "))
-            if counted < runs or (counted > runs and not method.startswith("workers")):
+            late = sum(run.end > facts.history.end - 1 for run in own if method_of(facts.items[run.item]) == method)
+            if counted < runs - late or (counted > runs and not method.startswith("workers")):
                 yield "has not counted each run once", (node, method, runs, counts)
             for outcome, how in ("ok", "returned"), ("put_off", "put off"):
                 if counts.get(f"{method} {outcome}", 0) > noted[method, how]:

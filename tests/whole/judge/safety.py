@@ -236,9 +236,13 @@ def last_steps_are_kept(facts: Facts):
 
 
 def ids_name_one_item(facts: Facts):
-    """A program gives these ids to other services as idempotency keys."""
+    """A program gives these ids to other services as idempotency keys.
+
+    Setting the same schedule again keeps its next time, and so its id. That is why a period is never billed twice.
+    """
     for id, runs in grouped(facts.history.runs, "id").items():
-        if id and len({run.item for run in runs}) > 1:
+        items = (facts.items[run.item] for run in runs)
+        if id and len({(item.key, item.name, item.every) if item.every else item.id for item in items}) > 1:
             yield "two items have the same id", id
     for item in facts.items.values():
         if item.way in ("post", "reminder", "task", "outside", *FROM_SQL) and not item.every and not facts.was_restored:
