@@ -96,6 +96,7 @@ struct TaskExchange {
         std::string release = "-";  // a word that differs between servers that understand different tasks
         int32_t unused_starts = 0;  // it has given this many tasks back without a run, so the rate has them again
         std::vector<int64_t> groups = {};  // of each task that runs on this node. The store adds those that it takes
+        bool only_returned = false;        // the room is only for tasks that other releases have given back
     };
 
     std::string node;

@@ -431,6 +431,21 @@ TEST(Tasks, LastAttemptWaitsForNoNodeThatHasHadTheTask) {
     }
 }
 
+TEST(Tasks, BrakeHoldsUpNoneThatTheSoundNodeGivesBack) {
+    Tasks tasks(2);
+    tasks.work = [](const Job &job) {
+        job.node == 2 ? job.fail(Code::UNHANDLED) : job.text == "good" ? job.reply("ok") : job.fail();
+    };
+    ASSERT_TRUE(Contracts::of(tasks.notes.system(2)).declare(R"({"name": "workers", "type": "int"})").ok());
+    tasks.serve(1);
+    tasks.serve(2);
+    tasks.notes.run_for(5 * kSecond);
+    tasks.start(20);
+    tasks.notes.run_for(300 * kSecond);
+    tasks.send("+good", "b");
+    EXPECT_EQ(tasks.state(3 * kSecond, "b"), "=good:ok ");
+}
+
 TEST(Tasks, RefusedOneWithoutFailedIsParked) {
     Tasks tasks;
     tasks.has_callbacks = false;

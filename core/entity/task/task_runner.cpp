@@ -155,9 +155,23 @@ void TaskRunner::add_offers(store::TaskExchange &request, bool may_take, Nanos n
     // times.
     constexpr int32_t kShortList = 100;
     for (store::TaskExchange::Offer &offer : request.offers) {
+        if (may_take && offer.room == 0) {
+            offer_for_returned(offer, now);
+        }
         attempts_.add_unused_starts(offer, request.ends.size());
         if (offer.places <= kShortList || offer.group_limit > 0 || std::ranges::count(backlogged_, offer.kind) > 0) {
             attempts_.add_groups(offer);
+        }
+    }
+}
+
+// The brake leaves tasks to the sound servers. It must not hold up those that they have given back.
+void TaskRunner::offer_for_returned(store::TaskExchange::Offer &offer, Nanos now) {
+    for (Share &share : shares_) {
+        if (share.server->kind == offer.kind && share.is_probe) {
+            share = {share.server, std::min(share.server->room(now, false), kMaxTaken)};
+            offer.room += share.room;
+            offer.only_returned = true;
         }
     }
 }

@@ -62,6 +62,7 @@ class TaskRunner {
     bool is_serving() const { return poll_at_ != INT64_MAX; }
     Nanos exchange_time() const;
     void add_offers(store::TaskExchange &request, bool may_take, Nanos now);
+    void offer_for_returned(store::TaskExchange::Offer &offer, Nanos now);
     void plan_next(const store::TaskExchange &request, store::Millis next_due, bool is_cut_short, Nanos now);
     void doubt_own_tasks();
     bool may_wake() const;

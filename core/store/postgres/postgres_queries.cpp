@@ -243,7 +243,8 @@ class PostgresQueries final : public StoreQueries {
             PgArray groups(PgType::bigint);
             std::ranges::for_each(offer.groups, [&](int64_t id) { groups.add(pg_bigint(id)); });
             offers.add_row(PgText{offer.kind}, offer.room, offer.places, offer.cluster_limit, offer.spacing,
-                           offer.is_failing, offer.group_limit, PgText{offer.release}, offer.unused_starts, groups);
+                           offer.is_failing, offer.group_limit, PgText{offer.release}, offer.unused_starts, groups,
+                           offer.only_returned);
         }
         for (const std::string &node : request.lost) {
             lost.add(node);

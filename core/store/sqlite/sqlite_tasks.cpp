@@ -250,7 +250,8 @@ std::vector<std::string> SqliteTasks::rings_for(const TaskExchange::Offer &offer
         if (!row.next()) {
             break;
         }
-        if (next = row.bytes("barred"); next.find(offer.release + ' ') == next.npos) {
+        next = row.bytes("barred");
+        if (next.find(offer.release + ' ') == next.npos && !(offer.only_returned && next.empty())) {
             found[row.number("turn")] = next;
         }
         next += '\1';

@@ -322,6 +322,7 @@ class Sequence {
             if (!one_in(4)) {
                 request.offers.push_back({kind, below(5), below(2), one_in(4) ? 3 : 0, one_in(6) ? 40'000 : 0,
                                           one_in(4), one_in(4) ? 2 : 0, pick({"#1", "#12", "#2"}), one_in(8)});
+                request.offers.back().only_returned = one_in(6);
                 for (int left = below(4); left > 0; --left) {
                     request.offers.back().groups.push_back(
                         group_of({.kind = kind, .group = pick({"tenant", "other"})}));

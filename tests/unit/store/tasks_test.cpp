@@ -266,6 +266,19 @@ TEST_P(StoreTasks, ReleaseThatHasGivenOneBackNeverGetsItAgainAndKeepsItsRate) {
     EXPECT_EQ(taken(of_release("#12")), "1");
 }
 
+TEST_P(StoreTasks, OfferForReturnedOnesGetsNoOther) {
+    TaskExchange braked = request("x", 9);
+    braked.offers[0].release = "#2";
+    braked.offers[0].only_returned = true;
+    commit({.tasks = {task("a", 1), task("b", 2)}});
+    EXPECT_EQ(taken(braked), "");
+    EXPECT_EQ(taken(request("y", 1)), "1");
+    const TaskEnd back{.then = Then::returns, .serial = 1, .run = nonce, .error = "unknown", .release = "-"};
+    EXPECT_EQ(taken(request("y", 0, {back})), "");
+    EXPECT_EQ(taken(braked), "1");
+    EXPECT_EQ(taken(request("y", 9)), "2");
+}
+
 TEST_P(StoreTasks, LimitAndRateOfOneNodeHoldForAll) {
     commit({.tasks = {task("a", 1), task("b", 2), task("c", 3), task("d", 4)}});
     TaskExchange strict = request("x", 9);

@@ -104,14 +104,15 @@ BEGIN
     END IF;
 END $$;
 
--- Returns the rings from which a release may take tasks.
-CREATE FUNCTION motet.rings_for(rings motet.task_ring[], release text) RETURNS motet.task_ring[] LANGUAGE plpgsql IMMUTABLE AS $$
+-- Returns the rings from which an offer may take tasks.
+CREATE FUNCTION motet.rings_for(rings motet.task_ring[], release text, only_returned bool)
+RETURNS motet.task_ring[] LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
     ring motet.task_ring;
     allowed motet.task_ring[] := '{}';
 BEGIN
     FOREACH ring IN ARRAY rings LOOP
-        IF strpos(ring.barred, release || ' ') = 0 THEN
+        IF strpos(ring.barred, release || ' ') = 0 AND NOT (only_returned AND ring.barred = '') THEN
             allowed := allowed || ring;
         END IF;
     END LOOP;

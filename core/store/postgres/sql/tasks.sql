@@ -18,7 +18,7 @@ CREATE TYPE motet.task_end AS (serial bigint, run bigint, next text, due bigint,
 CREATE TYPE motet.ended_task AS (place tid, path text, key bytea, count int, name bytea, trace bytea, hash bigint,
     label bytea, type bytea, data bytea, origin bytea);
 CREATE TYPE motet.task_offer AS (kind text, room int, places int, cluster_limit int, spacing bigint, is_failing bool,
-    group_limit int, release text, unused_starts int, groups bigint[]);
+    group_limit int, release text, unused_starts int, groups bigint[], only_returned bool);
 CREATE TYPE motet.met_group AS (place tid, id bigint, barred text, first bigint, next bigint, running int, number int);
 CREATE TYPE motet.found_task AS (serial bigint, kind text, path text, key bytea, count int, name bytea, started bigint,
     due bigint, deadline bigint, type bytea, data bytea, trace bytea, terms bytea, on_failure bytea, node text, run bigint,
@@ -329,7 +329,7 @@ DECLARE
     seen record := motet.read_queue(o.kind, x.era);
     q motet.task_queues := seen.q;
     hosts motet.task_lease[] := motet.next_hosts(x, o, q.hosts, '{}');
-    rings motet.task_ring[] := motet.rings_for(q.rings, o.release);
+    rings motet.task_ring[] := motet.rings_for(q.rings, o.release, o.only_returned);
     paused bool;
     room bigint;
     allowed bigint;
@@ -365,7 +365,7 @@ BEGIN
         seen := motet.read_queue(o.kind, x.era);
         q := seen.q;
         hosts := motet.next_hosts(x, o, q.hosts, '{}');
-        rings := motet.rings_for(q.rings, o.release);
+        rings := motet.rings_for(q.rings, o.release, o.only_returned);
         EXIT WHEN q.version = 0;
     END LOOP;
     DELETE FROM motet.task_notes WHERE ctid = ANY (seen.notes);
@@ -393,13 +393,13 @@ BEGIN
     END IF;
     IF found_due.places IS NOT NULL THEN
         IF found_due.count <= allowed AND found_due.size < bytes AND most_of_group IS NULL AND cardinality(rings) = 0
-                AND NOT found_due.has_barred THEN
+                AND NOT found_due.has_barred AND NOT o.only_returned THEN
             -- All can run at once, so their groups need no turns.
             chosen := found_due.places;
             bytes := bytes - coalesce(found_due.size_in_time, 0);
         ELSE
             q := motet.make_ready(q, found_due.places);
-            rings := motet.rings_for(q.rings, o.release);
+            rings := motet.rings_for(q.rings, o.release, o.only_returned);
         END IF;
     END IF;
     IF allowed > 0 AND cardinality(rings) > 0 THEN
@@ -414,7 +414,7 @@ BEGIN
     END IF;
     IF cardinality(served) > 0 THEN
         q := motet.move_back(q, served);
-        rings := motet.rings_for(q.rings, o.release);
+        rings := motet.rings_for(q.rings, o.release, o.only_returned);
     END IF;
     has_more := NOT paused AND cardinality(rings) > 0;
 
@@ -465,7 +465,7 @@ BEGIN
         x.forgotten := ARRAY(SELECT unnest(lost) EXCEPT SELECT node COLLATE "default" FROM motet.tasks WHERE node = ANY (lost));
     END IF;
     IF renews OR tends OR cardinality(x.forgotten) > 0 THEN
-        offers := offers || ARRAY(SELECT (k.kind, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL)::motet.task_offer
+        offers := offers || ARRAY(SELECT (k.kind, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL)::motet.task_offer
             FROM motet.task_kinds k LEFT JOIN motet.task_hosts() h ON h.kind = k.kind
             WHERE k.kind <> ALL (ARRAY(SELECT kind FROM unnest(offers))) GROUP BY k.kind
             HAVING bool_or(node = ANY (x.forgotten) OR (renews AND node = its_node))
