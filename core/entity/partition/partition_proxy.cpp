@@ -216,10 +216,11 @@ void PartitionProxy::on_answer(Context &context, const Envelope &answer) {
         }
         return;
     }
-    const bool was_confirmed = machine_.route() == Machine::Route::owner;
-    Machine::Effects effects = machine_.on_answer(mark, facts(context));
+    const Machine::Facts now = facts(context);
+    const bool was_confirmed = machine_.has_host();
+    Machine::Effects effects = machine_.on_answer(mark, now);
     const auto *host = dynamic_cast<const RemoteRef *>(answer.sender());
-    if (host && !was_confirmed && machine_.route() == Machine::Route::owner) {
+    if (host && !was_confirmed && machine_.has_host()) {
         session_ = PeerSession(*host);
     }
     apply(context, std::move(effects));
@@ -283,6 +284,8 @@ void PartitionProxy::route(Context &context, const Envelope &envelope) {
         }
         [[fallthrough]];
     case Machine::Route::owner:
+        // Without the session, a call that cannot be sent would come back and be sent again without a pause.
+        MOTET_ASSERT(machine_.route() != Machine::Route::owner || session_.peer());
         if (!remote_) {
             Result<Ref> found = machine_.route() == Machine::Route::owner
                                     ? find_proxy(context, machine_.host().address, kInstanceName)
@@ -423,7 +426,7 @@ bool PartitionProxy::carry_out(Context &context, Machine::Effect effect) {
         break;
     case Machine::Effect::reroute:
         remote_ = nullptr;
-        session_ = machine_.route() == Machine::Route::owner ? session_ : PeerSession();
+        session_ = machine_.has_host() ? session_ : PeerSession();
         if (actor_ && machine_.route() == Machine::Route::owner && term_ != cluster_->term.number()) {
             actor_->inbox().set_returns_only_asks();  // later messages of this node now overtake the others
         }

@@ -136,6 +136,9 @@ class ProxyMachine {
     // Returns whether the answer to the question of another node is yes: the actor runs here, and stays.
     bool confirms(const HandoverMark &question, const Assignment &assignment) const;
 
+    // Returns whether another node has confirmed that the actor runs there. The route can lead there only later.
+    bool has_host() const { return host_.has_value(); }
+
     // Returns whether this node may send further messages to the actor on the node with this uid.
     bool sends_to(uint64_t node) const { return host_ && host_->uid == node; }
 
