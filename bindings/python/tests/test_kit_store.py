@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import logging
+import math
 import re
 import sqlite3
 from datetime import UTC, datetime
@@ -105,6 +106,37 @@ def test_parked_posts_are_logged_but_not_reported_as_lost(kit, caplog):
 
     kit.run(story())
     assert "(kit-diaries.peek) for kit-diaries/ada was refused, and is parked" in caplog.text
+
+
+def test_a_slow_hook_after_a_bug_holds_up_no_other_key(kit):
+    class Alarm(motet.Entity, name="kit-alarms", partitions=1):
+        delay: float = math.inf
+
+        async def set(self, after: float, times: int) -> None:
+            for number in range(times):
+                self.context.remind(str(number), self.ring(self.context.now.timestamp() + after), after=after)
+
+        async def ring(self, due: float) -> None:
+            if self.context.key == "broken":
+                raise KeyError("a bug")
+            self.delay = self.context.now.timestamp() - due
+
+        async def get_delay(self) -> float:
+            return self.delay
+
+        async def post_stop(self) -> None:
+            await asyncio.sleep(4)
+
+    async def story():
+        control(kit, "limit queued-keys 1")  # so that one key stands for thousands
+        async with motet.System(SETTINGS) as system:
+            system.host(Alarm)
+            await system.entity(Alarm, "broken").set(5, 2)
+            await system.entity(Alarm, "sound").set(6, 1)
+            await asyncio.sleep(30)
+            assert await system.entity(Alarm, "sound").get_delay() < 1.5
+
+    kit.run(story())
 
 
 def test_no_caller_takes_the_refusal_of_a_parked_post_for_its_end(kit):

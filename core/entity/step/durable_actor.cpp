@@ -740,8 +740,8 @@ std::optional<store::Message> DurableActor::first_stored() const {
 
 DurableActor::Wait DurableActor::wait() const {
     const std::lock_guard lock(open_.mutex);
-    if (open_.step() || stored_.empty()) {
-        return open_.step() ? Wait::handler : Wait::commit;
+    if (open_.has_handler() || stored_.empty()) {
+        return open_.has_handler() ? Wait::handler : Wait::commit;
     }
     return open_.phase() == Phase::started ? Wait::turn : Wait::start;
 }

@@ -89,6 +89,9 @@ class OpenStep {
     // Numbers a hook that gets no step, and so can only read.
     void begin_without_step() MOTET_REQUIRES(mutex) { history_.begin(); }
 
+    // Returns whether a method or a hook is under way, with or without a step.
+    bool has_handler() const MOTET_REQUIRES(mutex) { return step() || history_.is_running(); }
+
     // Notes that the open step has a message that this release does not understand.
     void note_wait(CallCheck::Wait wait) MOTET_REQUIRES(mutex) { held_.front().wait = wait; }
 

@@ -26,6 +26,7 @@ class StepHistory {
         is_running_ = true;
     }
     void end() { is_running_ = false; }
+    bool is_running() const { return is_running_; }
 
     // Notes that this step and all later ones so far do not count.
     void drop_since(StepNumber first);
