@@ -9,6 +9,7 @@ import itertools
 import math
 from collections.abc import Iterator
 
+from history import Life
 from plan import FOREVER, FROM_OUTSIDE, OUTCOMES, Item
 
 from judge.facts import Facts
@@ -35,11 +36,23 @@ def excuse(facts: Facts, item: Item, at: float) -> str | None:
     if len(facts.of_group(item, running)) >= (options.group_limit or FOREVER):
         return "the limit of its group"
     able = [life for life in facts.servers(at) if life.release == "new" or not item.is_new]
-    if all(sum(run.node == life.node for run in running) >= options.limit for life in able):
+    free = [life for life in able if sum(run.node == life.node for run in running) < options.limit]
+    if not free:
         return "the limits of the nodes"
+    if all(keeps_failing(facts, life, at) for life in free) and not all(
+        keeps_failing(facts, life, at) for life in able
+    ):
+        return "a failing server"
     if options.rate and any(at - 1.1 / options.rate <= run.begin <= at for run in facts.runs_at["workers"]):
         return "the rate"
     return None
+
+
+def keeps_failing(facts: Facts, server: Life, at: float) -> bool:
+    """Returns whether its last five tasks have failed, and it has tried one within a minute."""
+    own = [run for run in facts.runs_at["workers"] if run.node == server.node and server.begin <= run.begin <= at]
+    ended = sorted((run for run in own if run.end <= at), key=lambda run: run.end)
+    return sum(run.how in ("failed", "hung") for run in ended[-5:]) == 5 and at < own[-1].begin + 61
 
 
 def excuses(facts: Facts, item: Item, begin: float, end: float) -> dict[int, str | None]:
