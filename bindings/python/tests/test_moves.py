@@ -35,6 +35,10 @@ class Room(motet.Entity, name="rooms", partitions=1, open_to_clients=["work", "w
             self._numbers.append(number)
         return self._numbers
 
+    async def plan(self, durations: list[float]) -> None:
+        for number, seconds in enumerate(durations, 1):
+            self.context.remind(str(number), self.work(number, seconds), after=1)
+
     async def fail(self, after: float) -> None:
         await asyncio.sleep(after)
         raise KeyError("a bug")
@@ -57,7 +61,7 @@ class Shop:
     def __init__(self, kit, durable=True):
         self.kit, self.cls = kit, with_options(Room, durable=durable)
         self.runs = collections.defaultdict(list)  # the node of each run of a method, by its number
-        self.systems = []
+        self.systems, self.options = [], {}
 
     async def start(self, hosts=True, **settings):
         system = motet.System({**MEMBER, **settings})
@@ -69,7 +73,7 @@ class Shop:
         return system
 
     def host(self, system):
-        system.host(motet.Props(self.cls, self.runs, self.node(system)))
+        system.host(motet.Props(self.cls, self.runs, self.node(system)), **self.options)
 
     async def start_three(self):
         """Returns the host of the partition, the next one, and a node that only sends."""
@@ -214,6 +218,19 @@ def test_a_bug_during_a_move_leaves_the_waiting_messages_to_the_next_host(durabl
         assert shop.runs == {1: [shop.node(new)], 2: [shop.node(new)]}
 
     run(story, durable=durable)
+
+
+def test_an_entity_that_is_being_passivated_leaves_its_stored_work_to_the_next_host():
+    async def story(shop):
+        shop.options = {"passivate_after": 1}  # reminders do not keep it
+        old, new, sender = await shop.start_three()
+        await sender.entity(Room, "a").plan([GRACE + 8, 5])
+        await asyncio.sleep(4)
+        await old.close()
+        await asyncio.sleep(60)
+        assert shop.runs == {1: [shop.node(old), shop.node(new)], 2: [shop.node(new)]}
+
+    run(story)
 
 
 @pytest.mark.parametrize("how", ["close", "join"])
