@@ -15,7 +15,7 @@ class SqliteFile;
 
 // The format in which a store and a table of members are created. Until the first release, each change of their SQL
 // raises it, so that a database of an earlier commit is refused instead of misread.
-constexpr int64_t kFirstFormat = 21;
+constexpr int64_t kFirstFormat = 22;
 
 struct Migration {
     std::string sql;

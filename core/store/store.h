@@ -666,7 +666,7 @@ class StoreAdmin {
 
     // Deletes the selected messages, and returns their number. One that is not parked can be in the memory of its
     // owner, so the same transaction revokes the claim of its partition. A message with an origin
-    // is parked with is_discarded instead. A commit must then replace it by its outcome.
+    // is parked with is_discarded instead. A commit must then replace it by its outcome. Its line becomes due.
     // A selection without an id also deletes and counts the parked tasks.
     virtual Result<int64_t> discard(const Selection &selection, const Change &by = {}) = 0;
 

@@ -448,6 +448,7 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
 
     // It leaves the claim alone.
     void discard_row(int64_t id) {
+        file_.run(sqlite_sql::wake_line_of_message, id);
         if (file_.run(sqlite_sql::park_discarded, id) == 0) {
             messages_.erase(id, file_.number(sqlite_sql::due_of_message, id));
         }

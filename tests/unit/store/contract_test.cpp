@@ -587,6 +587,17 @@ TEST_P(StoreContract, LineHoldsUpOnlyThePostsOfItsSender) {
     EXPECT_EQ(erase({kPath, "a"}), 4);
 }
 
+TEST_P(StoreContract, DiscardEndsThePauseOfItsLine) {
+    start();
+    commit({.posts = {post_from("x", "1"), post_from("x", "2")}});
+    const Message first = due().at(0);
+    commit({.attempts = {yielding_of(first, 9, "no", 60'000)}, .gathers = {{kPath, 0, 9}}});
+    EXPECT_EQ(data_of(due()), "");
+    EXPECT_EQ(must(store->admin().discard({.only_parked = false, .id = std::pair(first.id, first.nonce)})), 1);
+    start();
+    EXPECT_EQ(data_of(due()), "2");
+}
+
 TEST_P(StoreContract, LineTakesItsPostsFromTheBacklogOfItsKeyAndWaitsWhileThatIsHeld) {
     start();
     commit({.backlogs = {{{kPath, "a"}, 0, kAtClaim}},

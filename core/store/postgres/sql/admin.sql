@@ -187,6 +187,7 @@ DECLARE
 BEGIN
     FOR b IN SELECT path, backlog, count(*), sum(size) FROM motet.messages WHERE ctid = ANY (places) AND backlog <> 0
             GROUP BY 1, 2 LOOP
+        UPDATE motet.backlogs SET due = 1 WHERE (id, path) = (b.backlog, b.path) AND id <> key_backlog;
         PERFORM motet.resize(b.path, b.backlog, -b.count, -b.sum);
     END LOOP;
     UPDATE motet.messages SET due = motet.parked(), backlog = 0, starts = 0, is_discarded = true, resumes = NULL

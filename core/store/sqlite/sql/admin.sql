@@ -42,6 +42,9 @@ SELECT due FROM messages WHERE id = :id;
 SELECT id FROM backlogs INDEXED BY lines WHERE path = :path AND key_backlog = :key_backlog AND id <> key_backlog
 ORDER BY id LIMIT :most;
 
+-- name: wake_line_of_message(id)
+UPDATE backlogs SET due = 1 WHERE (path, id) = (SELECT path, backlog FROM messages WHERE id = :id) AND id <> key_backlog;
+
 -- name: wake_lines(path, key_backlog)
 UPDATE backlogs INDEXED BY lines SET due = 1 WHERE path = :path AND key_backlog = :key_backlog AND id <> key_backlog;
 
