@@ -51,7 +51,7 @@ class Session(subprocess.Popen):
         self.run = next(numbers)
         taken = self.sql(
             f"CALL motet.exchange_tasks('{self.pid}', 0, {self.run}, 12000, ARRAY[{ends}]::motet.task_end[], "
-            f"false, false, '{{}}', '{{\"(mail,{room},0,1000,1,f,0,-,0,{{}})\"}}', false, 'Failure', 4000000, false, "
+            f"false, false, '{{}}', '{{\"(mail,{room},0,1000,1,f,0,-,0,{{}},f)\"}}', false, 'Failure', 4000000, false, "
             f"true{', NULL' * 8})"
         ).split("|")[3]
         self.taken = [int(row.split(",")[0]) for row in taken.split("(")[1:]]
