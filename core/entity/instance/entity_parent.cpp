@@ -418,7 +418,7 @@ void EntityParent::sweep(Context &context) {
     paused_until_ = now + 10 * (waiting_clock(context.system()) - now);
 }
 
-// A move also concerns one that is being passivated, because that would first handle all its messages.
+// A move overrides a passivation, in which the entity would first handle all its messages.
 void EntityParent::end(Entity &entity, StopAfter what) {
     if (!std::exchange(entity.ending, true) || what == StopAfter::open_calls) {
         hand_over(*entity.actor, what);

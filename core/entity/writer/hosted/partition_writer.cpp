@@ -14,7 +14,7 @@ namespace motet::durable {
 
 namespace {
 
-// Such work is not lost, and so makes no dead letter: it is parked, or its sender is told.
+// Work that is given up makes no dead letter, because it is not lost: it is parked, or its sender is told.
 void report_given_up(Cell &actor, const Step &step) {
     const store::Message &message = *step.handled;
     const bool is_refused = decode_failure(view_of(step.reply->data)).code() == Code::REFUSAL;
