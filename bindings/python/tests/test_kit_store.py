@@ -133,7 +133,7 @@ def test_a_slow_hook_after_a_bug_holds_up_no_other_key(kit):
             system.host(Alarm)
             await system.entity(Alarm, "broken").set(5, 2)
             await system.entity(Alarm, "sound").set(6, 1)
-            await asyncio.sleep(30)
+            await asyncio.sleep(30)  # to ask earlier would disturb the key
             assert await system.entity(Alarm, "sound").get_delay() < 1.5
 
     kit.run(story())

@@ -8,7 +8,7 @@ import pytest
 from conftest import with_options
 
 import motet
-from motet.testkit import TestKit
+from motet.testkit import TestKit, await_until
 
 MEMBER = {"log.level": "off", "cluster.url": "sqlite:moves.db", "actor.grace-period": "12s"}
 GRACE = 12
@@ -227,7 +227,7 @@ def test_an_entity_that_is_being_passivated_leaves_its_stored_work_to_the_next_h
         await sender.entity(Room, "a").plan([GRACE + 8, 5])
         await asyncio.sleep(4)
         await old.close()
-        await asyncio.sleep(60)
+        await await_until(lambda: all(shop.node(new) in shop.runs[number] for number in (1, 2)), 60)
         assert shop.runs == {1: [shop.node(old), shop.node(new)], 2: [shop.node(new)]}
 
     run(story)
