@@ -121,12 +121,16 @@ class Work(Shops):
 
     def test_a_change_that_waits_for_the_store_holds_up_no_snapshot(self):
         settings = self.http(True)
-        self.start_shop("shop", **settings)
+        shop = self.start_shop("shop", **settings)
+        # A node opens its store in the background, and refuses a change at once if it has failed to.
+        self.assertEqual(self.order(shop, "ask", "orders/1", "add", "teapot", 1, 2450), 1)
         with contextlib.closing(sqlite3.connect(self.folder / "shop.db", PATIENCE, isolation_level=None)) as database:
             database.execute("BEGIN IMMEDIATE")
             waiting = self.send(settings, "retry?serials=1", CHANGING_TOKEN, "POST")
             self.assertEqual([self.request(settings, "snapshot")[0] for _ in range(3)], [200] * 3)
-            self.assertEqual(select.select([waiting.sock], [], [], 0)[0], [])
+            if select.select([waiting.sock], [], [], 0)[0]:
+                self.fail(f"the change has not waited: {waiting.getresponse().read()}")
+        self.assertEqual(json.load(waiting.getresponse()), {"changed": 0})
 
 
 if __name__ == "__main__":
