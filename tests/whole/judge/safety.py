@@ -96,12 +96,14 @@ def posts_from_outside_come_first(facts: Facts):
     So do its calls with an idempotency key, unless the post waits for a failure or a release, or behind one that does.
     """
 
+    def leaves_the_line(post: Item) -> float:
+        """One that still had attempts when an operator discarded it has waited for the next until then."""
+        drops = [each.begin for each in facts.commands("drop") if each.item == post.id and facts.keeps_its_place(post)]
+        return max([facts.last_end(post) or FOREVER, *drops])
+
     def is_held_up(post: Item, at: float) -> bool:
         troubled = (each for each in facts.items_at[post.key] if facts.is_bad(each) or each.is_new)
-        return any(
-            each.way == "outside" and facts.issued(each) <= at <= (facts.last_end(each) or FOREVER) + 2
-            for each in troubled
-        )
+        return any(each.way == "outside" and facts.issued(each) <= at <= leaves_the_line(each) + 2 for each in troubled)
 
     for journal in facts.journals.values():
         items = [facts.items[each.item] for each in journal]
