@@ -138,7 +138,8 @@ def failures_are_told_or_parked(facts: Facts):
             continue
         facts.seen.add("work that has failed is parked")
         ends = [each.end for each in facts.commands("discard", "cancel") if each.end >= runs[-1].begin]
-        retries = [each for each in facts.commands("retry") if runs[-1].end + 2 < each.begin < min(ends, default=0)]
+        end = min(ends, default=0) - 2  # a node finds retried work with its next poll
+        retries = [each for each in facts.commands("retry") if runs[-1].end + 2 < each.begin < end]
         if not ends or any(not facts.is_disturbed(runs[-1].end, each.end) for each in retries):
             yield f"a {item.noun} has failed, and is neither told nor parked", item.id
 
