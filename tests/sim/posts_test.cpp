@@ -308,7 +308,7 @@ TEST(Durable, SuspectThatHangsDoesNotHoldUpTheOthers) {
                 {{"durable.attempts", "3"}});
     EXPECT_TRUE(notes.stored({"a", "hang"}) == Code::OK && notes.stored({"b", "hang"}) == Code::OK);
     for (int crashes = 0; crashes < 4; ++crashes) {
-        notes.run_for(crashes < 3 ? 70 * kSecond : 250 * kSecond);
+        notes.run_for(crashes < 3 ? 25 * kSecond : 70 * kSecond);
         EXPECT_EQ(std::exchange(begun, {}).size(), 2u);
         notes.restart(1);
     }

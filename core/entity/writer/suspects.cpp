@@ -8,7 +8,7 @@ namespace motet::durable {
 
 // The order is random, so that a suspect which never ends is not always the first.
 void Suspects::advance(Partitions &partitions, System &system, Nanos now) {
-    constexpr Nanos kFirstPatience = 60 * kSecond;
+    constexpr Nanos kFirstPatience = 15 * kSecond;
     std::erase_if(running_, [&](const auto &each) {
         const PartitionWriter *hosted = partitions.find(each.first);
         return !hosted || !hosted->deliveries || !hosted->deliveries->is_running(each.second);
@@ -37,7 +37,7 @@ void Suspects::advance(Partitions &partitions, System &system, Nanos now) {
     for (PartitionWriter *next : waiting) {
         while (next->deliveries->has_suspect() && (is_over || running_.empty())) {
             if (auto trial = next->deliveries->try_suspect(system.secret_number(), is_alone)) {
-                all_at_ = all_at_.value_or(now + (kFirstPatience << 2 * std::clamp(trial->record.starts - 2, 0, 4)));
+                all_at_ = all_at_.value_or(now + (kFirstPatience << 2 * std::clamp(trial->record.starts - 2, 0, 5)));
                 running_.emplace_back(next->partition->id, std::move(*trial));
             }
         }

@@ -4,8 +4,9 @@
 // due. A node runs its suspects one at a time, and records that each is alone. So the next end convicts one of them.
 // All other messages go on meanwhile.
 //
-// The suspects must not wait for ever, because the ends may have had another cause. So after a minute, all that are
-// left run at once. None of them is alone then, and each further end gives them four times as long.
+// The ends may have had another cause, and the present suspect can be slow or wait for a busy key. So after 15 seconds,
+// all that are left run at once, which is within the time that docs/promises.md allows after a fault. None of them is
+// alone then, and each further end gives them four times as long.
 //
 // Knows: which suspects run. Must never know: what a conviction causes.
 #pragma once
