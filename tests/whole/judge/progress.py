@@ -13,7 +13,7 @@ from history import Life
 from plan import FOREVER, FROM_OUTSIDE, OUTCOMES, Item
 
 from judge.facts import Facts
-from judge.promises import LONGEST_METHOD, PATIENCE
+from judge.promises import LONGEST_METHOD, PATIENCE, SETTLE
 
 
 def excuse(facts: Facts, item: Item, at: float) -> str | None:
@@ -26,6 +26,8 @@ def excuse(facts: Facts, item: Item, at: float) -> str | None:
     if item.way != "task":
         if any(at < run.begin + LONGEST_METHOD for run in running):
             return "a busy key"
+        if waits_for_a_slow_move(facts, item, at):
+            return "a slow move"
         sender = facts.sender(item)
         line = (each for each in facts.unfinished(item.key, at) if sender and facts.sender(each) == sender)
         return "an earlier post" if any(facts.may_precede(each, item) for each in line) else None
@@ -48,10 +50,25 @@ def excuse(facts: Facts, item: Item, at: float) -> str | None:
     return None
 
 
+def waits_for_a_slow_move(facts: Facts, item: Item, at: float) -> bool:
+    """A host serves its other keys while one slow method holds up a move, but not for a second that began meanwhile."""
+    if not facts.is_disturbed(at - SETTLE, at):
+        return False
+    runs = [run for run in facts.history.runs if run.place.split("/")[0] == item.key.split("/")[0]]
+    slow = [run for run in runs if run.end - run.begin > PATIENCE]
+    return any(
+        first.node == second.node and first.begin < second.begin < first.end <= at < second.end
+        for first, second in itertools.permutations(slow, 2)
+    )
+
+
 def keeps_failing(facts: Facts, server: Life, at: float) -> bool:
-    """Returns whether its last five tasks have failed, and it has tried one within a minute."""
+    """Returns whether its last five tasks have failed, and it has tried one within a minute.
+
+    One that was put off says nothing about the server.
+    """
     own = [run for run in facts.runs_at["workers"] if run.node == server.node and server.begin <= run.begin <= at]
-    ended = sorted((run for run in own if run.end <= at), key=lambda run: run.end)
+    ended = sorted((run for run in own if run.end <= at and run.how != "put off"), key=lambda run: run.end)
     return sum(run.how in ("failed", "hung") for run in ended[-5:]) == 5 and at < own[-1].begin + 61
 
 
