@@ -60,7 +60,7 @@ def silences(facts: Facts, hows: tuple[str, ...], *kinds: str):
             begin = latest[0].begin
             is_reset = any(begin <= each.end <= look.at for each in facts.commands("retry"))
             is_parked = facts.failures(item) >= facts.attempts(item) or look.at > facts.deadline(item)
-            is_at_rest = is_parked or hows == ("put off",)
+            is_at_rest = is_parked or hows == ("put off",) or (item.way == "task" and facts.is_paused(look.at))
             if is_reset or facts.is_disturbed(begin, look.at) or (is_at_rest and look.at > latest[-1].end + 60):
                 continue
             facts.seen.add(f"the console must show {kinds[0]}")
