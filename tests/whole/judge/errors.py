@@ -52,8 +52,9 @@ def has_backlog(facts: Facts, key: str, at: float) -> bool:
     """
     large = (each for each in facts.items_at[key] if each.way == "reminder" and each.bytes)
     has_reminder = any(ready <= at <= end for each in large for ready, end in waits(facts, each))
-    lost = (run for run in facts.runs_at[key] if run.item and facts.may_be_lost(run) and at <= run.end)
-    has_lost = any(facts.items[run.item].bytes for run in lost)
+    runs = (run for run in facts.runs_at[key] if run.item and facts.may_be_lost(run) and at <= run.end)
+    lost = [facts.items[run.item] for run in runs]
+    has_lost = any(each.bytes for each in lost) or sum(each.way == "post" for each in lost) > 1
     return has_reminder or has_lost or len(facts.unfinished(key, at)) > 1
 
 
