@@ -13,7 +13,7 @@ from history import Life
 from plan import FOREVER, FROM_OUTSIDE, OUTCOMES, Item
 
 from judge.facts import Facts
-from judge.promises import LONGEST_METHOD, PATIENCE, SETTLE
+from judge.promises import GRACE, LONGEST_METHOD, PATIENCE, SETTLE
 
 
 def excuse(facts: Facts, item: Item, at: float) -> str | None:
@@ -57,7 +57,7 @@ def waits_for_a_slow_move(facts: Facts, item: Item, at: float) -> bool:
     runs = [run for run in facts.history.runs if run.place.split("/")[0] == item.key.split("/")[0]]
     slow = [run for run in runs if run.end - run.begin > PATIENCE]
     return any(
-        first.node == second.node and first.begin < second.begin < first.end <= at < second.end
+        first.node == second.node and first.begin < second.begin < first.end <= at < min(second.end, first.end + GRACE)
         for first, second in itertools.permutations(slow, 2)
     )
 

@@ -2,6 +2,8 @@
 
 #: For so long after a fault, work may wait and requests may fail, because keys and tasks must move.
 SETTLE = 30
+#: For so long, a move waits for a running method: the default of `actor.grace-period`.
+GRACE = 30
 #: For so long in all, work that is due may wait without a reason.
 PATIENCE = 15
 #: For so long after the store has gone back, a node can answer a read from its memory.
