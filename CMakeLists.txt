@@ -1,10 +1,12 @@
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 project(motet VERSION 0.1.0 LANGUAGES C CXX DESCRIPTION "Actors that form a cluster, in C, C++, Python, Java and Go")
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_C_STANDARD 99)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and the scan would read each source twice
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_C_VISIBILITY_PRESET hidden)
@@ -19,6 +21,7 @@ option(MOTET_ASSERTIONS "Check the invariants of the engine; see core/base/asser
 set(MOTET_SANITIZE "" CACHE STRING "Sanitizers: address,undefined or thread")
 
 include(GNUInstallDirs)
+include(cmake/toolchain.cmake)
 include(cmake/compiler_cache.cmake)
 include(cmake/warnings.cmake)
 include(cmake/processor.cmake)
@@ -31,6 +34,10 @@ if(MOTET_ASSERTIONS)
 endif()
 if(MOTET_TESTS)
     enable_testing()  # before the folders that add tests
+    # Tests start programs by name, and must find the Python of the build however CTest was started.
+    cmake_path(GET MOTET_PYTHON PARENT_PATH python_folder)
+    file(CONFIGURE OUTPUT path.cmake CONTENT [[set(ENV{PATH} "@python_folder@:$ENV{PATH}")]] @ONLY)
+    set_property(DIRECTORY PROPERTY TEST_INCLUDE_FILES ${PROJECT_BINARY_DIR}/path.cmake)
 endif()
 add_subdirectory(core)
 add_subdirectory(capi)

@@ -31,9 +31,11 @@ target_include_directories(motet_capi PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/include
 target_link_libraries(motet_capi PUBLIC motet_core PRIVATE motet_warnings motet_msgpack ${plugin_libraries})
 
 add_library(motet SHARED $<TARGET_OBJECTS:motet_capi> ${export_map})
-set_target_properties(motet PROPERTIES VERSION ${PROJECT_VERSION} SOVERSION 0 LINK_DEPENDS ${export_map})
+# It has a folder of its own, because Go inspects every file below a folder of libraries, and refuses the objects of Clang.
+set_target_properties(motet PROPERTIES VERSION ${PROJECT_VERSION} SOVERSION 0 LINK_DEPENDS ${export_map}
+    LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)
 target_include_directories(motet PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
-target_compile_features(motet INTERFACE $<INSTALL_INTERFACE:cxx_std_20>)  # for the C++ layer; programs in C do not mind
+target_compile_features(motet INTERFACE $<INSTALL_INTERFACE:cxx_std_23>)  # for the C++ layer; programs in C do not mind
 target_link_libraries(motet PRIVATE motet_core motet_warnings ${plugin_libraries})
 target_link_options(motet PRIVATE -Wl,--version-script=${export_map} -Wl,-z,defs)
 if(MOTET_SANITIZE)
@@ -41,5 +43,5 @@ if(MOTET_SANITIZE)
 endif()
 if(MOTET_BUNDLED)  # and an archive, for programs of one file
     set_target_properties(motet PROPERTIES CXX_LINKER_LAUNCHER "${PROJECT_SOURCE_DIR}/scripts/lib/link-archive;${CMAKE_SYSTEM_PROCESSOR}")
-    install(FILES ${CMAKE_CURRENT_BINARY_DIR}/libmotet.a DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT development)
+    install(FILES ${PROJECT_BINARY_DIR}/lib/libmotet.a DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT development)
 endif()

@@ -9,7 +9,7 @@
 # - A file without such lines is a script. It becomes one constant, such as schema_script for schema.sql.
 # - Each composite type of a script also becomes the list of its fields, such as task_run_fields, because PostgreSQL
 #   sends an array of such rows without their names.
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH root)
 
 function(add_script name text)

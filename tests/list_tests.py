@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Writes the tests of a GoogleTest program as a file for CTest: list_tests.py PROGRAM OUTPUT [PROPERTY VALUE ...]
 
 The name of a test begins with the path of its source in tests/, as in unit/entity/placement/share/Share.Weights. So

@@ -15,7 +15,7 @@ import subprocess
 
 SOURCES = pathlib.Path(__file__).resolve().parent
 YARDSTICKS = SOURCES.parents[1] / "build/yardsticks"
-PYTHON = "/usr/bin/python3"
+PYTHON = "python3"
 
 # The versions of Pekko and ractor are in java/pom.xml, java/durable-pom.xml and rust/Cargo.toml.
 PROTO_ACTOR = "github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9"
@@ -101,8 +101,8 @@ def motet_cpp(build, path="cpp/with_motet.cpp"):
     source, program = build.source(path), build.folder_for(path) / "program"
     includes = [build.root / "capi/include", build.root / "bindings/cpp/include"]
     if outdated(program, source, *(header for folder in includes for header in folder.glob("motet/*"))):
-        library = build.folder / "capi"
-        options = ["-std=c++20", "-O2", "-DMSGPACK_NO_BOOST", *(f"-I{folder}" for folder in includes)]
+        library = build.folder / "lib"
+        options = ["-std=c++23", "-O2", "-DMSGPACK_NO_BOOST", *(f"-I{folder}" for folder in includes)]
         execute("c++", *options, source, "-o", program, f"-L{library}", f"-Wl,-rpath,{library}", "-lmotet")
     return [program]
 
@@ -114,7 +114,7 @@ def motet_java(build, path="java/WithMotet.java"):
 def motet_go(build, path="go/with_motet.go"):
     requirements = f"require motet.dev/motet v0.1.0\nreplace motet.dev/motet => {build.root}/bindings/go"
     # Go's cache does not know the output of pkg-config. The path in CGO_LDFLAGS separates the builds.
-    environment = [f"PKG_CONFIG_PATH={build.folder}/pkgconfig", f"CGO_LDFLAGS=-g -O2 -Wl,-rpath,{build.folder}/capi"]
+    environment = [f"PKG_CONFIG_PATH={build.folder}/pkgconfig", f"CGO_LDFLAGS=-g -O2 -Wl,-rpath,{build.folder}/lib"]
     return build_go(build.folder_for(path), build.source(path), requirements, *environment)
 
 
@@ -143,7 +143,7 @@ def cpp_yardstick(name, *packages):
     source, program = SOURCES / f"cpp/{name}.cpp", created(YARDSTICKS) / name
     if outdated(program, source):
         libraries = execute("pkg-config", "--cflags", "--libs", *packages).split() if packages else []
-        execute("c++", "-std=c++20", "-O2", "-pthread", "-DMSGPACK_NO_BOOST", source, "-o", program, *libraries)
+        execute("c++", "-std=c++23", "-O2", "-pthread", "-DMSGPACK_NO_BOOST", source, "-o", program, *libraries)
     return [program]
 
 

@@ -1,10 +1,9 @@
 # The tests of the Go package, against the library in the build tree. The package itself needs no build: Go's own tool builds
 # it as a part of each program.
-find_program(GO go PATHS /usr/bin NO_DEFAULT_PATH)
 find_program(GO go)
 # Go's cache does not know what pkg-config says, but it knows CGO_LDFLAGS: with the path in it each build tree is told apart.
 set(go_environment PKG_CONFIG_PATH=${PROJECT_BINARY_DIR}/pkgconfig
-    "CGO_LDFLAGS=-g -O2 -Wl,-rpath,${PROJECT_BINARY_DIR}/capi")
+    "CGO_LDFLAGS=-g -O2 -Wl,-rpath,${PROJECT_BINARY_DIR}/lib")
 
 # Fills Go's cache. Otherwise tests that start together each compile the package, and the demo could not do it beside Maven. The cache
 # knows the C compiler too, and those do not see the one that the preset names.
@@ -47,7 +46,7 @@ set_tests_properties(go/vet/motetotel PROPERTIES LABELS extended)  # it compiles
 set(drivers ${CMAKE_COMMAND} -E chdir ${PROJECT_SOURCE_DIR}/tests/durable/go ${GO} test -count=1 -tags libsqlite3 .)
 add_go_test(rows/sqlite env --unset=POSTGRES_URL ${drivers})
 add_go_test(rows/postgres ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${drivers})
-add_go_test(marketplace /usr/bin/python3 -B ${PROJECT_SOURCE_DIR}/tests/docs/marketplace_test.py ${GO})
+add_go_test(marketplace ${MOTET_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/docs/marketplace_test.py ${GO})
 set_tests_properties(go/rows/sqlite go/marketplace PROPERTIES LABELS extended)  # they compile the drivers first
 set_tests_properties(go/rows/postgres PROPERTIES LABELS postgres)
 

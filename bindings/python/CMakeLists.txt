@@ -1,12 +1,10 @@
 # The Python package: the generated module beside links to the hand-written files, in <build>/python/motet, so that
 # PYTHONPATH=<build>/python is all that a program needs. pip builds this folder alone, as pyproject.toml says.
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 project(motet_python LANGUAGES CXX)
 
 if(SKBUILD)
     set(soabi ${SKBUILD_SOABI})
-    find_package(SWIG 4.5 REQUIRED)
-    set(swig ${SWIG_EXECUTABLE})
     find_package(PkgConfig)
     if(PkgConfig_FOUND)
         pkg_check_modules(libmotet IMPORTED_TARGET motet=${SKBUILD_PROJECT_VERSION})
@@ -19,21 +17,12 @@ if(SKBUILD)
     set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)
 else()
     set(soabi abi3)
-    set(MOTET_PYTHON /usr/bin/python3 CACHE FILEPATH "The Python (3.11 or later) that builds and tests the package")
     set(Python3_EXECUTABLE ${MOTET_PYTHON})
-    # The SWIG of distributions is too old for the stable ABI.
-    file(STRINGS pyproject.toml requirement REGEX "swig==")
-    string(REGEX MATCH "swig==[0-9.]+" requirement ${requirement})
-    string(REPLACE "==" "-" swig_dir ${CMAKE_BINARY_DIR}/${requirement})
-    if(NOT EXISTS ${swig_dir}/bin/swig)
-        execute_process(COMMAND ${Python3_EXECUTABLE} -m pip install --quiet --root-user-action=ignore --target ${swig_dir}
-            ${requirement} COMMAND_ERROR_IS_FATAL ANY)
-    endif()
-    set(swig ${CMAKE_COMMAND} -E env PYTHONPATH=${swig_dir} ${swig_dir}/bin/swig)
     set(library motet motet_msgpack)
     set(headers_dir ${CMAKE_SOURCE_DIR}/capi/include)
 endif()
-find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter Development.Module)
+find_package(SWIG 4.5 REQUIRED)
+find_package(Python3 3.15 REQUIRED COMPONENTS Interpreter Development.Module)
 
 set(interface ${PROJECT_SOURCE_DIR}/swig/motet_python.i)
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${headers_dir}/motet/*.h)
@@ -41,7 +30,7 @@ set(wrapper ${PROJECT_BINARY_DIR}/motet_python_wrap.cpp)
 set(stub ${PROJECT_BINARY_DIR}/_c_api.pyi)
 # SWIG 4.5 types every function with an output argument as if it returned a list, but ours return the value itself.
 add_custom_command(OUTPUT ${wrapper} ${stub}
-    COMMAND ${swig} -python -c++ -threads -typehints -pyifile _c_api.pyi -I${PROJECT_SOURCE_DIR}/swig -I${headers_dir}
+    COMMAND ${SWIG_EXECUTABLE} -python -c++ -threads -typehints -pyifile _c_api.pyi -I${PROJECT_SOURCE_DIR}/swig -I${headers_dir}
         -outdir ${PROJECT_BINARY_DIR} -o ${wrapper} ${interface}
     COMMAND sed -i -E "s/typing.List.typing.Union.None, (\\w+)../\\1/" ${stub}
     VERBATIM
@@ -52,7 +41,7 @@ file(GLOB native_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/native/*.cpp)
 Python3_add_library(motet_python MODULE ${wrapper} ${native_sources})
 add_dependencies(motet_python motet_python_generated)
 target_include_directories(motet_python PRIVATE ${PROJECT_SOURCE_DIR}/native)
-target_compile_features(motet_python PRIVATE cxx_std_20)
+target_compile_features(motet_python PRIVATE cxx_std_23)
 target_compile_definitions(motet_python PRIVATE MSGPACK_NO_BOOST)
 if(soabi STREQUAL "abi3")
     target_compile_definitions(motet_python PRIVATE Py_LIMITED_API=0x030B0000)
@@ -89,9 +78,8 @@ if(MOTET_TESTS)
     # The tests write no bytecode, to keep the checkout clean. Without this, each of their processes would compile the package anew.
     add_custom_target(motet_python_bytecode ALL COMMAND ${Python3_EXECUTABLE} -m compileall -q ${package_dir} VERBATIM)
 
-    set(path ${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/build/tools/python)  # see scripts/lib/setup
     # The tests use no plugin of pytest, and loading those that happen to be installed takes a quarter of each start.
-    set(environment PYTHONPATH=${path} PYTHONDONTWRITEBYTECODE=1 PYTEST_DISABLE_PLUGIN_AUTOLOAD=1)
+    set(environment PYTHONPATH=${CMAKE_BINARY_DIR}/python PYTHONDONTWRITEBYTECODE=1 PYTEST_DISABLE_PLUGIN_AUTOLOAD=1)
     file(GLOB test_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/test_*.py)
     foreach(file ${test_files})
         get_filename_component(name ${file} NAME_WE)
@@ -104,9 +92,6 @@ if(MOTET_TESTS)
             ${Python3_EXECUTABLE} -m pytest -q -p no:cacheprovider ${PROJECT_SOURCE_DIR}/tests/test_${name}.py)
         set_tests_properties(python/${name}/postgres PROPERTIES TIMEOUT 600 LABELS postgres ENVIRONMENT "${environment}")
     endforeach()
-    add_test(NAME python/imports/lazy COMMAND ${Python3_EXECUTABLE} -m pytest -q -p no:cacheprovider ${PROJECT_SOURCE_DIR}/tests/test_imports.py)
-    set_tests_properties(python/imports/lazy PROPERTIES LABELS services
-        ENVIRONMENT "${environment};MOTET_TEST_PYTHON315=${CMAKE_SOURCE_DIR}/build/tools/python315/bin/python")
     set_property(TEST python/install APPEND PROPERTY ENVIRONMENT MOTET_TEST_BUILD=${CMAKE_BINARY_DIR})
     set_tests_properties(python/install python/reloaders python/typing PROPERTIES LABELS extended)
 endif()

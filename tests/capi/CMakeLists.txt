@@ -41,8 +41,8 @@ foreach(library capi_headers_c capi_headers_cpp)
 endforeach()
 
 if(NOT MOTET_SANITIZE)
-    add_test(NAME capi/coverage COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/coverage_test.py $<TARGET_FILE:motet>)
-    add_test(NAME capi/null COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/null_test.py $<TARGET_FILE:motet>)
+    add_test(NAME capi/coverage COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/coverage_test.py $<TARGET_FILE:motet>)
+    add_test(NAME capi/null COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/null_test.py $<TARGET_FILE:motet>)
     find_program(VALGRIND valgrind REQUIRED)
     add_test(NAME capi/valgrind COMMAND ${VALGRIND} --quiet --error-exitcode=99 --leak-check=full
         --show-leak-kinds=definite,indirect,possible --errors-for-leak-kinds=definite,indirect,possible $<TARGET_FILE:hello>)

@@ -12,7 +12,7 @@ import tempfile
 import unittest
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
-ENVIRONMENT = os.environ | {"PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "LD_LIBRARY_PATH": f"{BUILD}/capi"}
+ENVIRONMENT = os.environ | {"PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "LD_LIBRARY_PATH": f"{BUILD}/lib"}
 MEMBERS = [
     "record Line(text: text, at: time, answer: optional Line)",
     "lines: row-list of Line",

@@ -253,7 +253,7 @@ assert issubclass(messages.Words, motet.Tasks)
 with motet.System({"remote.enabled": False, "log.level": "off"}) as system:
     print(system.schemas())
 """,
-        f"PYTHONPATH={BUILD}/python /usr/bin/python3 -B main.py",
+        f"PYTHONPATH={BUILD}/python python3 -B main.py",
     ),
     "go": (
         "messages.go",
@@ -285,7 +285,7 @@ func main() {
 """,
         f"""gofmt -d messages.go >&2 && test -z "$(gofmt -l .)" &&
         printf 'go 1.19\\n\\nuse {ROOT}/bindings/go\\n' >go.work &&
-        CGO_LDFLAGS='-g -O2 -Wl,-rpath,{BUILD}/capi' go run main.go messages.go""",
+        CGO_LDFLAGS='-g -O2 -Wl,-rpath,{BUILD}/lib' go run main.go messages.go""",
     ),
     "java": (
         "Types.java",
@@ -339,8 +339,8 @@ int main() {
     std::cout << system.schemas();
 }
 """,
-        f"""c++ -std=c++20 -Wall -Wextra -Wshadow -Werror main.cpp $(pkg-config --cflags --libs motet) \\
-        -Wl,-rpath,{BUILD}/capi && ./a.out""",
+        f"""c++ -std=c++23 -Wall -Wextra -Wshadow -Werror main.cpp $(pkg-config --cflags --libs motet) \\
+        -Wl,-rpath,{BUILD}/lib && ./a.out""",
     ),
 }
 
@@ -348,7 +348,7 @@ int main() {
 class Generated(unittest.TestCase):
     def run_in_folder(self, command):
         environment = os.environ | {
-            "PATH": f"{BUILD}/cli:/usr/bin:/bin",
+            "PATH": f"{BUILD}/cli:{os.environ['PATH']}",
             "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
             "MOTET_REMOTE__ENABLED": "off",
             "MOTET_LOG__LEVEL": "off",
@@ -392,7 +392,7 @@ def form_of_call(call):
 
 def have_one_fingerprint(first, second):
     """The engine accepts a second schema for a name only if the canonical form, and so the fingerprint, is equal."""
-    library = ctypes.CDLL(str(BUILD / "capi/libmotet.so"))
+    library = ctypes.CDLL(str(BUILD / "lib/libmotet.so"))
     library.motet_config_new.restype = library.motet_config_declare.restype = ctypes.c_void_p
     config = ctypes.c_void_p(library.motet_config_new())
     assert library.motet_config_declare(config, json.dumps(first).encode()) is None

@@ -103,7 +103,7 @@ class WithOrders(WithNodes):
 
     async def view(self, key, values="on"):
         """Returns the store's part of `motet show`."""
-        library, reply = ctypes.CDLL(pathlib.Path(sys.motet).parents[1] / "capi/libmotet.so"), ctypes.c_void_p()
+        library, reply = ctypes.CDLL(pathlib.Path(sys.motet).parents[1] / "lib/libmotet.so"), ctypes.c_void_p()
         library.motet_control_reply_text.restype = ctypes.c_char_p
         command = f"state show path=/user/orders key={key} values={values}".encode()
         library.motet_control_call_store(self.url.encode(), command, ctypes.c_int64(60 * 10**9), ctypes.byref(reply))

@@ -111,8 +111,8 @@ class LogLevel(Fixture):
 class Languages(Fixture):
     def test_debug_lines_pass_the_default_logger_of_each_language(self):
         polyglot = HERE.parent / "polyglot"
-        go = {**os.environ, "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi"}
-        build = ["/usr/bin/go", "build", "-o", self.folder / "peer", polyglot / "methods/peer.go"]
+        go = {**os.environ, "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib"}
+        build = ["go", "build", "-o", self.folder / "peer", polyglot / "methods/peer.go"]
         subprocess.run(build, cwd=polyglot / "go", env=go, check=True)
         programs = {
             "python": [sys.executable, "-B", polyglot / "methods/peer.py"],

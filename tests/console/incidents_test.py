@@ -32,12 +32,12 @@ def program(folder):
         variables = {
             **os.environ,
             "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
-            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",
+            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib",
         }
         subprocess.run(["go", "build", "-o", folder / "incidents", "."], cwd=HERE / "go", env=variables, check=True)
     return {
         "cpp": [BUILD / "tests/console/incidents_cpp"],
-        "python": ["/usr/bin/python3", "-B", HERE / "python/incidents.py"],
+        "python": ["python3", "-B", HERE / "python/incidents.py"],
         "java": [BUILD / "java/bin/incidents"],
         "go": [folder / "incidents"],
     }[LANGUAGE]

@@ -67,7 +67,7 @@ class InstalledTree(unittest.TestCase):
 
     def test_a_cpp_program_through_pkg_config(self):
         program = self.scratch / "ask++"
-        run("c++", "-std=c++20", *STRICT, HERE / "outside/ask.cpp", "-o", program, *self.pkg_config())
+        run("c++", "-std=c++23", *STRICT, HERE / "outside/ask.cpp", "-o", program, *self.pkg_config())
         self.assertEqual(run(program, env=self.environment), ANSWER)
 
     def test_both_through_the_cmake_package(self):

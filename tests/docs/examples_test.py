@@ -34,11 +34,11 @@ class Examples(unittest.TestCase):
         self.environment = {
             **os.environ,
             "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
-            "LD_LIBRARY_PATH": f"{BUILD}/capi",
-            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",  # distinguishes the caches of Go for several build trees
+            "LD_LIBRARY_PATH": f"{BUILD}/lib",
+            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib",  # distinguishes the caches of Go for several build trees
             "GOWORK": f"{self.scratch}/go.work",
             "CLASSPATH": f"{BUILD}/java/lib/*",
-            "PYTHONPATH": f"{BUILD}/python:{ROOT}/build/tools/python",
+            "PYTHONPATH": f"{BUILD}/python",
             "PYTHONDONTWRITEBYTECODE": "1",
         }
 
@@ -62,7 +62,7 @@ class Examples(unittest.TestCase):
         return self.execute("./main")
 
     def cpp(self, example):
-        compiler = ["c++", "-std=c++20", "-O0", "-Wall", "-Wextra", "-pedantic", "-Winvalid-pch", "-Werror"]
+        compiler = ["c++", "-std=c++23", "-O0", "-Wall", "-Wextra", "-pedantic", "-Winvalid-pch", "-Werror"]
         compiler += self.execute("pkg-config", "--cflags", "motet").split()
         header = self.scratch / "precompiled.hpp"
         if not header.exists():
@@ -73,7 +73,7 @@ class Examples(unittest.TestCase):
         return self.execute("./main")
 
     def python(self, example):
-        return self.execute("/usr/bin/python3", "-W", "error", example / "main.py")
+        return self.execute("python3", "-W", "error", example / "main.py")
 
     def java(self, example):
         classes = self.scratch / "classes"
@@ -89,9 +89,9 @@ class Examples(unittest.TestCase):
     def go(self, example):
         (self.scratch / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
         if (example / "main_test.go").exists():
-            self.execute("/usr/bin/go", "test", "-c", "-o", "main", example / "main_test.go")
+            self.execute("go", "test", "-c", "-o", "main", example / "main_test.go")
             return self.execute("./main").removesuffix("PASS\n")
-        return self.execute("/usr/bin/go", "run", example / "main.go")
+        return self.execute("go", "run", example / "main.go")
 
     def test_programs_print_what_their_pages_show(self):
         shown = {}

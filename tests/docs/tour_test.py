@@ -29,13 +29,12 @@ with tempfile.TemporaryDirectory(prefix="motet-tour-") as scratch:
     folder = shutil.copytree(EXAMPLE, pathlib.Path(scratch) / "tour")
     pathlib.Path(scratch, "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
     environment = os.environ | {  # as in scripts/activate
-        "PATH": f"/usr/bin:{os.environ['PATH']}",
         "PYTHONPATH": f"{BUILD}/python",
         "PYTHONWARNINGS": "error",
         "CLASSPATH": f"{BUILD}/java/lib/*:.",
         "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
-        "LD_LIBRARY_PATH": f"{BUILD}/capi",
-        "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",
+        "LD_LIBRARY_PATH": f"{BUILD}/lib",
+        "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib",
         "GOWORK": f"{scratch}/go.work",
     }
     with subprocess.Popen(

@@ -40,7 +40,7 @@ class Tutorial(unittest.TestCase):
     def setUp(self):
         self.home = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="motet-tutorial-")))
         self.folder = self.home / "bank"
-        self.terminal = "PATH=/usr/bin:$PATH\n"  # the lines that each terminal has run
+        self.terminal = ""  # the lines that each terminal has run
         self.built, self.running = set(), []
         self.addCleanup(self.stop_all, signal.SIGKILL)
         self.execute(COPY)
@@ -54,9 +54,9 @@ class Tutorial(unittest.TestCase):
         self.execute(f"python3 -m venv --without-pip --system-site-packages .venv; cp {MOTET}/java/lib/*.jar motet.jar")
         (self.folder / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
         self.terminal += (
-            f"export PATH={MOTET}/cli:$PATH PKG_CONFIG_PATH={MOTET}/pkgconfig LD_LIBRARY_PATH={MOTET}/capi\n"
+            f"export PATH={MOTET}/cli:$PATH PKG_CONFIG_PATH={MOTET}/pkgconfig LD_LIBRARY_PATH={MOTET}/lib\n"
         )
-        self.terminal += f"export PYTHONPATH={MOTET}/python CGO_LDFLAGS='-g -O2 -Wl,-rpath,{MOTET}/capi'\n"
+        self.terminal += f"export PYTHONPATH={MOTET}/python CGO_LDFLAGS='-g -O2 -Wl,-rpath,{MOTET}/lib'\n"
 
     def install_packages(self):
         """The Debian packages are only unpacked, so that the test does not change this machine."""

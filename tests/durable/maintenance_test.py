@@ -139,7 +139,7 @@ class Maintenance(unittest.IsolatedAsyncioTestCase):
             home.mkdir()
             shutil.chown(home, self.admin)
         variables = {name: os.environ[name] for name in ("PGPORT", "PGPASSFILE")} | {
-            "PATH": f"{self.programs}:{BUILD}/cli:/usr/bin:/bin",
+            "PATH": f"{self.programs}:{BUILD}/cli:{os.environ['PATH']}",
             "LC_ALL": "C.UTF-8",
             "PGDATA": f"{home}/data",
             "PGHOST": str(home),

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Runs a PostgreSQL server in a temporary folder: postgres.py [--pgbouncer | --pgpool] COMMAND [ARGUMENT ...]
 
 The command finds the URL in POSTGRES_URL, and psql in its PATH. POSTGRES_CONTROL is the number of a socket. It takes

@@ -4,7 +4,7 @@ target_link_libraries(hostile_node PRIVATE motet motet_warnings)
 
 function(add_hostile_test name)
     add_test(NAME hostile/${name}
-        COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${PROJECT_BINARY_DIR} ${ARGN})
+        COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${PROJECT_BINARY_DIR} ${ARGN})
     set_tests_properties(hostile/${name} PROPERTIES TIMEOUT 600 COST 30 ENVIRONMENT "PYTHONDONTWRITEBYTECODE=1")
 endfunction()
 

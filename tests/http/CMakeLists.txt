@@ -1,10 +1,10 @@
 # What nodes answer over HTTP.
-add_test(NAME http COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/http_test.py $<TARGET_FILE:motet-command>)
+add_test(NAME http COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/http_test.py $<TARGET_FILE:motet-command>)
 set_tests_properties(http PROPERTIES TIMEOUT 600 COST 30)
 if(MOTET_BINDINGS)
-    add_test(NAME http/privacy COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/privacy_test.py)
+    add_test(NAME http/privacy COMMAND ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/privacy_test.py)
     set_tests_properties(http/privacy PROPERTIES COST 30 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
-    set(work /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/work_test.py ${PROJECT_BINARY_DIR})
+    set(work ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/work_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME http/work COMMAND ${work})
     add_test(NAME http/work/postgres COMMAND ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${work} -k without_classes)
     set_tests_properties(http/work/postgres PROPERTIES LABELS postgres)

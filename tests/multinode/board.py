@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A member with a replicated map. It runs the commands on its standard input and answers each with a line.
 
 board.py <host> <port> [<key> <value>]...

@@ -380,7 +380,7 @@ def main():
         return asyncio.run(test(pickle.load(sys.stdin.buffer)))
     assert not Network.missing(), Network.missing()
     # The namespaces do not reach the modules of Go, so the checker is built outside.
-    subprocess.run(["/usr/bin/go", "build", "-o", FOLDER / "porcupine"], cwd=HERE / "porcupine", check=True)
+    subprocess.run(["go", "build", "-o", FOLDER / "porcupine"], cwd=HERE / "porcupine", check=True)
     with Network(len(NODES) + 1) as network:
         command = network.within(DATABASE, sys.executable, "-B", __file__, BUILD, sys.argv[2], "inside")
         return subprocess.run(command, input=pickle.dumps(network), check=False).returncode

@@ -8,7 +8,7 @@ add_executable(peer_cpp cpp/peer.cpp)
 target_link_libraries(peer_cpp PRIVATE motet_cpp motet_warnings)
 
 if(MOTET_BINDINGS)
-    add_test(NAME examples/cluster COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/cluster_example_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME examples/cluster COMMAND ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/cluster_example_test.py ${PROJECT_BINARY_DIR})
     set_tests_properties(examples/cluster PROPERTIES TIMEOUT 600 COST 20 LABELS extended)
 endif()
 
@@ -21,7 +21,7 @@ target_link_libraries(methods_cpp PRIVATE motet_cpp motet_warnings)
 if(MOTET_BINDINGS)
     foreach(mode ring pairs)
         add_test(NAME polyglot/methods/${mode}
-            COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/methods_test.py ${PROJECT_BINARY_DIR} ${mode})
+            COMMAND ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/methods_test.py ${PROJECT_BINARY_DIR} ${mode})
         set_tests_properties(polyglot/methods/${mode} PROPERTIES TIMEOUT 600 COST 30)
     endforeach()
     set_tests_properties(polyglot/methods/pairs PROPERTIES LABELS extended)
@@ -29,9 +29,9 @@ endif()
 
 # Two releases of a class: each kind of change in the kit, and a rolling update of real processes.
 if(MOTET_BINDINGS)
-    add_test(NAME durable/releases COMMAND /usr/bin/python3 -B ${PROJECT_SOURCE_DIR}/tests/durable/releases_test.py ${PROJECT_BINARY_DIR})
-    add_test(NAME durable/updates COMMAND /usr/bin/python3 -B ${PROJECT_SOURCE_DIR}/tests/durable/updates_test.py ${PROJECT_BINARY_DIR})
-    set(releases /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/releases_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME durable/releases COMMAND ${MOTET_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/durable/releases_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME durable/updates COMMAND ${MOTET_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/durable/updates_test.py ${PROJECT_BINARY_DIR})
+    set(releases ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/releases_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME polyglot/releases/sqlite COMMAND ${releases})
     add_test(NAME polyglot/releases/postgres COMMAND ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${releases})
     set_tests_properties(durable/releases durable/updates polyglot/releases/sqlite polyglot/releases/postgres
@@ -42,13 +42,13 @@ endif()
 
 # Streams, limits and the close in pools.
 if(MOTET_BINDINGS)
-    add_test(NAME polyglot/pools COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/pools_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME polyglot/pools COMMAND ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/pools_test.py ${PROJECT_BINARY_DIR})
     set_tests_properties(polyglot/pools PROPERTIES TIMEOUT 600 COST 20)
 endif()
 
 # A rolling update over three releases.
 if(MOTET_BINDINGS)
-    add_test(NAME polyglot/rolling COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/rolling_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME polyglot/rolling COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/rolling_test.py ${PROJECT_BINARY_DIR})
     set_tests_properties(polyglot/rolling PROPERTIES TIMEOUT 600 COST 60 LABELS extended)
 endif()
 
@@ -61,7 +61,7 @@ target_link_libraries(sizes_cpp PRIVATE motet_cpp motet_warnings)
 if(MOTET_BINDINGS)
     foreach(language c cpp python java go)
         add_test(NAME polyglot/sizes/${language}
-            COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/sizes_test.py ${PROJECT_BINARY_DIR} ${language})
+            COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/sizes_test.py ${PROJECT_BINARY_DIR} ${language})
         # Each takes up to 2 GB of memory.
         set_tests_properties(polyglot/sizes/${language} PROPERTIES TIMEOUT 600 COST 100 RESOURCE_LOCK large_messages LABELS extended)
     endforeach()
@@ -70,7 +70,7 @@ endif()
 # Failovers, also behind connection poolers; old stores, copies, maintenance, and what users add to the tables.
 if(MOTET_BINDINGS)
     foreach(name poolers failover age copies maintenance neighbors queue indexes rewrites)
-        add_test(NAME durable/${name} COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/${name}_test.py ${PROJECT_BINARY_DIR})
+        add_test(NAME durable/${name} COMMAND ${MOTET_PYTHON} ${PROJECT_SOURCE_DIR}/tests/durable/${name}_test.py ${PROJECT_BINARY_DIR})
         set_tests_properties(durable/${name} PROPERTIES LABELS postgres TIMEOUT 1200)
     endforeach()
 endif()

@@ -24,7 +24,7 @@ JOB = motet.Message("text.Job", {"id": 7, "text": "Straße ωμέγα"})
 ENVIRONMENT = {
     "PYTHONPATH": f"{BUILD}/python",
     "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
-    "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",
+    "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib",
 }
 
 
@@ -48,7 +48,7 @@ class ClusterExample(unittest.IsolatedAsyncioTestCase):
 
     async def test_jobs_go_to_the_backends_that_are_alive(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        build = ["/usr/bin/go", "build", "-o", self.folder / "backend", "."]
+        build = ["go", "build", "-o", self.folder / "backend", "."]
         subprocess.run(build, cwd=EXAMPLE / "go", env=os.environ | ENVIRONMENT, check=True)
         system = await self.enterAsyncContext(motet.System({"log.level": "error"}))
         join = "--cluster.seed-nodes=" + self.start("seed", BUILD / "examples/c/seed").ready(PATIENCE)

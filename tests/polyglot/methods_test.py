@@ -47,13 +47,13 @@ EXPECTED = [
 
 def build_programs(folder):
     source = HERE / "methods"
-    go = {"PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi"}
-    build = ["/usr/bin/go", "build", "-o", folder / "peer", source / "peer.go"]
+    go = {"PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib"}
+    build = ["go", "build", "-o", folder / "peer", source / "peer.go"]
     subprocess.run(build, cwd=HERE / "go", env=os.environ | go, check=True)
     return {
         "c": [BUILD / "tests/polyglot/methods_c"],
         "go": [folder / "peer"],
-        "python": ["/usr/bin/python3", "-B", source / "peer.py"],
+        "python": ["python3", "-B", source / "peer.py"],
         "java": [BUILD / "java/bin/methods-peer"],
         "cpp": [BUILD / "tests/polyglot/methods_cpp"],
     }

@@ -42,7 +42,7 @@ PEERS = {
     "c": ([BUILD / "tests/polyglot/peer_c"], {}),
     "cpp": ([BUILD / "tests/polyglot/peer_cpp"], {}),
     "python": (
-        ["/usr/bin/python3", ROOT / "tests/polyglot/python/peer.py"],
+        ["python3", ROOT / "tests/polyglot/python/peer.py"],
         {"PYTHONPATH": str(BUILD / "python"), "PYTHONDONTWRITEBYTECODE": "1"},
     ),
     "java": ([BUILD / "java/bin/peer"], {}),
@@ -101,8 +101,8 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
     def setUpClass(cls):
         folder = ROOT / "tests/polyglot/go"
         # Go's build cache notices another build folder only by CGO_LDFLAGS.
-        environment = {"PKG_CONFIG_PATH": str(BUILD / "pkgconfig"), "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi"}
-        build = ["/usr/bin/go", "build", "-o", PEERS["go"][0][0], "."]
+        environment = {"PKG_CONFIG_PATH": str(BUILD / "pkgconfig"), "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib"}
+        build = ["go", "build", "-o", PEERS["go"][0][0], "."]
         subprocess.run(build, cwd=folder, env=os.environ | environment, check=True)
 
     def start(self, name, command, environment, seed):

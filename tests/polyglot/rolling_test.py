@@ -38,7 +38,7 @@ SETTINGS = {
     "cluster.downing.stable-after": "60s",
 }
 PROGRAMS = {
-    "python": ["/usr/bin/python3", HERE / "python/shop.py"],
+    "python": ["python3", HERE / "python/shop.py"],
     "java": [BUILD / "java/bin/shop"],
     "go": [BUILD / "tests/polyglot/shop_go"],
 }
@@ -85,10 +85,10 @@ class RollingUpdate(unittest.IsolatedAsyncioTestCase):
         environment = {
             **os.environ,
             "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
-            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",
+            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib",
         }
         subprocess.run(
-            ["/usr/bin/go", "build", "-o", PROGRAMS["go"][0], "./shop"], cwd=HERE / "go", env=environment, check=True
+            ["go", "build", "-o", PROGRAMS["go"][0], "./shop"], cwd=HERE / "go", env=environment, check=True
         )
 
     async def asyncSetUp(self):

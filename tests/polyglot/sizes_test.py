@@ -18,7 +18,7 @@ BUILD, LANGUAGE = pathlib.Path(sys.argv[1]).resolve(), sys.argv[2]
 PROGRAM = {
     "c": [f"{BUILD}/tests/polyglot/sizes_c"],
     "cpp": [f"{BUILD}/tests/polyglot/sizes_cpp"],
-    "python": ["/usr/bin/python3", "-B", f"{HERE}/python/sizes.py"],
+    "python": ["python3", "-B", f"{HERE}/python/sizes.py"],
     "java": [f"{BUILD}/java/bin/sizes"],
     "go": [f"{BUILD}/tests/polyglot/sizes_go"],
 }[LANGUAGE]
@@ -29,8 +29,8 @@ LARGEST = (128 << 20) - 16
 SIZES = [LARGEST, 10_000_000, 70_000, 1_000]
 
 environment = {**os.environ, "PYTHONPATH": f"{BUILD}/python", "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig"}
-environment["CGO_LDFLAGS"] = f"-g -O2 -Wl,-rpath,{BUILD}/capi"
+environment["CGO_LDFLAGS"] = f"-g -O2 -Wl,-rpath,{BUILD}/lib"
 if LANGUAGE == "go":
-    subprocess.run(["/usr/bin/go", "build", "-o", PROGRAM[0], "./sizes"], cwd=HERE / "go", env=environment, check=True)
+    subprocess.run(["go", "build", "-o", PROGRAM[0], "./sizes"], cwd=HERE / "go", env=environment, check=True)
 done = subprocess.run([*PROGRAM, *map(str, SIZES)], env=environment, stdout=subprocess.PIPE, text=True)
 assert done.returncode == 0 and done.stdout.splitlines() == [f"{path} {size}" for path in PATHS for size in SIZES], done

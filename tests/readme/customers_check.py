@@ -14,7 +14,7 @@ lines = "\n".join(re.findall(r"^\$ (.*)", session, re.MULTILINE))
 expected = [line for line in session.splitlines() if not line.startswith("$ ")]
 assert "visit 2" in expected and "kill -9" in lines and "SELECT" in lines, session
 
-environment = {**os.environ, "PATH": f"/usr/bin:{os.environ['PATH']}", "PYTHONWARNINGS": "error"}
+environment = {**os.environ, "PYTHONWARNINGS": "error"}
 with subprocess.Popen(
     ["bash", "-ec", lines], env=environment, stdout=subprocess.PIPE, text=True, start_new_session=True
 ) as shell:

@@ -83,9 +83,9 @@ class Readme(unittest.TestCase):
         self.environment = {
             **os.environ,
             "PKG_CONFIG_PATH": f"{sys.build}/pkgconfig",
-            "LD_LIBRARY_PATH": f"{sys.build}/capi",
+            "LD_LIBRARY_PATH": f"{sys.build}/lib",
             # This distinguishes the caches of Go for several build trees.
-            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{sys.build}/capi",
+            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{sys.build}/lib",
             "PYTHONPATH": f"{sys.build}/python",
             "PYTHONDONTWRITEBYTECODE": "1",
         }
@@ -119,7 +119,7 @@ class Readme(unittest.TestCase):
             )
         shutil.copy(ROOT / "examples/entities/customers/Visit.java", self.folder)
         self.environment["CLASSPATH"] = f"{sys.build}/java/lib/*:."
-        self.run_program("/usr/bin/python3", ROOT / "tests/readme/customers_check.py")
+        self.run_program("python3", ROOT / "tests/readme/customers_check.py")
 
     def start(self, *command):
         program = subprocess.Popen(command, cwd=self.folder, env=self.environment, stdout=subprocess.PIPE, text=True)
@@ -142,7 +142,7 @@ class Readme(unittest.TestCase):
 
     def test_cpp(self):
         self.hello("hello.cpp")
-        self.run_program("c++", "-std=c++20", *STRICT, "hello.cpp", "-o", "hello", *self.pkg_config("motet"))
+        self.run_program("c++", "-std=c++23", *STRICT, "hello.cpp", "-o", "hello", *self.pkg_config("motet"))
         self.assertEqual(self.run_program("./hello"), "Hello, world!\n")
 
     def test_testkit_in_c(self):
@@ -159,10 +159,10 @@ class Readme(unittest.TestCase):
         output = self.take("python", "processes.py", "docs/testkit.md", which=1, of=2)
         (self.folder / "examples").symlink_to(ROOT / "examples")
         self.environment |= {
-            "PATH": f"{sys.build}/cli:/usr/bin:{os.environ['PATH']}",
+            "PATH": f"{sys.build}/cli:{os.environ['PATH']}",
             "CLASSPATH": f"{sys.build}/java/lib/*",
         }
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "processes.py"), output)
+        self.assertEqual(self.run_program("python3", "-W", "error", "processes.py"), output)
 
     def test_a_child_on_another_node(self):
         output = re.search(
@@ -171,11 +171,11 @@ class Readme(unittest.TestCase):
         example = ROOT / "examples/actors/remote-child"
         host = self.start("java", "-cp", f"{sys.build}/java/lib/*", example / "Host.java")
         address = host.stdout.readline().strip()
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", example / "parent.py", address), output)
+        self.assertEqual(self.run_program("python3", "-W", "error", example / "parent.py", address), output)
 
     def test_python(self):
         self.hello("hello.py")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "hello.py"), "Hello, world!\n")
+        self.assertEqual(self.run_program("python3", "-W", "error", "hello.py"), "Hello, world!\n")
 
     def run_java(self, name):
         self.run_program(
@@ -194,16 +194,16 @@ class Readme(unittest.TestCase):
 
     def run_go(self):
         if not (self.folder / "go.mod").exists():
-            self.run_program("/usr/bin/go", "mod", "init", "hello")
+            self.run_program("go", "mod", "init", "hello")
         self.run_program(
-            "/usr/bin/go",
+            "go",
             "mod",
             "edit",
             "-require=motet.dev/motet@v0.1.0",
             f"-replace=motet.dev/motet={ROOT}/bindings/go",
         )
-        self.run_program("/usr/bin/go", "mod", "tidy")
-        return self.run_program("/usr/bin/go", "run", ".")
+        self.run_program("go", "mod", "tidy")
+        return self.run_program("go", "run", ".")
 
     def test_java(self):
         self.hello("Hello.java")
@@ -237,7 +237,7 @@ class Readme(unittest.TestCase):
 
     def test_how_the_readme_of_go_builds(self):
         self.hello("hello.go")
-        self.environment["CGO_LDFLAGS"] = f"-g -O2 -L{sys.build}/capi"
+        self.environment["CGO_LDFLAGS"] = f"-g -O2 -L{sys.build}/lib"
         self.assertEqual(self.run_as_told("bindings/go/README.md"), "Hello, world!\n")
 
     def test_how_the_readme_of_java_builds(self):
@@ -254,7 +254,7 @@ class Readme(unittest.TestCase):
             self.assertIn(by_code, program)
             program = program.replace(by_code, by_configuration)
         (self.folder / "main.py").write_text(program)
-        return self.run_program("/usr/bin/python3", "-W", "error", "main.py"), example["output"]
+        return self.run_program("python3", "-W", "error", "main.py"), example["output"]
 
     def test_supervision_by_configuration(self):
         resumed, restarted = self.run_configured("actors")
@@ -287,7 +287,7 @@ class Readme(unittest.TestCase):
         self.assertEqual(set(properties), set(re.findall(r"^ \*   (supervision\.\S+)", header, re.MULTILINE)))
         settings = "".join(f'"{key}" = "{value}"\n' for key, value in properties.items() if value)
         (self.folder / "motet.toml").write_text(f'[actor.deployment."/till"]\n{settings}')
-        self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
+        self.run_program("python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
 
     def check_examples(self, *names):
         """Each of these programs must print what its docstring says."""
@@ -295,7 +295,7 @@ class Readme(unittest.TestCase):
             with self.subTest(name):
                 program = ROOT / "examples" / name
                 output = textwrap.dedent(re.search(r'It prints\n\n(.*?)"""', program.read_text(), re.DOTALL)[1])
-                self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", program), output)
+                self.assertEqual(self.run_program("python3", "-W", "error", program), output)
 
     def test_services_load_and_clients(self):
         self.check_examples("actors/topics/service.py", "actors/load-metrics/adaptive.py", "actors/routers/client.py")
@@ -317,7 +317,7 @@ class Readme(unittest.TestCase):
 
     def test_the_configurations_of_all_pages(self):
         """The engine knows every setting in them. The test of each page starts a system with its settings."""
-        motet = ctypes.CDLL(f"{sys.build}/capi/libmotet.so")
+        motet = ctypes.CDLL(f"{sys.build}/lib/libmotet.so")
         motet.motet_config_new.restype = motet.motet_config_load_file.restype = ctypes.c_void_p
         motet.motet_error_message.restype = ctypes.c_char_p
         pages = [*(ROOT / "docs").glob("*.md"), *(ROOT / "bindings").glob("*/README.md")]
@@ -340,7 +340,7 @@ class Readme(unittest.TestCase):
         for which, (program, output) in enumerate(programs):
             self.take("toml", "motet.toml", "docs/routers.md", which, len(programs))
             (self.folder / "shop.py").write_text(program)
-            self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
+            self.assertEqual(self.run_program("python3", "-W", "error", "shop.py"), output)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The texts of the engine reach programs in every language, so none of them may name a function of the C interface."""
 
 import pathlib

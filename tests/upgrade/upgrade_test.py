@@ -108,7 +108,7 @@ class Cluster(contextlib.ExitStack):
     def check_members(self):
         versions = {}
         for node in self.members():
-            assert f"{BUILDS[node.release]}/capi/libmotet" in pathlib.Path(f"/proc/{node.pid}/maps").read_text()
+            assert f"{BUILDS[node.release]}/lib/libmotet" in pathlib.Path(f"/proc/{node.pid}/maps").read_text()
             status = node.ask("status")
             own = next(member for member in status["members"] if member["address"] == status["self"])
             versions[status["self"]] = own.get("motet_version", "")

@@ -1,6 +1,6 @@
 # add_whole_test(NAME PROGRAM [ARGUMENT ...])
 function(add_whole_test name program)
-    add_test(NAME whole/${name} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${program} ${ARGN})
+    add_test(NAME whole/${name} COMMAND ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${program} ${ARGN})
     set_tests_properties(whole/${name} PROPERTIES COST 30 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
 endfunction()
 

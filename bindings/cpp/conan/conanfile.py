@@ -53,7 +53,7 @@ class Motet(ConanFile):
         for pattern, folder in (("*", "include"), (library, "lib")):
             copy(self, pattern, f"{self.build_folder}/{folder}", f"{self.package_folder}/{folder}")
         copy(self, "*", f"{self.build_folder}/share/doc/motet", f"{self.package_folder}/licenses")
-        save(self, f"{self.package_folder}/{STANDARD}", "target_compile_features(motet::motet INTERFACE cxx_std_20)\n")
+        save(self, f"{self.package_folder}/{STANDARD}", "target_compile_features(motet::motet INTERFACE cxx_std_23)\n")
 
     def package_info(self):
         self.cpp_info.libs = ["motet"]

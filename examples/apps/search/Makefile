@@ -6,11 +6,11 @@ export PKG_CONFIG_PATH = $(MOTET)/pkgconfig
 all: index web Customers.class python/requirements.txt
 
 index: index.cpp signatures.hpp $(wildcard $(ROOT)/bindings/cpp/include/motet/* $(ROOT)/capi/include/motet/*)
-	$(CXX) -std=c++20 -Wall $(CXXFLAGS) $< -o $@ $$(pkg-config --cflags --libs motet) -Wl,-rpath,$(MOTET)/capi
+	$(CXX) -std=c++23 -Wall $(CXXFLAGS) $< -o $@ $$(pkg-config --cflags --libs motet) -Wl,-rpath,$(MOTET)/lib
 
 web: web.go signatures.go page.html $(wildcard $(ROOT)/bindings/go/*.go)
 	printf 'go 1.19\n\nuse $(ROOT)/bindings/go\n' >go.work
-	GOWORK=$(CURDIR)/go.work CGO_LDFLAGS="-g -O2 -Wl,-rpath,$(MOTET)/capi" go build -o $@ $< $(VPATH)/signatures.go
+	GOWORK=$(CURDIR)/go.work CGO_LDFLAGS="-g -O2 -Wl,-rpath,$(MOTET)/lib" go build -o $@ $< $(VPATH)/signatures.go
 
 Customers.class: Customers.java Signatures.java CustomersTest.java $(wildcard $(MOTET)/java/lib/*)
 	javac -parameters -cp "$(MOTET)/java/lib/*" -d . $(filter %.java,$^)

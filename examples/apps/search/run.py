@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Builds and starts the search on this machine, and uploads the first paragraph of each page of
 Motet's docs. Ctrl-C ends it."""
 

@@ -1,5 +1,5 @@
 # A project from outside that finds an installed Motet.
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 project(outside LANGUAGES C CXX)
 find_package(motet 0.1 REQUIRED)
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """The compiler rejects each marked line of program.cpp with one error that has the expected text, and no other line.
 
 checker_test.py COMPILER FLAG...
@@ -29,7 +29,7 @@ def main():
     expected = {number: line.partition("// error: ")[2] for number, line in lines if "// error: " in line}
     command = [
         *sys.argv[1:],
-        "-std=c++20",
+        "-std=c++23",
         "-fsyntax-only",
         "-fno-diagnostics-show-caret",
         "-ftrack-macro-expansion=0",

@@ -30,10 +30,10 @@ def prepare_python(plan: Plan, folder: pathlib.Path) -> dict[str, list]:
 def prepare_go(plan: Plan, folder: pathlib.Path) -> dict[str, list]:
     (folder / "options.json").write_text(json.dumps(options_of(plan)))
     (folder / "items.json").write_text(json.dumps({id: as_data(item) for id, item in plan.items.items()}))
-    variables = {"PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi"}
+    variables = {"PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib"}
     variables["GOWORK"] = "off"  # scripts/activate sets one without this module
     for release in RELEASES:
-        command = ["/usr/bin/go", "build", "-buildvcs=false", "-tags", release, "-o", folder / release]
+        command = ["go", "build", "-buildvcs=false", "-tags", release, "-o", folder / release]
         subprocess.run(command, cwd=PROGRAMS / "go", env=os.environ | variables, check=True)
     return {release: [folder / release] for release in RELEASES}
 

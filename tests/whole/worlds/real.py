@@ -209,7 +209,7 @@ def frozen(process: subprocess.Popen):
 
 async def control(function: str, target: str, command: str) -> str:
     """Calls a function of motet/control.h, which the Python package lacks."""
-    library, reply = ctypes.CDLL(BUILD / "capi/libmotet.so"), ctypes.c_void_p()
+    library, reply = ctypes.CDLL(BUILD / "lib/libmotet.so"), ctypes.c_void_p()
     call = library[function]
     call.restype, library.motet_control_reply_text.restype = ctypes.c_void_p, ctypes.c_char_p
     arguments = target.encode(), command.encode(), ctypes.c_int64(5 * 10**9), ctypes.byref(reply)

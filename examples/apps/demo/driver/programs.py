@@ -47,7 +47,7 @@ def check_tools():
 def from_build(build):
     return Motet(
         includes=[ROOT / "capi/include", ROOT / "bindings/cpp/include"],
-        library=build / "capi",
+        library=build / "lib",
         pkgconfig=build / "pkgconfig",
         python=build / "python",
         jars=build / "java/lib/*",
@@ -115,7 +115,7 @@ def build(motet, folder):
     builds = {
         "C": lambda: native("cc", "-std=c99", DEMO / "reader.c", folder / "reader"),
         "Python": lambda: [sys.executable, DEMO / "paragraphs.py"],
-        "C++": lambda: native("c++", "-std=c++20", DEMO / "words.cpp", folder / "words-cpp"),
+        "C++": lambda: native("c++", "-std=c++23", DEMO / "words.cpp", folder / "words-cpp"),
         "Java": java,
         "Go": go,
     }
