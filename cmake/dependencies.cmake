@@ -6,9 +6,6 @@ if(MOTET_BUNDLED)
 else()
     find_package(PkgConfig REQUIRED)
     pkg_check_modules(libzmq REQUIRED IMPORTED_TARGET libzmq>=4.3.4)
-    # Its flags name the headers of its own dependencies, which zmq.h does not include. CMake 3.25 puts an -isystem among them in one
-    # place at the first configure and in another one later, and so the engine would be compiled twice.
-    set_target_properties(PkgConfig::libzmq PROPERTIES INTERFACE_INCLUDE_DIRECTORIES "${libzmq_INCLUDEDIR}" INTERFACE_COMPILE_OPTIONS "")
     pkg_check_modules(libsodium REQUIRED IMPORTED_TARGET libsodium)
     pkg_check_modules(libmicrohttpd REQUIRED IMPORTED_TARGET libmicrohttpd)
     pkg_check_modules(sqlite3 REQUIRED IMPORTED_TARGET sqlite3>=3.35)

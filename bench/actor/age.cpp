@@ -72,8 +72,7 @@ double subscribe_time(Stage &stage, const motet_ref_t *topic) {
 }  // namespace
 
 void print_map_churn(const char *name) {
-    print_median(
-        name, "us", [] { return churn_time(kMany); }, "new-set", [] { return churn_time(0); });
+    print_median(name, "us", [] { return churn_time(kMany); }, "new-set", [] { return churn_time(0); });
 }
 
 // The two topics take turns in one system, because the time to wake a thread depends on where it runs.

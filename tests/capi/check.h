@@ -22,8 +22,7 @@ typedef struct test {
     void (*run)(void);
 } test_t;
 
-#define TEST(function)                                                                                                 \
-    { #function, function }
+#define TEST(function) {#function, function}
 
 int run_tests(const test_t *tests, size_t count, int argc, char **argv);
 

@@ -49,7 +49,7 @@ class Tables(unittest.TestCase):
         (self.folder / "tables.h").write_text(header)
         (self.folder / "main.c").write_text(PROGRAM)
         flags = self.execute("pkg-config", "--cflags", "--libs", "motet").split()
-        self.execute("cc", "-std=c99", "-Wall", "-Wextra", "-Werror", "main.c", "-o", "main", *flags)
+        self.execute("cc", "-std=c23", "-Wall", "-Wextra", "-Werror", "main.c", "-o", "main", *flags)
         return self.execute("./main")
 
     def generate(self, schemas):

@@ -52,7 +52,7 @@ class InstalledTree(unittest.TestCase):
         """Returns the declarations of all headers as the compiler sees them, without system headers."""
         everything = self.scratch / "everything.c"
         everything.write_text("".join(f"#include <{header}>\n" for header in self.headers))
-        return run("cc", "-std=c99", "-E", "-P", "-I", self.prefix / "include", everything)
+        return run("cc", "-std=c23", "-E", "-P", "-I", self.prefix / "include", everything)
 
     def declared(self):
         """Returns all functions that the headers declare, and those that are marked for export."""
@@ -62,7 +62,7 @@ class InstalledTree(unittest.TestCase):
 
     def test_a_c_program_through_pkg_config(self):
         program = self.scratch / "ask"
-        run("cc", "-std=c99", *STRICT, HERE / "outside/ask.c", "-o", program, *self.pkg_config())
+        run("cc", "-std=c23", *STRICT, HERE / "outside/ask.c", "-o", program, *self.pkg_config())
         self.assertEqual(run(program, env=self.environment), ANSWER)
 
     def test_a_cpp_program_through_pkg_config(self):
@@ -87,8 +87,8 @@ class InstalledTree(unittest.TestCase):
         self.assertGreater(len(self.headers), 10)
         self.assertGreater(len(layer), 0)
         for compiler, standard, headers in (
-            ("cc", "c17", self.headers),  # every build also compiles them as C99 and C++11, see tests/capi
-            ("c++", "c++20", [*self.headers, *layer]),
+            ("cc", "c23", self.headers),  # every build also compiles them as C99 and C++11, see tests/capi
+            ("c++", "c++23", [*self.headers, *layer]),
         ):
             for header in headers:
                 with self.subTest(header=header, standard=standard):

@@ -316,7 +316,9 @@ TEST(CppActor, WhatPropsHoldIsReleasedWithTheLastActor) {
         auto props = motet::actor(
             [held = std::move(held)](motet::Context &context, const Ping &) { context.reply(Number{*held}); });
         motet::Ref ref = system.spawn(props);
-        { auto gone = std::move(props); }
+        {
+            auto gone = std::move(props);
+        }
         EXPECT_EQ(ref.ask<Number>(Ping{}, patience).get().number, 7);
         EXPECT_FALSE(watched.expired());
         system.close(patience);

@@ -73,8 +73,7 @@ class Model {
         const Running running(done_);
         for (int i = 0; i < count.to; ++i) {
             ++done_.produced;
-            const Text item{std::to_string(i)};  // GCC before 13 needs a name
-            co_yield item;
+            co_yield Text{std::to_string(i)};
         }
         if (count.fails) {
             throw std::out_of_range("no more");

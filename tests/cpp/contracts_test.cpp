@@ -342,9 +342,7 @@ TEST(CppArrays, LargeArrayIsAViewOfItsPayload) {
 
 TEST(CppArrays, MistakesAreNamed) {
     const motet::Array<float> row({2}, {1, 2});
-    EXPECT_EQ(error_of([] {
-                  return motet::Array<float>({3}, {1, 2});
-              }),
+    EXPECT_EQ(error_of([] { return motet::Array<float>({3}, {1, 2}); }),
               "INVALID: the shape does not fit 8 bytes of f32");
     EXPECT_EQ(error_of([&] { return motet::Array<float, 2>(row); }),
               "TYPE_MISMATCH: an array of rank 2 is expected, not one of rank 1");

@@ -36,9 +36,7 @@ concept Waits = requires(typename Coroutine::promise_type promise, Awaited &&awa
     promise.await_transform(std::forward<Awaited>(awaited));
 };
 template <class Awaited>
-concept WaitsAnywhere = requires(Awaited &&awaited) {
-    std::forward<Awaited>(awaited).operator co_await();
-};
+concept WaitsAnywhere = requires(Awaited &&awaited) { std::forward<Awaited>(awaited).operator co_await(); };
 static_assert(Waits<motet::Coroutine<>, motet::Future<Text>>);
 static_assert(Waits<motet::Coroutine<int>, motet::Coroutine<Text>>);
 static_assert(!Waits<motet::Coroutine<>, motet::Future<Text> &>, "it is moved into the wait");
@@ -46,11 +44,6 @@ static_assert(!Waits<motet::Coroutine<>, motet::Coroutine<> &>);
 static_assert(!Waits<motet::Coroutine<>, std::suspend_always>, "what might go on outside of the actor");
 static_assert(!WaitsAnywhere<motet::Future<Text>>, "outside of a motet::Coroutine");
 static_assert(!WaitsAnywhere<motet::Coroutine<>>);
-
-// Some compilers break temporary aggregates. There, an ask with one cannot be awaited.
-static_assert(Waits<motet::Coroutine<>, motet::detail::Asked<Text, const Greet &>>);
-static_assert(Waits<motet::Coroutine<>, motet::detail::Asked<Text, Ping>>);
-static_assert(Waits<motet::Coroutine<>, motet::detail::Asked<Text, Greet>> != motet::detail::breaks_in_co_await<Greet>);
 
 // Alive counts objects, such as the variables of coroutines.
 struct Alive {

@@ -5,10 +5,9 @@
 namespace {
 
 motet::Props echo() {
-    return motet::actor([](motet::Context &context, const Text &text) { context.reply(text); },
-                        [](motet::Context &context, const Ping &) {
-                            context.reply(motet::Failure{motet::Code::not_found, "gone"});
-                        });
+    return motet::actor(
+        [](motet::Context &context, const Text &text) { context.reply(text); },
+        [](motet::Context &context, const Ping &) { context.reply(motet::Failure{motet::Code::not_found, "gone"}); });
 }
 
 TEST(CppSystem, ErrorsAreThrownWithCodeAndMessage) {

@@ -23,9 +23,8 @@ TEST(CppTopics, SubscriberReceivesAndIsListed) {
 TEST(CppTopics, HandlerIsTheSenderInItsTrace) {
     motet::System system(quiet());
     Box<std::pair<motet::Ref, std::string>> origins;
-    const motet::Ref reader = system.spawn(motet::actor([&](motet::Context &context, const Ping &) {
-        origins.put({context.sender(), context.trace().format()});
-    }));
+    const motet::Ref reader = system.spawn(motet::actor(
+        [&](motet::Context &context, const Ping &) { origins.put({context.sender(), context.trace().format()}); }));
     const auto news = system.topic("news");
     news.subscribe(reader).get();
     const motet::Ref publisher =

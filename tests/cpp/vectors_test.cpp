@@ -102,7 +102,10 @@ std::string describe_value(std::chrono::system_clock::time_point value) {
 }
 
 template <class Number>
-requires std::is_integral_v<Number> std::string describe_value(Number value) { return std::to_string(value); }
+    requires std::is_integral_v<Number>
+std::string describe_value(Number value) {
+    return std::to_string(value);
+}
 
 std::string describe_value(const std::optional<std::int64_t> &value) { return value ? describe_value(*value) : "nil"; }
 

@@ -50,7 +50,7 @@ class Examples(unittest.TestCase):
         return done.stdout
 
     def c(self, example):
-        compiler = ["cc", "-std=c99", "-Wall", "-Wextra", "-pedantic", "-Werror"]
+        compiler = ["cc", "-std=c23", "-Wall", "-Wextra", "-pedantic", "-Werror"]
         compiler += ["-Wno-unused-parameter", "-Wno-missing-field-initializers"]
         self.execute(
             *compiler,

@@ -28,10 +28,8 @@ template <typename Read, typename Write> void come_back(Read read, Write write, 
 MOTET_FUZZER(handshake, data, size) {
     using namespace motet::wire;
     const motet::Bytes body(data, std::min(size, kMaxHandshake));
-    motet::come_back(
-        read_hello, [](const Hello &hello) { return write_hello(hello, Lane::control); }, body);
+    motet::come_back(read_hello, [](const Hello &hello) { return write_hello(hello, Lane::control); }, body);
     motet::come_back(
         read_welcome, [](const Welcome &welcome) { return write_welcome(welcome, Lane::control, 2); }, body);
-    motet::come_back(
-        read_reject, [](const Reject &reject) { return write_reject(reject, Lane::control, 2); }, body);
+    motet::come_back(read_reject, [](const Reject &reject) { return write_reject(reject, Lane::control, 2); }, body);
 }

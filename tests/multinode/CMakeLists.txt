@@ -1,7 +1,6 @@
 # Real processes in network namespaces, with networks that fail. They need root.
 add_executable(multinode_node node.c)
 target_link_libraries(multinode_node PRIVATE motet motet_warnings motet_msgpack_c Threads::Threads)
-set_target_properties(multinode_node PROPERTIES C_STANDARD 11)
 add_test(NAME multinode COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/network_test.py ${PROJECT_BINARY_DIR})
 set_tests_properties(multinode PROPERTIES TIMEOUT 600 RUN_SERIAL ON LABELS network)
 if(MOTET_BINDINGS AND NOT MOTET_SANITIZE)

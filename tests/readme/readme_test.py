@@ -131,7 +131,7 @@ class Readme(unittest.TestCase):
     def test_c(self):
         self.hello("hello.c")
         self.run_program(
-            "cc", "-std=c99", *STRICT, "hello.c", "-o", "hello", *self.pkg_config("motet", msgpack_package())
+            "cc", "-std=c23", *STRICT, "hello.c", "-o", "hello", *self.pkg_config("motet", msgpack_package())
         )
         self.assertEqual(self.run_program("./hello"), "Hello, world!\n")
 
@@ -147,7 +147,7 @@ class Readme(unittest.TestCase):
 
     def test_testkit_in_c(self):
         source = ROOT / "examples/entities/testkit/echo_test.c"
-        self.run_program("cc", "-std=c99", *STRICT, source, "-o", "test", *self.pkg_config("motet"))
+        self.run_program("cc", "-std=c23", *STRICT, source, "-o", "test", *self.pkg_config("motet"))
         self.assertEqual(
             self.run_program("./test"),
             "the echo works\n"

@@ -245,8 +245,7 @@ void ClusterSimulation::wake(uint32_t slot, uint64_t uid) {
     Life &life = *lives_[slot];
     life.wake_at = INT64_MAX;
     if (life.clock.local(scheduler.now().mono) >= life.machine->next_deadline()) {
-        feed(
-            life, [](Membership &machine, Now now) { machine.on_timer(now); }, true);
+        feed(life, [](Membership &machine, Now now) { machine.on_timer(now); }, true);
     } else {
         plan_wake(life);
     }

@@ -368,10 +368,7 @@ TEST(Durable, LastStepSavesAndPostsBeforeAPassivationAMoveAndAClose) {
 }
 
 TEST(Durable, FailedInstanceHasNoLastStep) {
-    Notes notes(1, 1,
-                on(
-                    "fail", [](Turn &) {}, Code::FAILED),
-                {{"supervision.directive", "stop"}});
+    Notes notes(1, 1, on("fail", [](Turn &) {}, Code::FAILED), {{"supervision.directive", "stop"}});
     Code saved = Code::OK;
     notes.at_stop = [&](Turn &turn) { saved = turn.step().save(note_type(), Note{"", "half"}.bytes()).code(); };
     const Ptr<Future> asks[] = {notes.ask({"a", "1"}), notes.ask({"a", "fail"}), notes.ask({"a", "2"})};

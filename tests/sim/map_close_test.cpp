@@ -61,8 +61,8 @@ class ClosingMaps final : public TroubledCluster {
 
   private:
     void furnish(uint8_t number, System &system) override {
-        const Ptr<Cell> app = spawn(
-            *system.user_guardian(), [](Context &, const Envelope &) { return Code::OK; }, "app");
+        const Ptr<Cell> app =
+            spawn(*system.user_guardian(), [](Context &, const Envelope &) { return Code::OK; }, "app");
         const auto map = make_counted<Props>();
         EXPECT_TRUE(set_property(*map, "replicated-map", "on").ok());
         maps[number] = system.spawn(*app, Ptr<const Props>(map), "map").value();

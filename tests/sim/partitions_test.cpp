@@ -169,9 +169,8 @@ class Bank final : public TroubledCluster {
     class Teller final : public Behavior {
       public:
         Teller(Bank &bank, uint8_t node, const std::string &name)
-            : bank_(bank),
-              node_(*bank.nodes[node]->cluster()), here_{bank.nodes[node]->cluster()->snapshot().cluster, name},
-              instance_(++bank.instances) {
+            : bank_(bank), node_(*bank.nodes[node]->cluster()),
+              here_{bank.nodes[node]->cluster()->snapshot().cluster, name}, instance_(++bank.instances) {
             bank.at_work[here_] = {node, instance_};
         }
 

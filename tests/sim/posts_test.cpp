@@ -100,8 +100,7 @@ TEST(Durable, PostToAnActorThatCannotStartIsGivenUp) {
 TEST(Durable, FailingReminderGoesOnAtItsNextTime) {
     Notes notes(1, 1, on("+", [](Turn &turn) { turn.remind("r", "every 10s"); }), {{"durable.attempts", "2"}});
     (void)notes.add("a", "+");
-    notes.script = on(
-        "r", [](Turn &) {}, Code::FAILED);
+    notes.script = on("r", [](Turn &) {}, Code::FAILED);
     notes.run_for(15 * kSecond);
     EXPECT_EQ(count_parked(notes), 1);
     notes.script = nullptr;
@@ -113,8 +112,7 @@ TEST(Durable, FailingReminderGoesOnAtItsNextTime) {
 TEST(Durable, RepeatedAttemptsDoNotShiftAnInterval) {
     Notes notes(1, 1, on("+", [](Turn &turn) { turn.remind("r", "every 100s"); }));
     (void)notes.add("a", "+");
-    notes.script = on(
-        "r", [](Turn &) {}, Code::FAILED);
+    notes.script = on("r", [](Turn &) {}, Code::FAILED);
     notes.run_for(120 * kSecond);
     notes.script = nullptr;
     notes.run_for(78 * kSecond);
@@ -126,8 +124,7 @@ TEST(Durable, RepeatedAttemptsDoNotShiftAnInterval) {
 TEST(Durable, FailingReminderHoldsUpNoPostOrKeyedCall) {
     Notes notes(1, 1, on("+", [](Turn &turn) { turn.remind("r", "after 1s"); }));
     (void)notes.add("a", "+");
-    notes.script = on(
-        "r", [](Turn &) {}, Code::FAILED);
+    notes.script = on("r", [](Turn &) {}, Code::FAILED);
     notes.run_for(30 * kSecond);
     EXPECT_EQ(notes.request({"a", "k"}, "id"), "Posted");
     notes.script = nullptr;
@@ -163,10 +160,7 @@ TEST(Durable, FailingPostHoldsUpOnlyTheLaterPostsOfItsSender) {
 }
 
 TEST(Durable, FullLineRefusesOnlyFurtherPostsFromOutside) {
-    Notes notes(1, 1,
-                on(
-                    "bad", [](Turn &) {}, Code::FAILED),
-                {{"durable.max-backlog", "4KiB"}});
+    Notes notes(1, 1, on("bad", [](Turn &) {}, Code::FAILED), {{"durable.max-backlog", "4KiB"}});
     int stored = 0;
     for (; stored < 100 && notes.stored({"a", "bad"}) == Code::OK; ++stored) {
         notes.run_for(100 * kMillisecond);

@@ -101,7 +101,6 @@ bool LargeReceiver::store(Partial &partial, Bytes bytes) {
         std::copy_n(partial.early.data(), partial.early.size(), whole->unfilled());
         partial.early = std::vector<uint8_t>();
     }
-    // Not ranges::copy, for which GCC 12 makes a loop over single bytes.
     std::copy_n(bytes.data(), bytes.size(), envelope->unfilled() + partial.filled);
     return true;
 }

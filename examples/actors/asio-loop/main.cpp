@@ -3,8 +3,8 @@
 
 #include <unistd.h>
 
-#include <iostream>
 #include <optional>
+#include <print>
 #include <string>
 #include <utility>
 
@@ -77,7 +77,7 @@ asio::awaitable<void> visit(tcp::endpoint server, int times) {
         co_await socket.async_connect(server, asio::use_awaitable);
         std::string line;
         co_await asio::async_read_until(socket, asio::dynamic_buffer(line), '\n', asio::use_awaitable);
-        std::cout << line;
+        std::print("{}", line);
     }
 }
 

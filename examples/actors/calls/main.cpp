@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 #include <sstream>
 
 using namespace std::chrono_literals;
@@ -32,6 +32,6 @@ int main() {
     motet::Ref splitter = system.spawn(motet::actor<Splitter>(), "splitter");
     auto words = splitter.stream<Word>(Line{"one by one"}, 60s);
     while (auto word = words.next().get()) {
-        std::cout << word->text << "\n";
+        std::println("{}", word->text);
     }
 }

@@ -1,7 +1,7 @@
 #include <motet/motet.hpp>
 
 #include <fstream>
-#include <iostream>
+#include <print>
 
 struct Order {
     std::string account_id;
@@ -16,5 +16,5 @@ int main() {
     if (!(std::ofstream("new.json") << system.schemas() << std::flush)) {
         return 1;
     }
-    std::cout << "wrote new.json\n";
+    std::println("wrote new.json");
 }

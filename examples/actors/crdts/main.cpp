@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 int main() {
     motet::Config config;
@@ -17,6 +17,6 @@ int main() {
     there.set("cart/items").add("milk").get();
 
     using motet::map::Consistency;
-    std::cout << there.counter("cart/cents").get(Consistency::all).get() << " cents\n";
-    std::cout << there.set("cart/items").get(Consistency::all).get().size() << " items\n";
+    std::println("{} cents", there.counter("cart/cents").get(Consistency::all).get());
+    std::println("{} items", there.set("cart/items").get(Consistency::all).get().size());
 }

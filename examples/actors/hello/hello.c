@@ -11,7 +11,7 @@ static const char greet_schema[] = "{\"name\": \"hello.Greet\", \"type\": {\"rec
                                    " \"records\": {\"Greet\": [{\"name\": \"name\", \"type\": \"text\"}]}}";
 
 static void check(motet_error_t *error) {
-    if (error != NULL) {
+    if (error != nullptr) {
         fprintf(stderr, "%s\n", motet_error_message(error));
         exit(1);
     }
@@ -32,7 +32,7 @@ static void pack(msgpack_sbuffer *buffer, const char *key, const char *format, i
 /* Returns the text of a field, whose name can be in any case. End with msgpack_unpacked_destroy(). */
 static msgpack_object_str unpack(msgpack_unpacked *unpacked, const motet_message_t *message, const char *name) {
     msgpack_unpacked_init(unpacked);
-    msgpack_unpack_next(unpacked, (const char *)motet_message_data(message), motet_message_size(message), NULL);
+    msgpack_unpack_next(unpacked, (const char *)motet_message_data(message), motet_message_size(message), nullptr);
     for (uint32_t i = 0; unpacked->data.type == MSGPACK_OBJECT_MAP && i < unpacked->data.via.map.size; i++) {
         const msgpack_object_kv *field = &unpacked->data.via.map.ptr[i];
         if (field->key.type == MSGPACK_OBJECT_STR && field->val.type == MSGPACK_OBJECT_STR &&
@@ -43,15 +43,14 @@ static msgpack_object_str unpack(msgpack_unpacked *unpacked, const motet_message
     return (msgpack_object_str){0, ""};
 }
 
-static int32_t greet(motet_context_t *context, const motet_message_t *message, void *state) {
+static int32_t greet(motet_context_t *context, const motet_message_t *message, void *) {
     motet_system_t *system = motet_context_system(context);
-    (void)state;
     if (motet_message_type(message) != motet_system_type(system, "hello.Greet")) {
         return MOTET_E_UNHANDLED;
     }
     motet_error_t *mismatch =
         motet_schema_check(greet_schema, motet_message_data(message), motet_message_size(message));
-    if (mismatch != NULL) {
+    if (mismatch != nullptr) {
         motet_context_fail(context, MOTET_E_TYPE_MISMATCH, motet_error_message(mismatch));
         motet_error_free(mismatch);
         return MOTET_E_TYPE_MISMATCH;
@@ -67,15 +66,15 @@ static int32_t greet(motet_context_t *context, const motet_message_t *message, v
     return code;
 }
 
-int main(void) {
-    motet_system_t *system = NULL;
-    motet_ref_t *greeter = NULL;
-    motet_future_t *future = NULL;
-    motet_props_t *props = motet_props_new(greet, NULL);
+int main() {
+    motet_system_t *system = nullptr;
+    motet_ref_t *greeter = nullptr;
+    motet_future_t *future = nullptr;
+    motet_props_t *props = motet_props_new(greet, nullptr);
     motet_config_t *config = motet_config_new();
     check(motet_config_declare(config, greet_schema));
     check(motet_system_start(config, &system));
-    check(motet_system_spawn(system, props, "greeter", NULL, 0, &greeter));
+    check(motet_system_spawn(system, props, "greeter", nullptr, 0, &greeter));
 
     msgpack_sbuffer request;
     pack(&request, "name", "%.*s", 5, "world");

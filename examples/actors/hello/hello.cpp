@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 #include <string>
 
 struct Greeter : motet::Entity {
@@ -12,5 +12,5 @@ struct Greeter : motet::Entity {
 int main() {
     motet::System system;
     auto greeter = system.spawn(motet::actor<Greeter>(), "greeter");
-    std::cout << greeter.call<&Greeter::greet>("world").ask().get() << "\n";
+    std::println("{}", greeter.call<&Greeter::greet>("world").ask().get());
 }

@@ -12,7 +12,7 @@ static uv_tcp_t listener;
 static struct sockaddr_in supplier_address;
 
 static void check(const motet_error_t *error) {
-    if (error != NULL) {
+    if (error != nullptr) {
         fprintf(stderr, "%s\n", motet_error_message(error));
         exit(1);
     }
@@ -50,7 +50,7 @@ static void on_read(uv_stream_t *socket, ssize_t size, const uv_buf_t *buffer) {
         inquiry->size += (size_t)size;
         return;
     }
-    motet_value_set_text(motet_context_out(inquiry->context), NULL, inquiry->price);
+    motet_value_set_text(motet_context_out(inquiry->context), nullptr, inquiry->price);
     hang_up(inquiry, size == UV_EOF ? 0 : (int)size);
 }
 
@@ -65,7 +65,7 @@ static void on_abandoned(motet_context_t *context, int32_t why, void *inquiry) {
 
 static int32_t inquire(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     inquiry_t *inquiry = calloc(1, sizeof *inquiry);
-    if (inquiry == NULL || motet_context_defer(context, on_abandoned, inquiry, free) != MOTET_OK) {
+    if (inquiry == nullptr || motet_context_defer(context, on_abandoned, inquiry, free) != MOTET_OK) {
         return MOTET_E_FAILED;
     }
     inquiry->context = context;
@@ -78,19 +78,19 @@ static int32_t inquire(motet_context_t *context, motet_value_t *self, const mote
     return MOTET_OK;
 }
 
-static const motet_member_t supplier[] = {{"tasks"}, {"inquire() -> text", inquire}, {NULL}};
+static const motet_member_t supplier[] = {{"tasks"}, {"inquire() -> text", inquire}, {nullptr}};
 
 /* ---- The entity, which starts the task and keeps its result */
 
 static int32_t update(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
-    motet_request_t *task = motet_request_new(node, "suppliers.inquire", NULL);
+    motet_request_t *task = motet_request_new(node, "suppliers.inquire", nullptr);
     motet_request_done(task, "articles.priced");
     return motet_context_start_task(context, "price", task);
 }
 
 static int32_t priced(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     printf("%s costs %s\n", motet_context_key(context), motet_value_text(in, "outcome"));
-    check(motet_shutdown_begin(node, MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE, NULL, 10 * MOTET_SECOND));
+    check(motet_shutdown_begin(node, MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE, nullptr, 10 * MOTET_SECOND));
     return motet_value_set(self, "price", motet_value_part(in, "outcome"));
 }
 
@@ -98,7 +98,7 @@ static const motet_member_t article[] = {
     {"price: text"},
     {"update()", update},
     {"priced(outcome: text)", priced},
-    {NULL},
+    {nullptr},
 };
 
 /* ---- The supplier, which tells each client its price */
@@ -106,8 +106,8 @@ static const motet_member_t article[] = {
 static void free_handle(uv_handle_t *handle) { free(handle); }
 
 static void on_client(uv_stream_t *server, int error) {
-    uv_tcp_t *client = error == 0 ? malloc(sizeof *client) : NULL;
-    if (client != NULL) {
+    uv_tcp_t *client = error == 0 ? malloc(sizeof *client) : nullptr;
+    if (client != nullptr) {
         const uv_buf_t price = uv_buf_init("4.20 EUR", 8);
         uv_tcp_init(server->loop, client);
         uv_accept(server, (uv_stream_t *)client);
@@ -116,7 +116,7 @@ static void on_client(uv_stream_t *server, int error) {
     }
 }
 
-static void open_supplier(void) {
+static void open_supplier() {
     int size = sizeof supplier_address;
     uv_ip4_addr("127.0.0.1", 0, &supplier_address);
     uv_tcp_init(uv_default_loop(), &listener);
@@ -128,7 +128,7 @@ static void open_supplier(void) {
 /* ---- The program */
 
 static motet_props_t *in_loop(const char *name, const motet_member_t *members) {
-    motet_props_t *props = NULL;
+    motet_props_t *props = nullptr;
     check(motet_system_declare_class(node, name, members, sizeof *members, &props));
     check(motet_props_set(props, "dispatcher", "main"));
     return props;
@@ -137,8 +137,8 @@ static motet_props_t *in_loop(const char *name, const motet_member_t *members) {
 /* The loop goes on during a shutdown, so that the tasks can still finish. */
 static void on_work(uv_poll_t *watch, int error, int events) {
     if (motet_event_loop_run(node, "main") == MOTET_E_CLOSED) {
-        uv_close((uv_handle_t *)watch, NULL);
-        uv_close((uv_handle_t *)&listener, NULL);
+        uv_close((uv_handle_t *)watch, nullptr);
+        uv_close((uv_handle_t *)&listener, nullptr);
     }
 }
 
@@ -147,22 +147,22 @@ static void on_updated(motet_request_t *request, const motet_error_t *error, con
     motet_request_free(request);
 }
 
-int main(void) {
+int main() {
     uv_poll_t watch;
     int work = -1;
     open_supplier();
-    check(motet_system_start(NULL, &node));
+    check(motet_system_start(nullptr, &node));
     check(motet_event_loop_add(node, "main", &work));
     uv_poll_init(uv_default_loop(), &watch, work);
     uv_poll_start(&watch, UV_READABLE, on_work);
 
     motet_props_t *suppliers = in_loop("suppliers", supplier), *articles = in_loop("articles", article);
     check(motet_props_set(suppliers, "tasks", "100"));
-    check(motet_system_spawn(node, suppliers, "suppliers", NULL, 0, NULL));
-    check(motet_system_host(node, "articles", articles, NULL));
+    check(motet_system_spawn(node, suppliers, "suppliers", nullptr, 0, nullptr));
+    check(motet_system_host(node, "articles", articles, nullptr));
     motet_props_free(suppliers);
     motet_props_free(articles);
-    motet_request_next(motet_request_new(node, "articles.update", "tea"), "main", on_updated, NULL);
+    motet_request_next(motet_request_new(node, "articles.update", "tea"), "main", on_updated, nullptr);
     uv_run(uv_default_loop(), UV_RUN_DEFAULT);
     check(motet_system_wait(node, -1));
     motet_system_free(node);

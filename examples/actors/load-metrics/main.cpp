@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 #include <thread>
 
 using namespace std::chrono_literals;
@@ -19,5 +19,5 @@ int main() {
         std::this_thread::sleep_for(100ms);
         loads = first.ref("/system/load").ask<Loads>(GetLoads{"gpu"}).get();
     }
-    std::cout << "gpu of the second node: " << loads.values.at(second.address()) << "\n";
+    std::println("gpu of the second node: {}", loads.values.at(second.address()));
 }

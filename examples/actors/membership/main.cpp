@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 int main() {
     motet::Config config;
@@ -12,6 +12,6 @@ int main() {
     second.cluster().wait_up();
 
     for (const auto &member : second.cluster().state().members) {
-        std::cout << member.status << " " << member.roles.at(0) << "\n";
+        std::println("{} {}", member.status, member.roles.at(0));
     }
 }

@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 #include <thread>
 
 using namespace std::chrono_literals;
@@ -35,5 +35,5 @@ int main() {
             std::this_thread::sleep_for(100ms);
         }
     }
-    std::cout << "all keys are on the second node\n";
+    std::println("all keys are on the second node");
 }

@@ -1,7 +1,7 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
 #include <map>
+#include <print>
 
 struct Payment {
     std::string customer;
@@ -38,6 +38,6 @@ int main() {
     for (const Payment &payment : {Payment{"Ada", 10}, Payment{"Bob", 25}}) {
         Balance once = here.ask<Balance>(payment).get();
         Balance twice = there.ask<Balance>(payment).get();
-        std::cout << payment.customer << " " << once.amount << " " << twice.amount << "\n";
+        std::println("{} {} {}", payment.customer, once.amount, twice.amount);
     }
 }

@@ -20,38 +20,37 @@ typedef struct app {
 } app_t;
 
 static void check(motet_error_t *error) {
-    if (error != NULL) {
+    if (error != nullptr) {
         fprintf(stderr, "%s\n", motet_error_message(error));
         exit(1);
     }
 }
 
 /* It runs on a thread of Motet, and adds the words of a line to the stored total. */
-static int32_t count(motet_context_t *context, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
-    (void)context;
+static int32_t count(motet_context_t *, motet_value_t *self, const motet_value_t *in, motet_value_t *out) {
     const char *text = motet_value_text(in, "line");
     int64_t words = 0;
     for (size_t i = 0; text[i] != '\0'; i++) {
         words += text[i] != ' ' && (i == 0 || text[i - 1] == ' ');
     }
     motet_value_set_int(self, "total", motet_value_int(self, "total") + words);
-    return motet_value_set_int(out, NULL, words);
+    return motet_value_set_int(out, nullptr, words);
 }
 
 static const motet_member_t counter[] = {
     {"total: i64"},
     {"count(line: text) -> i64", count},
-    {NULL},
+    {nullptr},
 };
 
 /* It runs in the loop, so it can use the data of the program without a lock. */
 static void on_words(motet_request_t *request, const motet_error_t *error, const motet_value_t *words, void *argument) {
     app_t *app = argument;
-    if (error != NULL) {
+    if (error != nullptr) {
         fprintf(stderr, "%s\n", motet_error_message(error));
     } else {
         const char *line = motet_value_text(motet_request_arguments(request), "line");
-        printf("%" PRId64 " words: %s\n", motet_value_int(words, NULL), line);
+        printf("%" PRId64 " words: %s\n", motet_value_int(words, nullptr), line);
     }
     app->answered++;
     motet_request_free(request);
@@ -65,7 +64,7 @@ static int read_lines(app_t *app) {
     }
     app->used += (size_t)size;
     char *line = app->input, *end;
-    while ((end = memchr(line, '\n', app->used)) != NULL) {
+    while ((end = memchr(line, '\n', app->used)) != nullptr) {
         *end = '\0';
         motet_request_t *request = motet_request_new(app->system, "counters.count", "input");
         motet_value_set_text(motet_request_arguments(request), "line", line);
@@ -81,14 +80,14 @@ static int read_lines(app_t *app) {
     return 1;
 }
 
-int main(void) {
+int main() {
     static app_t app;
     struct pollfd sources[] = {{STDIN_FILENO, POLLIN, 0}, {-1, POLLIN, 0}};
-    motet_props_t *props = NULL;
-    check(motet_system_start(NULL, &app.system));
+    motet_props_t *props = nullptr;
+    check(motet_system_start(nullptr, &app.system));
     check(motet_event_loop_add(app.system, "main", &sources[1].fd));
     check(motet_system_declare_class(app.system, "counters", counter, sizeof *counter, &props));
-    check(motet_system_host(app.system, "counters", props, NULL));
+    check(motet_system_host(app.system, "counters", props, nullptr));
     motet_props_free(props);
 
     int is_reading = 1;

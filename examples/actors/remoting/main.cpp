@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Order {
     std::string what;
@@ -20,5 +20,5 @@ int main() {
     auto sell = [](motet::Context &context, const Order &order) { context.reply(Receipt{order.what + ", sold"}); };
     shop.spawn(motet::actor(sell), "till");
     motet::Ref till = office.ref(shop.address() + "/user/till");
-    std::cout << till.ask<Receipt>(Order{"bread"}).get().text << "\n";
+    std::println("{}", till.ask<Receipt>(Order{"bread"}).get().text);
 }

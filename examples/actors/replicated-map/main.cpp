@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Price {
     std::int64_t cents = 0;
@@ -18,9 +18,9 @@ int main() {
     auto prices = first.replicated_map("prices");
     prices.put("bread", Price{250}).get();
     auto copy = second.replicated_map("prices");
-    std::cout << "bread " << copy.get<Price>("bread").get().value().cents << "\n";
+    std::println("bread {}", copy.get<Price>("bread").get().value().cents);
 
     prices.put("milk", Price{110}).get();
     first.close();
-    std::cout << "milk " << copy.get<Price>("milk").get().value().cents << "\n";
+    std::println("milk {}", copy.get<Price>("milk").get().value().cents);
 }

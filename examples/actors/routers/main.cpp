@@ -1,7 +1,7 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
 #include <map>
+#include <print>
 
 struct Order {
     std::string customer;
@@ -30,6 +30,6 @@ int main() {
     motet::routing::ConsistentHashing logic{"customer"};
     motet::Ref tills = system.spawn(motet::pool(motet::actor<Till>(), logic, 3), "tills");
     for (const Order &order : {Order{"Ada", 1}, Order{"Bob", 2}, Order{"Ada", 3}}) {
-        std::cout << order.customer << " " << tills.ask<Total>(order).get().count << "\n";
+        std::println("{} {}", order.customer, tills.ask<Total>(order).get().count);
     }
 }

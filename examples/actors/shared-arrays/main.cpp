@@ -1,7 +1,7 @@
 #include <motet/motet.hpp>
 
 #include <algorithm>
-#include <iostream>
+#include <print>
 #include <vector>
 
 struct Image {
@@ -25,5 +25,5 @@ int main() {
     server.spawn(motet::actor(count), "model");
     motet::Ref model = camera.ref(server.address() + "/user/model");
     Image image{motet::Array<float>({1000, 1000}, std::vector<float>(1000 * 1000))};
-    std::cout << model.ask<Dark>(image).get().count << " dark pixels\n";
+    std::println("{} dark pixels", model.ask<Dark>(image).get().count);
 }

@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Order {
     std::string what;
@@ -25,11 +25,11 @@ int main() {
     config.set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
     motet::System first(config);
     motet::Ref here = open_till(first, "first");
-    std::cout << here.ask<Receipt>(Order{"tea"}).get().text << "\n";
+    std::println("{}", here.ask<Receipt>(Order{"tea"}).get().text);
 
     motet::System second(config);
     motet::Ref there = open_till(second, "second");
-    std::cout << there.ask<Receipt>(Order{"bread"}).get().text << "\n";
+    std::println("{}", there.ask<Receipt>(Order{"bread"}).get().text);
     first.close();
-    std::cout << there.ask<Receipt>(Order{"milk"}).get().text << "\n";
+    std::println("{}", there.ask<Receipt>(Order{"milk"}).get().text);
 }

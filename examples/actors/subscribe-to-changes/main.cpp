@@ -2,14 +2,14 @@
 
 #include <array>
 #include <future>
-#include <iostream>
+#include <print>
 
 int main() {
     std::array<std::promise<void>, 3> shown;
     motet::System system(motet::Config().set("remote.enabled", "off").set("log.level", "error"));
     auto visits = system.replicated_map("shop").counter("visits");
     motet::Subscription changes = visits.changes([&](const auto &count) {
-        std::cout << count.value() << " visits\n";
+        std::println("{} visits", count.value());
         shown.at(count.value()).set_value();
     });
     for (int count = 0; count < 2; ++count) {

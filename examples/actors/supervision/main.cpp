@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 #include <stdexcept>
 
 struct Order {
@@ -32,9 +32,9 @@ int main() {
     motet::Ref till = system.spawn(motet::supervised(motet::actor<Till>(), {.max_retries = 3}), "till");
     for (int count : {2, 3, 0, 1}) {
         try {
-            std::cout << till.ask<Total>(Order{count}).get().count << " sold\n";
+            std::println("{} sold", till.ask<Total>(Order{count}).get().count);
         } catch (const motet::Error &error) {
-            std::cout << error.name() << "\n";
+            std::println("{}", error.name());
         }
     }
 }

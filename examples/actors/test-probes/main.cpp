@@ -1,6 +1,6 @@
 #include <motet/testkit.hpp>
 
-#include <iostream>
+#include <print>
 
 using namespace std::chrono_literals;
 
@@ -43,5 +43,5 @@ int main() {
         kit.crash(1);
         guest.expect_terminated(barkeeper, 30s);
     }
-    std::cout << "10 seeds passed\n";
+    std::println("10 seeds passed");
 }

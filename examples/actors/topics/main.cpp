@@ -1,7 +1,7 @@
 #include <motet/motet.hpp>
 
 #include <future>
-#include <iostream>
+#include <print>
 
 struct Order {
     std::string what;
@@ -26,6 +26,6 @@ int main() {
     if (first.topic("orders").publish(Order{"bread"}) != motet::Code::ok) {
         return 1;
     }
-    std::cout << "the first node packs " << packed.get_future().get().what << "\n";
-    std::cout << "the second node bills " << billed.get_future().get().what << "\n";
+    std::println("the first node packs {}", packed.get_future().get().what);
+    std::println("the second node bills {}", billed.get_future().get().what);
 }

@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Payment {
     std::chrono::system_clock::time_point at;
@@ -26,5 +26,5 @@ int main() {
     auto order = system.entity<Order>("17");
     order.call<&Order::pay>(Payment{std::chrono::system_clock::now(), "3.60", {"bread", "milk"}}).ask().get();
     Payment payment = order.call<&Order::get_payment>().ask().get().value();
-    std::cout << payment.amount << " for " << payment.items.size() << " items\n";
+    std::println("{} for {} items", payment.amount, payment.items.size());
 }

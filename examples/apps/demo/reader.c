@@ -6,10 +6,10 @@
 #include <stdlib.h>
 
 /* Python hosts the paragraphs. A caller needs only the signature. */
-static const motet_member_t paragraph[] = {{.declaration = "count(text: text)"}, {0}};
+static const motet_member_t paragraph[] = {{.declaration = "count(text: text)"}, {}};
 
 static void check(motet_error_t *error) {
-    if (error != NULL) {
+    if (error != nullptr) {
         fprintf(stderr, "%s\n", motet_error_message(error));
         exit(1);
     }
@@ -22,21 +22,21 @@ static void count(motet_system_t *system, long number, const char *text) {
     motet_value_set_text(motet_request_arguments(request), "text", text);
 
     /* The only code for tracing in the demo: the trace follows the messages by itself. */
-    motet_span_t *span = NULL;
-    check(motet_span_start(system, "read", NULL, 0, &span));
+    motet_span_t *span = nullptr;
+    check(motet_span_start(system, "read", nullptr, 0, &span));
     motet_trace_enter(motet_span_trace(span));
-    check(motet_request_wait(request, NULL));
-    motet_trace_enter(NULL);
-    motet_span_end(span, MOTET_OK, NULL);
+    check(motet_request_wait(request, nullptr));
+    motet_trace_enter(nullptr);
+    motet_span_end(span, MOTET_OK, nullptr);
     motet_request_free(request);
 }
 
-int main(void) {
-    motet_system_t *system = NULL;
-    check(motet_system_start(NULL, &system));
-    check(motet_system_declare_class(system, "paragraphs", paragraph, sizeof *paragraph, NULL));
+int main() {
+    motet_system_t *system = nullptr;
+    check(motet_system_start(nullptr, &system));
+    check(motet_system_declare_class(system, "paragraphs", paragraph, sizeof *paragraph, nullptr));
 
-    char *line = NULL;
+    char *line = nullptr;
     size_t capacity = 0;
     for (long number = 1; getline(&line, &capacity, stdin) > 0; number++) {
         count(system, number, line);

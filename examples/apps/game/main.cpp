@@ -3,8 +3,8 @@
 #include <motet/motet.hpp>
 
 #include <filesystem>
-#include <iostream>
 #include <map>
+#include <print>
 #include <string>
 #include <utility>
 
@@ -67,11 +67,11 @@ void host_game(const motet::System &node) {
 
 void shoot(const motet::RefTo<Room> &room, const std::string &player) {
     const Match match = room.call<&Room::shoot>(player).ask().get();
-    std::cout << player << " scores:";
+    std::print("{} scores:", player);
     for (const auto &[name, points] : match.points) {
-        std::cout << " " << name << "=" << points;
+        std::print(" {}={}", name, points);
     }
-    std::cout << (match.winner.empty() ? "" : ", and wins") << "\n";
+    std::println("{}", match.winner.empty() ? "" : ", and wins");
 }
 
 int main() {
@@ -91,7 +91,7 @@ int main() {
 
     host_game(second);
     first.close();
-    std::cout << "the first node has closed\n";
+    std::println("the first node has closed");
     for (const char *player : {"Bob", "Ada"}) {
         shoot(room, player);
     }
@@ -101,5 +101,5 @@ int main() {
     while (wins == 0) {  // the post arrives a moment after the winning shot
         wins = ada.next().get()->wins;
     }
-    std::cout << "Ada has won " << wins << " match\n";
+    std::println("Ada has won {} match", wins);
 }

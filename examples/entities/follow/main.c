@@ -8,8 +8,8 @@ static int32_t say(motet_context_t *context, motet_value_t *self, const motet_va
     motet_value_t *line = motet_context_new_row(context, "lines");
     motet_value_set_text(line, "author", motet_value_text(in, "author"));
     motet_value_set_text(line, "text", motet_value_text(in, "text"));
-    motet_context_append(context, line, NULL);
-    return motet_value_set_int(out, NULL, motet_context_last_row(context, "lines"));
+    motet_context_append(context, line, nullptr);
+    return motet_value_set_int(out, nullptr, motet_context_last_row(context, "lines"));
 }
 
 static const motet_member_t chat[] = {
@@ -17,11 +17,11 @@ static const motet_member_t chat[] = {
     {"record Line(author: text, text: text)"},
     {"lines: row-list of Line"},
     {"say(author: text, text: text) -> i64", say},
-    {NULL},
+    {nullptr},
 };
 
 static void check(motet_error_t *error) {
-    if (error != NULL) {
+    if (error != nullptr) {
         fprintf(stderr, "%s\n", motet_error_message(error));
         exit(1);
     }
@@ -31,16 +31,16 @@ static void speak(motet_system_t *system, const char *author, const char *text) 
     motet_request_t *request = motet_request_new(system, "chats.say", "lobby");
     motet_value_set_text(motet_request_arguments(request), "author", author);
     motet_value_set_text(motet_request_arguments(request), "text", text);
-    check(motet_request_wait(request, NULL));
+    check(motet_request_wait(request, nullptr));
     motet_request_free(request);
 }
 
-int main(void) {
-    motet_system_t *system = NULL;
-    motet_props_t *props = NULL;
-    check(motet_system_start(NULL, &system));
+int main() {
+    motet_system_t *system = nullptr;
+    motet_props_t *props = nullptr;
+    check(motet_system_start(nullptr, &system));
     check(motet_system_declare_class(system, "chats", chat, sizeof *chat, &props));
-    check(motet_system_host(system, "chats", props, NULL));
+    check(motet_system_host(system, "chats", props, nullptr));
     motet_props_free(props);
     speak(system, "ada", "Hello");
     speak(system, "bob", "Hi");
@@ -48,7 +48,7 @@ int main(void) {
     motet_request_t *lines = motet_request_follow(system, "chats.lines", "lobby");
     motet_value_set_int(motet_request_arguments(lines), "after", 1);
     for (;;) {
-        const motet_value_t *row = NULL;
+        const motet_value_t *row = nullptr;
         check(motet_request_wait(lines, &row));
         const motet_value_t *line = motet_value_part(row, "value");
         int64_t id = motet_value_int(row, "id");

@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Line {
     std::string author, text;
@@ -17,9 +17,7 @@ struct Chat : motet::Entity {
     MOTET_OPTIONS(Chat, .followed = {"lines"})
 };
 
-void print(const motet::FollowedRow<Line> &row) {
-    std::cout << row.id << " " << row.value.author << ": " << row.value.text << "\n";
-}
+void print(const motet::FollowedRow<Line> &row) { std::println("{} {}: {}", row.id, row.value.author, row.value.text); }
 
 int main() {
     motet::System system(motet::Config().set("log.level", "error"));

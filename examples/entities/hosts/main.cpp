@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Account : motet::Entity {
     std::int64_t balance = 0;
@@ -19,8 +19,8 @@ int main() {
     {
         motet::System leaving(config);
         leaving.host<Account>();
-        std::cout << "Ada has " << ada.call<&Account::deposit>(10).ask().get() << "\n";  // on the node that will leave
+        std::println("Ada has {}", ada.call<&Account::deposit>(10).ask().get());  // on the node that will leave
         staying.host<Account>();
     }
-    std::cout << "Ada has " << ada.call<&Account::deposit>(10).ask().get() << "\n";  // on the node that has stayed
+    std::println("Ada has {}", ada.call<&Account::deposit>(10).ask().get());  // on the node that has stayed
 }

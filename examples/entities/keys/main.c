@@ -13,20 +13,20 @@ static const motet_member_t account[] = {
     {"option open_to_clients = deposit"},
     {"balance: i64"},
     {"deposit(amount: i64)", deposit},
-    {NULL},
+    {nullptr},
 };
 
 static void check(motet_error_t *error) {
-    if (error != NULL) {
+    if (error != nullptr) {
         fprintf(stderr, "%s\n", motet_error_message(error));
         exit(1);
     }
 }
 
 static void print_keys(motet_system_t *system) {
-    motet_ref_t *any = NULL;
-    motet_bytes_t *ask = NULL, *page = NULL;
-    motet_future_t *future = NULL;
+    motet_ref_t *any = nullptr;
+    motet_bytes_t *ask = nullptr, *page = nullptr;
+    motet_future_t *future = nullptr;
     const char *json = "{\"prefix\": \"acme/\"}";
     check(motet_json_to_msgpack((const uint8_t *)json, strlen(json), &ask));
     check(motet_system_entity(system, "accounts", (const uint8_t *)"any", 3, &any));
@@ -42,19 +42,19 @@ static void print_keys(motet_system_t *system) {
     motet_ref_free(any);
 }
 
-int main(void) {
-    motet_system_t *system = NULL;
-    motet_props_t *props = NULL;
-    check(motet_system_start(NULL, &system));
+int main() {
+    motet_system_t *system = nullptr;
+    motet_props_t *props = nullptr;
+    check(motet_system_start(nullptr, &system));
     check(motet_system_declare_class(system, "accounts", account, sizeof *account, &props));
     check(motet_props_set(props, "entities.passivate-after", "1m"));
-    check(motet_system_host(system, "accounts", props, NULL));
+    check(motet_system_host(system, "accounts", props, nullptr));
     motet_props_free(props);
 
     const char *keys[] = {"acme/ada", "acme/bob", "other/eve"};
     for (int i = 0; i < 3; ++i) {
         motet_request_t *request = motet_request_new(system, "accounts.deposit", keys[i]);
-        const motet_value_t *nothing = NULL;
+        const motet_value_t *nothing = nullptr;
         motet_value_set_int(motet_request_arguments(request), "amount", 10);
         check(motet_request_wait(request, &nothing));
         motet_request_free(request);

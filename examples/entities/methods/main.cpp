@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 MOTET_REFUSAL(NoFunds);
 
@@ -25,13 +25,13 @@ int main() {
     system.host<Account>();
     auto ada = system.entity<Account>("ada");
 
-    std::cout << "Ada has " << ada.call<&Account::deposit>(100).ask().get() << "\n";
+    std::println("Ada has {}", ada.call<&Account::deposit>(100).ask().get());
     try {
         ada.call<&Account::withdraw>(500).ask().get();
     } catch (const NoFunds &refusal) {
-        std::cout << "refused: " << refusal.text() << "\n";
+        std::println("refused: {}", refusal.text());
     }
     for (int i = 0; i < 2; ++i) {  // a retry with the same key counts once
-        std::cout << "Ada has " << ada.call<&Account::withdraw>(30).ask({.idempotency_key = "rent"}).get() << "\n";
+        std::println("Ada has {}", ada.call<&Account::withdraw>(30).ask({.idempotency_key = "rent"}).get());
     }
 }

@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 using namespace std::chrono_literals;
 
@@ -25,6 +25,6 @@ int main() {
     request.prefix = "acme/";
     const auto page = system.stored_keys("accounts", request).get();
     for (const std::string &key : page.keys) {
-        std::cout << key << "\n";
+        std::println("{}", key);
     }
 }

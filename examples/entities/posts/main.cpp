@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 MOTET_REFUSAL(NoFunds);
 
@@ -47,6 +47,6 @@ int main() {
         while (status == "paying") {
             status = order.call<&Order::get_status>().ask().get();
         }
-        std::cout << "The " << key << " order is " << status << "\n";
+        std::println("The {} order is {}", key, status);
     }
 }

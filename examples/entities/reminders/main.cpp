@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 #include <thread>
 
 using namespace std::chrono_literals;
@@ -27,7 +27,7 @@ int main() {
     {
         motet::System system(config);
         system.host<Seat>();
-        std::cout << "The seat is " << system.entity<Seat>("12A").call<&Seat::reserve>().ask().get() << "\n";
+        std::println("The seat is {}", system.entity<Seat>("12A").call<&Seat::reserve>().ask().get());
     }
 
     motet::System restarted(config);
@@ -36,5 +36,5 @@ int main() {
     while (seat.call<&Seat::get_status>().ask().get() == "reserved") {
         std::this_thread::sleep_for(100ms);
     }
-    std::cout << "The seat is " << seat.call<&Seat::get_status>().ask().get() << "\n";
+    std::println("The seat is {}", seat.call<&Seat::get_status>().ask().get());
 }

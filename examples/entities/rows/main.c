@@ -8,13 +8,13 @@ static int32_t say(motet_context_t *context, motet_value_t *self, const motet_va
     motet_value_t *line = motet_context_new_row(context, "lines");
     motet_value_set_text(line, "author", motet_value_text(in, "author"));
     motet_value_set_text(line, "text", motet_value_text(in, "text"));
-    motet_context_append(context, line, NULL);
-    return motet_value_set_int(out, NULL, motet_context_last_row(context, "lines"));
+    motet_context_append(context, line, nullptr);
+    return motet_value_set_int(out, nullptr, motet_context_last_row(context, "lines"));
 }
 
 static void copy_lines(motet_request_t *read, const motet_error_t *error, const motet_value_t *rows, void *out) {
     for (size_t i = 0; i < motet_value_count(rows); ++i) {
-        motet_value_set(motet_value_add(out, NULL), NULL, motet_value_part(motet_value_at(rows, i), "value"));
+        motet_value_set(motet_value_add(out, nullptr), nullptr, motet_value_part(motet_value_at(rows, i), "value"));
     }
     motet_request_free(read);
 }
@@ -30,11 +30,11 @@ static const motet_member_t chat[] = {
     {"lines: row-list of Line"},
     {"say(author: text, text: text) -> i64", say},
     {"recent(count: i32) -> list of Line", recent},
-    {NULL},
+    {nullptr},
 };
 
 static void check(motet_error_t *error) {
-    if (error != NULL) {
+    if (error != nullptr) {
         fprintf(stderr, "%s\n", motet_error_message(error));
         exit(1);
     }
@@ -44,19 +44,19 @@ static int64_t speak(motet_system_t *system, const char *author, const char *tex
     motet_request_t *request = motet_request_new(system, "chats.say", "lobby");
     motet_value_set_text(motet_request_arguments(request), "author", author);
     motet_value_set_text(motet_request_arguments(request), "text", text);
-    const motet_value_t *result = NULL;
+    const motet_value_t *result = nullptr;
     check(motet_request_wait(request, &result));
-    int64_t number = motet_value_int(result, NULL);
+    int64_t number = motet_value_int(result, nullptr);
     motet_request_free(request);
     return number;
 }
 
-int main(void) {
-    motet_system_t *system = NULL;
-    motet_props_t *props = NULL;
-    check(motet_system_start(NULL, &system));
+int main() {
+    motet_system_t *system = nullptr;
+    motet_props_t *props = nullptr;
+    check(motet_system_start(nullptr, &system));
     check(motet_system_declare_class(system, "chats", chat, sizeof *chat, &props));
-    check(motet_system_host(system, "chats", props, NULL));
+    check(motet_system_host(system, "chats", props, nullptr));
     motet_props_free(props);
     speak(system, "ada", "Hello");
     speak(system, "bob", "Hi");
@@ -64,7 +64,7 @@ int main(void) {
 
     motet_request_t *request = motet_request_new(system, "chats.recent", "lobby");
     motet_value_set_int(motet_request_arguments(request), "count", 2);
-    const motet_value_t *lines = NULL;
+    const motet_value_t *lines = nullptr;
     check(motet_request_wait(request, &lines));
     for (size_t i = 0; i < motet_value_count(lines); ++i) {
         const motet_value_t *line = motet_value_at(lines, i);

@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Line {
     std::string author, text;
@@ -31,8 +31,8 @@ int main() {
 
     lobby.call<&Chat::say>("ada", "Hello").ask().get();
     lobby.call<&Chat::say>("bob", "Hi").ask().get();
-    std::cout << "line " << lobby.call<&Chat::say>("ada", "Lunch?").ask().get() << "\n";
+    std::println("line {}", lobby.call<&Chat::say>("ada", "Lunch?").ask().get());
     for (const Line &line : lobby.call<&Chat::recent>(2).ask().get()) {
-        std::cout << line.author << ": " << line.text << "\n";
+        std::println("{}: {}", line.author, line.text);
     }
 }

@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Mailer {
     std::string send(const std::string &to) { return "sent to " + to; }
@@ -32,11 +32,11 @@ int main() {
     auto ada = system.entity<Signup>("ada");
     ada.call<&Signup::register_>().ask().get();
     std::string status = ada.call<&Signup::get_status>().ask().get();
-    std::cout << status << "\n";  // no node serves the task yet
+    std::println("{}", status);  // no node serves the task yet
 
     system.serve<Mailer>(10);
     while (status == "mailing") {
         status = ada.call<&Signup::get_status>().ask().get();
     }
-    std::cout << status << "\n";
+    std::println("{}", status);
 }

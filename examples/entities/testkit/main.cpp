@@ -2,7 +2,7 @@
 #include <motet/testkit.hpp>
 
 #include <cassert>
-#include <iostream>
+#include <print>
 
 using namespace std::chrono_literals;
 
@@ -43,5 +43,5 @@ int main() {
         motet::TestKit kit(seed);
         a_hold_ends_after_a_crash(kit);
     }
-    std::cout << "10 seeds passed\n";
+    std::println("10 seeds passed");
 }

@@ -3,12 +3,12 @@
 #include <motet/testkit.hpp>
 
 #include <cstdlib>
-#include <iostream>
+#include <print>
 
 void expect_balance(const motet::RefTo<Account> &ada, const std::string &key, std::int64_t expected) {
     Receipt receipt = ada.call<&Account::deposit>(10).ask({.idempotency_key = key}).get();
     if (receipt.balance != expected) {
-        std::cerr << "Ada has " << receipt.balance << ", not " << expected << "\n";
+        std::println(stderr, "Ada has {}, not {}", receipt.balance, expected);
         std::exit(1);
     }
 }
@@ -19,7 +19,7 @@ void expect_refusal(const motet::RefTo<Account> &ada) {
     } catch (const NoFunds &) {
         return;
     }
-    std::cerr << "Ada could withdraw more than she has\n";
+    std::println(stderr, "Ada could withdraw more than she has");
     std::exit(1);
 }
 
@@ -43,9 +43,9 @@ void deposits_survive_a_crash(motet::TestKit &kit) {
 
 int main() {
     for (std::uint64_t seed = 0; seed < 10; ++seed) {
-        std::cout << "seed " << seed << "\n";
+        std::println("seed {}", seed);
         motet::TestKit kit(seed);
         deposits_survive_a_crash(kit);
     }
-    std::cout << "PASS\n";
+    std::println("PASS");
 }

@@ -1,6 +1,6 @@
 #include "account.hpp"
 
-#include <iostream>
+#include <print>
 #include <random>
 #include <thread>
 
@@ -13,7 +13,8 @@ int main() {
     while (true) {
         std::string key = std::to_string(random()) + "-" + std::to_string(random());
         Receipt receipt = ada.call<&Account::deposit>(10).ask({.idempotency_key = key}).get();
-        std::cout << "Ada has " << receipt.balance << " (" << receipt.served_by << ")" << std::endl;
+        std::println("Ada has {} ({})", receipt.balance, receipt.served_by);
+        std::fflush(stdout);
         std::this_thread::sleep_for(1s);
     }
 }

@@ -1,13 +1,13 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 void show_readiness(const motet::System &system) {
     try {
         system.check_ready();
-        std::cout << "ready\n";
+        std::println("ready");
     } catch (const motet::Error &error) {
-        std::cout << "not ready: " << error.what() << "\n";
+        std::println("not ready: {}", error.what());
     }
 }
 

@@ -1,9 +1,9 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 int main() {
-    motet::Log log([](const motet::LogLine &line) { std::cout << line.system << ": " << line.text << "\n"; });
+    motet::Log log([](const motet::LogLine &line) { std::println("{}: {}", line.system, line.text); });
     motet::System system(motet::Config().set("system.name", "shop").set("remote.enabled", "off").set_log(log));
     system.close();
 }

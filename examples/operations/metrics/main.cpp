@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 #include <sstream>
 
 int main() {
@@ -10,7 +10,7 @@ int main() {
     std::istringstream metrics(system.metrics());
     for (std::string line; std::getline(metrics, line);) {
         if (line.starts_with("motet_cluster_members{status=\"up\"}")) {
-            std::cout << line << "\n";
+            std::println("{}", line);
         }
     }
 }

@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Account : motet::Entity {
     std::int64_t balance = 100;
@@ -21,10 +21,10 @@ int main() {
 
     motet::System client(config.set("cluster.client.enabled", "on"));
     auto ada = client.entity<Account>("ada");
-    std::cout << "Ada has " << ada.call<&Account::get_balance>().ask().get() << "\n";
+    std::println("Ada has {}", ada.call<&Account::get_balance>().ask().get());
     try {
         ada.call<&Account::deposit>(1000).ask().get();
     } catch (const motet::Error &error) {
-        std::cout << "deposit: " << error.name() << "\n";
+        std::println("deposit: {}", error.name());
     }
 }

@@ -1,11 +1,11 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 int main() {
     motet::System system(motet::Config().set("log.level", "error"));
-    system.shutdown().add("service-stop", "store orders", [] { std::cout << "the orders are stored\n"; });
-    std::cout << "running\n";
+    system.shutdown().add("service-stop", "store orders", [] { std::println("the orders are stored"); });
+    std::println("running");
     system.close();
-    std::cout << "closed\n";
+    std::println("closed");
 }

@@ -1,6 +1,6 @@
 #include <motet/motet.hpp>
 
-#include <iostream>
+#include <print>
 
 struct Till : motet::Entity {
     std::string sell(const std::string &what) const {
@@ -19,5 +19,5 @@ int main() {
 
     motet::Span span = office.span("buy");
     span.set_baggage("customer", "Ada");
-    std::cout << till.call<&Till::sell>("bread").ask({.trace = span.trace()}).get() << "\n";
+    std::println("{}", till.call<&Till::sell>("bread").ask({.trace = span.trace()}).get());
 }

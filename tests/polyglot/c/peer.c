@@ -12,7 +12,9 @@
 #define PATIENCE_NS (50 * MOTET_SECOND)
 
 /* The numbers of the message types, which all actors of this node share. */
-static struct { motet_type_t echo, fail, stop, spawn, spawned, run, report, finish, asked, too_late; } types;
+static struct {
+    motet_type_t echo, fail, stop, spawn, spawned, run, report, finish, asked, too_late;
+} types;
 
 /* One run against one target. */
 typedef struct active {

@@ -24,8 +24,7 @@ TEST(Log, FolderOfTheCallerSelectsTheLevel) {
     levels.front() = LogLevel::debug;
     Logger log("S", levels, queue);
     log.info("left out", "core/cluster/driver/cluster.cpp");
-    log.write(
-        LogLevel::debug, [] { return "written"; }, "/src/cluster/core/local/actor/polled/batch.h");
+    log.write(LogLevel::debug, [] { return "written"; }, "/src/cluster/core/local/actor/polled/batch.h");
     log.error("written", "/home/worker/capi/src/system.cpp");
     EXPECT_EQ(queue->take(0).value()->category, "actor");
     EXPECT_EQ(queue->take(0).value()->category, "system");

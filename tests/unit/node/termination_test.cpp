@@ -71,7 +71,7 @@ TEST(Termination, PreviousHandlerIsCalledAndRestored) {
 TEST(Termination, IgnoredOrDefaultWithSigInfoIsNotCalled) {
     for (const auto before : {SIG_IGN, SIG_DFL}) {
         EXPECT_EQ(run_in_process([before] {
-                      struct sigaction action {};
+                      struct sigaction action{};
                       action.sa_handler = before;
                       action.sa_flags = SA_SIGINFO;  // like Go
                       sigaction(SIGTERM, &action, nullptr);
@@ -112,7 +112,7 @@ TEST(Termination, AHandlerInstalledMeanwhileStays) {
 
 TEST(Termination, LastUnsubscribeRestoresPreviousHandler) {
     EXPECT_EQ(run_in_process([] {
-                  struct sigaction ours {};
+                  struct sigaction ours{};
                   {
                       Termination termination;
                       (void)termination.start([] {});

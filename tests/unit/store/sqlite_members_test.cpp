@@ -126,8 +126,7 @@ TEST_F(SqliteMembersTest, OfNodesThatStartTogetherEachSeesAllOlderOnes) {
 }
 
 TEST_F(SqliteMembersTest, RefusesTheDatabaseOfAnotherProgramAndAMissingFolder) {
-    shell("python3 -c \"import sqlite3; sqlite3.connect('" + file +
-          "-members').execute('CREATE TABLE t (a)')\"");
+    shell("python3 -c \"import sqlite3; sqlite3.connect('" + file + "-members').execute('CREATE TABLE t (a)')\"");
     EXPECT_TRUE(fails(table()->run(round_of(Kind::join, 1)), "another program"));
     EXPECT_TRUE(fails(must(make_sqlite_members(folder + "/missing/a.db", "shop", kSecond))->run({}), "No such file"));
     EXPECT_TRUE(fails(make_sqlite_members("", "shop", kSecond), "cluster.url: a file must follow"));

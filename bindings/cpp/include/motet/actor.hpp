@@ -84,9 +84,7 @@ template <class State, class... Handlers> Props function_actor(Handlers... handl
 
 // It is checked in the declaration of actor(), because GCC would report the Messages of a local class as unused.
 template <class Class>
-concept ListsMessages = requires {
-    typename Class::Messages;
-};
+concept ListsMessages = requires { typename Class::Messages; };
 
 template <class Class, class... Arguments>
 concept Constructs =
@@ -120,7 +118,7 @@ template <class Class> void describe_class(Props &props) {
 // copied claims to have a copy constructor, so it is not possible to find out whether the class would copy it.
 template <class Class, class... Arguments> Props class_actor(Arguments... arguments) {
     constexpr bool lends = Constructs<Class, const Arguments &...> &&
-                           ((is_copyable<Arguments>() == std::is_copy_constructible_v<Arguments>)&&...);
+                           ((is_copyable<Arguments>() == std::is_copy_constructible_v<Arguments>) && ...);
     constexpr bool fits = lends || Constructs<Class, Passed<Arguments>...>;
     static_assert(fits, "no public constructor of the actor class takes these arguments; it can take each by value or "
                         "as a const reference, after an optional motet::Context &");

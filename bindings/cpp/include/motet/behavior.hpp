@@ -47,16 +47,13 @@ template <class... M> struct Messages {};
 namespace detail {
 
 template <class Class, class M>
-concept ReceivesWithContext = requires(Class &object, Context &context, M &&message) {
-    object.receive(context, std::forward<M>(message));
-};
+concept ReceivesWithContext =
+    requires(Class &object, Context &context, M &&message) { object.receive(context, std::forward<M>(message)); };
 template <class Class, class M>
-concept ReceivesAlone = requires(Class &object, M &&message) {
-    object.receive(std::forward<M>(message));
-};
+concept ReceivesAlone = requires(Class &object, M &&message) { object.receive(std::forward<M>(message)); };
 template <class Class, class M>
-concept Receives = (is_entity<Class> && ReceivesAlone<Class, M>) ||
-                   (!is_entity<Class> && ReceivesWithContext<Class, M>);
+concept Receives =
+    (is_entity<Class> && ReceivesAlone<Class, M>) || (!is_entity<Class> && ReceivesWithContext<Class, M>);
 
 template <class Class, class M> auto call_receive(Class &object, [[maybe_unused]] Context &context, M &&message) {
     if constexpr (is_entity<Class>) {
@@ -397,9 +394,11 @@ template <class Class, std::size_t... index, class... M>
 Messages<Arguments<Class, index>..., M...> with_calls(std::index_sequence<index...>, Messages<M...>);
 
 // The messages that a class lists. One that serves tasks need not have a list.
-template <class Class> struct ListedMessages { using type = Messages<>; };
+template <class Class> struct ListedMessages {
+    using type = Messages<>;
+};
 template <class Class>
-requires requires { typename Class::Messages; }
+    requires requires { typename Class::Messages; }
 struct ListedMessages<Class> {
     using type = typename Class::Messages;
 };

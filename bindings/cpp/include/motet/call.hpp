@@ -23,14 +23,10 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <utility>
 #include <variant>
-#include <version>
-
-#ifdef __cpp_lib_jthread  // libc++ has std::stop_token since version 20
-#include <stop_token>
-#endif
 
 namespace motet {
 
@@ -78,7 +74,6 @@ class CallStatus {
         return left < 0 ? std::nullopt : std::optional(std::chrono::nanoseconds(left));
     }
 
-#ifdef __cpp_lib_jthread
     // Returns a token whose stop is requested when the call ends: the caller gives up, it gets its reply, the actor
     // stops or restarts, or the system closes. A std::stop_callback of it can run on any thread, so it must not block.
     template <class = void> [[nodiscard]] std::stop_token stop_token() const {
@@ -87,7 +82,6 @@ class CallStatus {
         }
         return *token_;
     }
-#endif
 
   private:
     friend class Call;
@@ -99,7 +93,6 @@ class CallStatus {
         return {system_, future, [](const Message &) { return std::monostate(); }};
     }
 
-#ifdef __cpp_lib_jthread
     template <class Lazy = void> [[nodiscard]] std::stop_token new_token() const {
         if (!sender_) {
             return {};
@@ -118,7 +111,6 @@ class CallStatus {
     }
 
     mutable std::optional<std::stop_token> token_;  // only a handler that asks for it pays for the wait
-#endif
     motet_system_t *system_ = nullptr;
     Ref sender_;
 };

@@ -1,8 +1,7 @@
 // Coroutine: the result of a handler that waits for replies without blocking its thread.
 //
 //     motet::Coroutine<Greeting> receive(motet::Context &, const Visit &visit) {
-//         const Greet greet{visit.name};
-//         co_return co_await visit.host.ask<Greeting>(greet); // the value of the handler is its reply
+//         co_return co_await visit.host.ask<Greeting>(Greet{visit.name}); // the value of the handler is its reply
 //     }
 //
 // A handler that returns a motet::Coroutine can use co_await for a Future and for another Coroutine. For a future, it
@@ -21,10 +20,6 @@
 //
 // An exception that leaves the coroutine is a failure of the actor, unless it follows from a caller that has given up
 // (motet/call.hpp).
-//
-// GCC before 13 destroys temporary aggregates twice in an expression with co_await. So the message needs a name there,
-// as `greet` above. An ask with a temporary message does not compile. Other calls in such an expression, also of
-// coroutines, are not checked. Newer compilers accept `co_await visit.host.ask<Greeting>(Greet{visit.name})`.
 //
 // A lambda that is a coroutine can use its captures: the lambda lives as long as its actors.
 #pragma once
@@ -151,7 +146,6 @@ class CoroutinePromise {
     template <class Reply> Answer<Reply> await_transform(Future<Reply> &&future) {
         return Answer<Reply>(std::move(future), *handling_);
     }
-    template <class Reply> void await_transform(FutureOfTemporary<Reply> &&) = delete;  // name the message before
     template <class Value> auto await_transform(Coroutine<Value> &&other) {
         return std::move(other).part_of(*handling_);
     }

@@ -35,9 +35,7 @@
 namespace motet {
 
 template <class T>
-concept EventFamily = std::derived_from<T, Message> && requires {
-    T::topic;
-};
+concept EventFamily = std::derived_from<T, Message> && requires { T::topic; };
 
 namespace cluster {
 

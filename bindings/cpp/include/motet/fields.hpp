@@ -87,14 +87,10 @@
 namespace motet::detail {
 
 template <class Value>
-concept HasFields = requires {
-    Value::motet_field_names;
-};
+concept HasFields = requires { Value::motet_field_names; };
 
 template <class Value>
-concept DefinesMsgpack = requires {
-    &Value::msgpack_unpack;
-};
+concept DefinesMsgpack = requires { &Value::msgpack_unpack; };
 
 template <class Value> inline constexpr bool is_adapted = DefinesMsgpack<Value>;
 
@@ -124,8 +120,8 @@ template <class Value, int... position> constexpr auto list_fields(std::integer_
 // The fields of a struct, in the order of MOTET_FIELDS. An empty struct needs no macro.
 template <class Value> inline constexpr std::array<Field, 0> fields_of{};
 template <HasFields Value>
-inline constexpr auto
-    fields_of<Value> = list_fields<Value>(std::make_integer_sequence<int, count_names(Value::motet_field_names)>());
+inline constexpr auto fields_of<Value> =
+    list_fields<Value>(std::make_integer_sequence<int, count_names(Value::motet_field_names)>());
 
 template <class Value> constexpr std::size_t count_defaults() {
     std::size_t count = 0;
@@ -152,7 +148,7 @@ template <class Value> auto list_field_types() {
 template <class Value> using FieldTypes = decltype(list_field_types<Value>());
 
 template <class Value> auto list_other_types() {
-    if constexpr (requires(Value & value) { value.motet_use_others(ListTypes{}); }) {
+    if constexpr (requires(Value &value) { value.motet_use_others(ListTypes{}); }) {
         return decltype(std::declval<Value &>().motet_use_others(ListTypes{})){};
     } else {
         return Types<>{};
@@ -162,19 +158,24 @@ template <class Value> auto list_other_types() {
 // Initializes any one member of an aggregate. It does not convert to a base class, so its members count one by one.
 template <class Value, std::size_t = 0> struct AnyMember {
     template <class Member>
-    requires(!std::is_base_of_v<Member, Value>) operator Member() const { __builtin_unreachable(); }
+        requires(!std::is_base_of_v<Member, Value>)
+    operator Member() const {
+        __builtin_unreachable();
+    }
 };
 
 // An empty base class needs an initializer too, but is not a member.
 template <class Value> struct AnyEmptyBase {
     template <class Base>
-    requires std::is_base_of_v<Base, Value> && std::is_empty_v<Base>
-    operator Base() const { __builtin_unreachable(); }
+        requires std::is_base_of_v<Base, Value> && std::is_empty_v<Base>
+    operator Base() const {
+        __builtin_unreachable();
+    }
 };
 
 template <class Value, std::size_t... at> constexpr bool has_members(std::index_sequence<at...>) {
-    return requires { Value{AnyMember<Value, at>{}...}; }
-    || requires { Value{AnyEmptyBase<Value>{}, AnyMember<Value, at>{}...}; };
+    return requires { Value{AnyMember<Value, at>{}...}; } ||
+           requires { Value{AnyEmptyBase<Value>{}, AnyMember<Value, at>{}...}; };
 }
 
 // Whether a struct certainly has more members than these. The members of an aggregate can be counted by initializing
@@ -206,26 +207,21 @@ template <class Value, class Use> void with_field(Value &value, std::size_t posi
 template <class Value, class Use> void for_each_field(const Value &value, Use &&use) {
     if constexpr (HasFields<Value>) {
         value.motet_use_fields([&](const auto &...fields) {
-            [&]<std::size_t... at>(std::index_sequence<at...>) { (use(fields_of<Value>[at].name, fields), ...); }
-            (std::make_index_sequence<sizeof...(fields)>());
+            [&]<std::size_t... at>(std::index_sequence<at...>) {
+                (use(fields_of<Value>[at].name, fields), ...);
+            }(std::make_index_sequence<sizeof...(fields)>());
         });
     }
 }
 
 template <class Value>
-concept DeclaredEnum = std::is_enum_v<Value> && requires(Value value) {
-    motet_enum_values(value);
-};
+concept DeclaredEnum = std::is_enum_v<Value> && requires(Value value) { motet_enum_values(value); };
 
 template <class Value>
-concept NamedEnum = DeclaredEnum<Value> && requires(Value value) {
-    motet_enum_names(value);
-};
+concept NamedEnum = DeclaredEnum<Value> && requires(Value value) { motet_enum_names(value); };
 
 template <class Value>
-concept EnumWithFallback = requires(Value value) {
-    motet_enum_fallback(value);
-};
+concept EnumWithFallback = requires(Value value) { motet_enum_fallback(value); };
 
 template <DeclaredEnum Value> inline constexpr auto enum_values = motet_enum_values(Value{});
 template <NamedEnum Value>

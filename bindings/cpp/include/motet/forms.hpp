@@ -36,32 +36,22 @@ concept Container = requires(Value &value) {
     value.clear();
     value.begin();
     value.size();
-}
-&&!std::is_convertible_v<Value, std::string_view>;
+} && !std::is_convertible_v<Value, std::string_view>;
 
 template <class Value>
-concept MapContainer = Container<Value> && requires {
-    typename Value::mapped_type;
-};
+concept MapContainer = Container<Value> && requires { typename Value::mapped_type; };
 
 template <class Value>
-concept SetContainer = Container<Value> && !MapContainer<Value> && requires {
-    typename Value::key_type;
-};
+concept SetContainer = Container<Value> && !MapContainer<Value> && requires { typename Value::key_type; };
 
 template <class Value>
-concept ListContainer = Container<Value> && requires(Value &value) {
-    value.emplace_back();
-};
+concept ListContainer = Container<Value> && requires(Value &value) { value.emplace_back(); };
 
 template <class Value> inline constexpr bool is_std_array = false;
 template <class Item, std::size_t size> inline constexpr bool is_std_array<std::array<Item, size>> = true;
 
 template <class Value>
-concept Tuple = requires {
-    std::tuple_size<Value>::value;
-}
-&&!is_std_array<Value>;
+concept Tuple = requires { std::tuple_size<Value>::value; } && !is_std_array<Value>;
 
 // Types that hold a value or none.
 template <class Value> inline constexpr bool is_optional = false;
@@ -81,9 +71,8 @@ inline constexpr bool can_be_nil<std::variant<Member...>> = (std::is_same_v<Memb
 
 template <class Value> struct Bytewise : std::false_type {};
 template <class Value>
-requires ListContainer<Value> || is_std_array<Value>
-struct Bytewise<Value> : std::bool_constant<is_byte<typename Value::value_type>> {
-};
+    requires ListContainer<Value> || is_std_array<Value>
+struct Bytewise<Value> : std::bool_constant<is_byte<typename Value::value_type>> {};
 
 enum class Form : std::uint8_t {
     rejected,
@@ -253,7 +242,7 @@ template <class Value> constexpr bool is_valid_fallback() {
 }
 
 template <class... Member> constexpr Form check_variant(const std::variant<Member...> *) {
-    static_assert(((!is_optional<Member> && !is_variant<Member> && !is_adapted<Member>)&&...),
+    static_assert(((!is_optional<Member> && !is_variant<Member> && !is_adapted<Member>) && ...),
                   "a member of a std::variant has no single encoding; list its types in the outer variant, with "
                   "std::monostate for no value, or put it into a struct");
     static_assert(Union<Member...>::differ(false),
@@ -277,7 +266,7 @@ template <class Value> constexpr Form check_optional() {
 
 template <class Value> constexpr Form check_keys() {
     static_assert(
-        requires(Value & value, typename Value::value_type && item) { value.insert(std::move(item)).second; },
+        requires(Value &value, typename Value::value_type &&item) { value.insert(std::move(item)).second; },
         "keys in a message are unique; use a map of vectors for a multimap, and a vector for a multiset");
     return MapContainer<Value> ? Form::map : Form::set;
 }

@@ -155,27 +155,4 @@ template <class Reply> class Future {
     bool needs_no_turn_ = false;  // a coroutine goes on at once if its reply is there
 };
 
-namespace detail {
-
-// GCC before 13 copies a temporary aggregate in an expression with co_await, and destroys both copies (GCC bug 99576).
-// For such a message, ask() returns a future of another type, which a motet::Coroutine cannot wait for.
-#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-template <class T>
-inline constexpr bool breaks_in_co_await =
-    !std::is_reference_v<T> && std::is_aggregate_v<T> && !std::is_trivially_destructible_v<T>;
-#else
-template <class T> inline constexpr bool breaks_in_co_await = false;
-#endif
-
-template <class Reply> class FutureOfTemporary : public Future<Reply> {
-  public:
-    using Future<Reply>::Future;
-    explicit FutureOfTemporary(Future<Reply> &&future) : Future<Reply>(std::move(future)) {}
-};
-
-// The type of future that ask() returns for an argument of the type T &&.
-template <Sendable Reply, class T>
-using Asked = std::conditional_t<breaks_in_co_await<T>, FutureOfTemporary<Reply>, Future<Reply>>;
-
-}  // namespace detail
 }  // namespace motet

@@ -15,8 +15,6 @@
 // - In a durable entity, the coroutine can only read. A changed field or row, a post, reminder or task fails the
 // stream.
 // - The message must be sent with stream(). An ask fails with Code::invalid_state, and a tell is unhandled.
-//
-// With GCC before 13, an item that is an aggregate with a destructor needs a name, as the message of an ask does.
 #pragma once
 
 #include <motet/binding/step.h>
@@ -43,8 +41,6 @@ template <class Item> class CoroutinePromiseOf<Yields<Item>> : public CoroutineP
     void return_void() const noexcept {}
 
     auto yield_value(const Item &item) { return await_transform(send(item)); }
-    void yield_value(Item &&) requires breaks_in_co_await<Item>
-    = delete;  // name the item before
 
     // Sends an item, or returns false if the reader is behind.
     using TrySend = bool (*)(const Call &, const Item &);

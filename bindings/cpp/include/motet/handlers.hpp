@@ -27,7 +27,7 @@ template <class Value> using Passed = std::conditional_t<is_copyable<Value>(), c
 // The parts of a handler function. Its State is void if it takes none.
 template <bool changes, class Result, class... Parameters> struct Signature {};
 template <bool changes, class Result, class C, class M>
-requires std::is_same_v<const C, const Context>
+    requires std::is_same_v<const C, const Context>
 struct Signature<changes, Result, C &, M> {
     static constexpr bool is_mutable = changes;
     using State = void;
@@ -48,9 +48,7 @@ template <class Function> auto signature_of(const Function &) -> decltype(signat
 template <class Function> using HandlerOf = decltype(detail::signature_of(std::declval<Function>()));
 
 template <class Function>
-concept Handler = requires {
-    typename HandlerOf<Function>::Handled;
-};
+concept Handler = requires { typename HandlerOf<Function>::Handled; };
 
 // What can be in Messages.
 template <class T>
@@ -81,7 +79,8 @@ template <class State, class... Handlers> constexpr bool check_handlers() {
                                 "const Message &); write these types out instead of auto");
     if constexpr (are_handlers) {
         constexpr bool have_state = ((std::is_void_v<typename HandlerOf<Handlers>::State> ||
-                                      std::is_convertible_v<State *, typename HandlerOf<Handlers>::State *>)&&...);
+                                      std::is_convertible_v<State *, typename HandlerOf<Handlers>::State *>) &&
+                                     ...);
         static_assert(have_state, "a handler takes a state that the actor does not have; name its type, as in "
                                   "motet::actor<int>(...)");
         constexpr bool differ =
@@ -110,12 +109,8 @@ template <class Class, class M> constexpr bool check_receive() {
 
 // The hooks are methods in the other languages, but messages here.
 template <class Class>
-concept HasHookMethod = requires {
-    &Class::pre_start;
-}
-|| requires { &Class::post_stop; }
-|| requires { &Class::pre_restart; }
-|| requires { &Class::post_restart; };
+concept HasHookMethod = requires { &Class::pre_start; } || requires { &Class::post_stop; } ||
+                        requires { &Class::pre_restart; } || requires { &Class::post_restart; };
 
 // The overloads of a function cannot be listed. But to choose among them, the compiler tries to convert the argument
 // to the parameter of each, and so it instantiates Listed for each type that a receive() takes.
@@ -137,9 +132,7 @@ template <class M, class R> void find_receive(R (*)(M));
 
 // Deduction fails if one of the overloads is a template. That one would be instantiated for AnyListed.
 template <class Class, class M>
-concept ReceivesWithoutTemplates = requires {
-    detail::find_receive<M>(&Class::receive);
-};
+concept ReceivesWithoutTemplates = requires { detail::find_receive<M>(&Class::receive); };
 
 template <class Class, class... M> constexpr bool check_class(Messages<M...>) {
     static_assert(!HasHookMethod<Class> || (std::is_same_v<M, PreStart> || ...) || (std::is_same_v<M, PostStop> || ...),

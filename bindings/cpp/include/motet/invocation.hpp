@@ -165,9 +165,8 @@ class PostedCall;
 }  // namespace detail
 
 // A call that is not sent yet; RefTo::call() makes one. It has a copy of the arguments, and can be sent many times.
-// Result: the value of the method, void, or a Stream of its items. The second parameter serves a check for GCC before
-// 13 (motet/coroutine.hpp).
-template <class Result, bool has_temporary = false> class [[nodiscard]] Invocation {
+// Result: the value of the method, void, or a Stream of its items.
+template <class Result> class [[nodiscard]] Invocation {
   public:
     // The result or item; std::monostate for a method without a result.
     using Value = typename detail::InReply<Result>::type;
@@ -176,9 +175,8 @@ template <class Result, bool has_temporary = false> class [[nodiscard]] Invocati
     // idempotency key, Motet repeats the call until the timeout if its host is lost. After Code::timeout it may still
     // take effect, so ask again with the same key.
     [[nodiscard]] auto ask(const CallOptions &options = {}) const {
-        using Asked = std::conditional_t<has_temporary, detail::FutureOfTemporary<Value>, Future<Value>>;
         if constexpr (check_one_result()) {
-            return Asked(system(), call_.ask(options), read_);
+            return Future<Value>(system(), call_.ask(options), read_);
         }
     }
     [[nodiscard]] auto ask(Duration timeout) const { return ask({.timeout = timeout}); }
@@ -187,10 +185,9 @@ template <class Result, bool has_temporary = false> class [[nodiscard]] Invocati
     // durable method uses context().post() instead, which belongs to its step. There, this throws Code::invalid_state
     // unless it has an idempotency key.
     [[nodiscard]] auto post(const CallOptions &options = {}) const {
-        using Asked =
-            std::conditional_t<has_temporary, detail::FutureOfTemporary<std::monostate>, Future<std::monostate>>;
         if constexpr (check_one_result()) {
-            return Asked(system(), call_.post(options, false), [](const Message &) { return std::monostate(); });
+            return Future<std::monostate>(system(), call_.post(options, false),
+                                          [](const Message &) { return std::monostate(); });
         }
     }
 
@@ -236,8 +233,7 @@ namespace detail {
 class PostedCall : public EncodedCall {
   public:
     PostedCall() = default;
-    template <class Result, bool has_temporary>
-    PostedCall(Invocation<Result, has_temporary> invocation) : EncodedCall(std::move(invocation.call_)) {
+    template <class Result> PostedCall(Invocation<Result> invocation) : EncodedCall(std::move(invocation.call_)) {
         invocation.check_one_result();
     }
 };
@@ -262,9 +258,8 @@ template <class Class> class RefTo : public Ref {
     // Makes a call, and sends nothing yet: ref.call<&Account::deposit>(10). The last arguments can be left out if they
     // have defaults. Throws Code::invalid if an argument cannot be sent, or if the reference is empty.
     template <auto method, class... Argument>
-    Invocation<typename detail::Method<method>::Result, (detail::breaks_in_co_await<Argument> || ...)>
-    call(Argument &&...arguments) const {
-        Invocation<typename detail::Method<method>::Result, (detail::breaks_in_co_await<Argument> || ...)> made;
+    Invocation<typename detail::Method<method>::Result> call(Argument &&...arguments) const {
+        Invocation<typename detail::Method<method>::Result> made;
         if constexpr (detail::check_call<Class, false, method, Argument...>()) {
             using M = detail::Arguments<Class, detail::MethodsOf<Class>::template find<method>()>;
             M message;

@@ -30,10 +30,6 @@
 
 namespace motet {
 
-// Whether an argument of the type T && can be sent.
-template <class T>
-concept SendableArgument = Sendable<std::remove_cvref_t<T>>;
-
 // Encodes and decodes T with a codec of the program. The name of such a type ends with the codec: "demo.Job+mine".
 // Specialize it with two functions, which throw an exception for invalid values:
 //
@@ -61,8 +57,12 @@ template <class T> struct payload_codec;
 
 // Gives a message type of the engine its name and its fixed number. It has no schema.
 #define MOTET_DETAIL_MESSAGE(Type, Name, Number)                                                                       \
-    template <> struct motet::message_name<Type> { static constexpr const char *value = Name; };                       \
-    template <> struct motet::message_type<Type> { static constexpr motet_type_t value = Number; }
+    template <> struct motet::message_name<Type> {                                                                     \
+        static constexpr const char *value = Name;                                                                     \
+    };                                                                                                                 \
+    template <> struct motet::message_type<Type> {                                                                     \
+        static constexpr motet_type_t value = Number;                                                                  \
+    }
 
 namespace detail {
 

@@ -47,7 +47,7 @@ template <class Class> constexpr std::string_view class_name() {
 // Calls use() with the MOTET_OPTIONS of each base of a class, and then with its own. Overload resolution finds the
 // nearest class that has the macro, and leaves out the one that has been found already.
 template <class Class, class Found = void, class Use> void use_options([[maybe_unused]] Use use) {
-    if constexpr (requires(Class * own, Found * found) { motet_has_options(own, found); }) {
+    if constexpr (requires(Class *own, Found *found) { motet_has_options(own, found); }) {
         using Nearest =
             std::remove_pointer_t<decltype(motet_has_options(std::declval<Class *>(), std::declval<Found *>()))>;
         use_options<Nearest, Nearest>(use);
@@ -56,14 +56,26 @@ template <class Class, class Found = void, class Use> void use_options([[maybe_u
 }
 
 // What the caller of a method gets: a value, void, or a Stream.
-template <class Returned> struct ForCaller { using type = Returned; };
-template <class Value> struct ForCaller<Coroutine<Value>> { using type = Value; };
-template <class Item> struct ForCaller<Coroutine<Yields<Item>>> { using type = Stream<Item>; };
+template <class Returned> struct ForCaller {
+    using type = Returned;
+};
+template <class Value> struct ForCaller<Coroutine<Value>> {
+    using type = Value;
+};
+template <class Item> struct ForCaller<Coroutine<Yields<Item>>> {
+    using type = Stream<Item>;
+};
 
 // The value in a reply to such a caller.
-template <class Result> struct InReply { using type = Result; };
-template <> struct InReply<void> { using type = std::monostate; };
-template <class Item> struct InReply<Stream<Item>> { using type = Item; };
+template <class Result> struct InReply {
+    using type = Result;
+};
+template <> struct InReply<void> {
+    using type = std::monostate;
+};
+template <class Item> struct InReply<Stream<Item>> {
+    using type = Item;
+};
 
 template <class Result> inline constexpr bool is_stream = false;
 template <class Item> inline constexpr bool is_stream<Stream<Item>> = true;
@@ -84,11 +96,11 @@ template <class R, class C, class... P> MethodParts<true, R, P...> parts_of(R (C
 NoMethod parts_of(...);
 
 // Stands for a method. Only a host reads the pointer, so a caller links without the definition.
-template <auto method> struct Method : decltype(detail::parts_of(method)) {
-    template <class Class, class... Value> static auto call(Class &object, Value &...values) {
-        return (object.*method)(std::move(values)...);
-    }
-};
+template <auto method>
+struct Method : decltype(detail::parts_of(method)){template <class Class, class... Value> static auto call(
+                    Class & object, Value &...values){return (object.*method)(std::move(values)...);
+}  // namespace detail
+};  // namespace motet
 
 template <class Class, auto... method> struct Methods {
     static constexpr std::size_t size = sizeof...(method);
@@ -201,9 +213,8 @@ template <class Class, std::size_t index> struct Arguments {
     template <std::size_t at> using Value = std::tuple_element_t<at, Values>;
     template <std::size_t at> using Key = Position<parameter_number(index, at)>;
 
-    template <std::size_t at> static constexpr bool has_default = requires {
-        Class::template motet_parameter_default<Value<at>>(Key<at>());
-    };
+    template <std::size_t at>
+    static constexpr bool has_default = requires { Class::template motet_parameter_default<Value<at>>(Key<at>()); };
 
     template <std::size_t at> static constexpr Field describe() {
         Names names;
@@ -262,8 +273,9 @@ template <class M> struct WithoutOutcome {
     static constexpr std::string_view motet_record = M::motet_record;
     static constexpr std::string_view motet_field_names{};
     template <class Use> auto motet_use_fields(Use &&use) const {
-        return [&]<std::size_t... at>(std::index_sequence<at...>) { return use(std::get<at>(call->values)...); }
-        (std::make_index_sequence<M::size - 1>());
+        return [&]<std::size_t... at>(std::index_sequence<at...>) {
+            return use(std::get<at>(call->values)...);
+        }(std::make_index_sequence<M::size - 1>());
     }
 };
 
@@ -279,7 +291,9 @@ template <class Value> struct Returned {
     Value value{};
     MOTET_FIELDS(value)
 };
-template <> struct Returned<std::monostate> { static constexpr std::monostate value{}; };
+template <> struct Returned<std::monostate> {
+    static constexpr std::monostate value{};
+};
 
 // The message with the result of a method.
 template <class M> struct ReplyTo : Returned<typename InReply<typename M::Parts::Result>::type> {

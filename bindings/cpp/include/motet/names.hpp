@@ -27,9 +27,7 @@ concept Sendable = requires {
 namespace detail {
 
 template <class T>
-concept EngineMessage = requires {
-    message_type<T>::value;
-};
+concept EngineMessage = requires { message_type<T>::value; };
 
 struct FormerNames {
     const char *names[8] = {};
@@ -64,7 +62,7 @@ struct MessageOptions {
 
 template <Sendable T> inline constexpr MessageOptions options_of{message_name<T>::value};
 template <Sendable T>
-requires requires { message_name<T>::options; }
+    requires requires { message_name<T>::options; }
 inline constexpr MessageOptions options_of<T> = message_name<T>::options;
 
 // The codec in the name of a message type.

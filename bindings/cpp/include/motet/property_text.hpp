@@ -33,8 +33,10 @@ inline std::string property_text(double value) {
 }
 
 template <class Enum>
-requires requires { Words<Enum>::all; }
-std::string property_text(Enum value) { return Words<Enum>::all.at(static_cast<std::size_t>(value)); }
+    requires requires { Words<Enum>::all; }
+std::string property_text(Enum value) {
+    return Words<Enum>::all.at(static_cast<std::size_t>(value));
+}
 
 template <class Item> std::string property_text(const std::vector<Item> &items) {
     std::string text;

@@ -107,7 +107,7 @@ class Ref {
     // Sends a message and returns a Future of the reply, which is the first message that comes back. Name the type of
     // the reply, as in ask<Price>(...). Without a trace, the ask belongs to that of the handler.
     template <class Reply = void, class T>
-    [[nodiscard]] auto ask(T &&message, Duration timeout = detail::usual_timeout, const Trace &trace = {}) const;
+    [[nodiscard]] auto ask(const T &message, Duration timeout = detail::usual_timeout, const Trace &trace = {}) const;
 
     // Sends a message and returns the Stream of its replies. Name the type of the items as that of a reply. timeout:
     // for the whole stream. An ordinary reply is the last item.
@@ -119,7 +119,7 @@ class Ref {
     // PoisonPill after its earlier messages. If the actor does not exist, the future completes at once. If it has not
     // stopped in time, the future fails with Code::timeout.
     template <class T = PoisonPill>
-    [[nodiscard]] auto graceful_stop(Duration timeout = detail::usual_timeout, T &&message = {}) const;
+    [[nodiscard]] auto graceful_stop(Duration timeout = detail::usual_timeout, const T &message = {}) const;
 
     // Waits until the actor can accept a message with a payload of this size in bytes. Returns Code::ok, Code::timeout,
     // or why the actor will not accept it. See motet_ref_wait_writable(). In a handler, use notify_writable().

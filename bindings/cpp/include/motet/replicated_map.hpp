@@ -168,15 +168,13 @@ class ReplicatedMap : public Handle<ReplicatedMap> {
     ReplicatedMap(SystemView system, Ref copy) : Handle({system, std::move(copy)}) {}
 
     // Stores a message under a key of 1 to 1,024 bytes. Completes when all reachable nodes have stored it.
-    template <SendableArgument T>
-    [[nodiscard]] motet::detail::Asked<Entry, T> put(const std::string &key, T &&value) const {
-        return motet::detail::Asked<Entry, T>(requests_.ask<Entry>(PutEntry(key, value)));
+    template <Sendable T> [[nodiscard]] Future<Entry> put(const std::string &key, const T &value) const {
+        return requests_.ask<Entry>(PutEntry(key, value));
     }
 
     // Does the same, but the entry is removed when this node is no longer a member of the cluster.
-    template <SendableArgument T>
-    [[nodiscard]] motet::detail::Asked<Entry, T> put_ephemeral(const std::string &key, T &&value) const {
-        return motet::detail::Asked<Entry, T>(requests_.ask<Entry>(PutEntry(key, value, true)));
+    template <Sendable T> [[nodiscard]] Future<Entry> put_ephemeral(const std::string &key, const T &value) const {
+        return requests_.ask<Entry>(PutEntry(key, value, true));
     }
 
     // Removes an entry, if there is one. Completes when all reachable nodes have removed it.

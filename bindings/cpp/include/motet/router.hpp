@@ -47,7 +47,7 @@ template <class Logic> Props pool(Props routee, const Logic &logic, int instance
 // Creates props for a pool with a resizer: motet::pool(motet::actor<Worker>(), motet::routing::Balancing{},
 // motet::routing::Pressure{.upper_bound = 20}).
 template <class Logic, class Resizer>
-requires requires { Resizer::resizer; }
+    requires requires { Resizer::resizer; }
 Props pool(Props routee, const Logic &logic, const Resizer &resizer) {
     Props props = detail::pool(std::move(routee), logic).set("router.resizer", Resizer::resizer);
     resizer.describe(props);

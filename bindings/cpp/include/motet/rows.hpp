@@ -63,7 +63,6 @@ struct CollectionNames {
 
 // The functions that RowList and RowMap share.
 template <class Value, class Id> class Collection {
-    // A view has no destructor, so GCC before 13 accepts it in an expression with co_await (motet/coroutine.hpp).
     using GivenId = std::conditional_t<std::is_same_v<Id, std::string>, std::string_view, Id>;
 
   public:

@@ -83,13 +83,13 @@ template <class T> Code Ref::tell(const T &message, const Trace &trace) const {
     return tell(message, retain(motet_context_self(detail::current_context)), trace);
 }
 
-template <class Reply, class T> auto Ref::ask(T &&message, Duration timeout, const Trace &trace) const {
+template <class Reply, class T> auto Ref::ask(const T &message, Duration timeout, const Trace &trace) const {
     const detail::InTrace within(trace);
     motet_future_t *future = nullptr;
     detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {
         return motet_ref_ask(ref_, type, bytes.data(), bytes.size(), timeout.nanoseconds(), &future);
     });
-    return detail::Asked<detail::FoundReply<Reply>, T>(motet_ref_system(ref_), future);
+    return Future<detail::FoundReply<Reply>>(motet_ref_system(ref_), future);
 }
 
 template <class Item, class T>
@@ -102,12 +102,12 @@ auto Ref::stream(const T &message, Duration timeout, const StreamOptions &option
     return Stream<detail::FoundReply<Item>>(motet_ref_system(ref_), opened);
 }
 
-template <class T> auto Ref::graceful_stop(Duration timeout, T &&message) const {
+template <class T> auto Ref::graceful_stop(Duration timeout, const T &message) const {
     motet_future_t *future = nullptr;
     detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {
         return motet_ref_graceful_stop(ref_, type, bytes.data(), bytes.size(), timeout.nanoseconds(), &future);
     });
-    return detail::Asked<Stopped, T>(motet_ref_system(ref_), future);
+    return Future<Stopped>(motet_ref_system(ref_), future);
 }
 
 }  // namespace motet

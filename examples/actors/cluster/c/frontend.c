@@ -33,7 +33,7 @@ static int32_t receive(motet_context_t *context, const motet_message_t *message,
         }
         /* The backend replies to the sender of the job. If it is gone, that sender gets an error. */
         motet_context_forward(context, frontend->backends[frontend->jobs++ % frontend->count]);
-    } else if (type == motet_system_type(system, "text.Register") && sender != NULL) {
+    } else if (type == motet_system_type(system, "text.Register") && sender != nullptr) {
         forget(frontend, sender); /* a backend can register twice */
         if (frontend->count == MAX_BACKENDS) {
             return motet_context_fail(context, MOTET_E_UNHANDLED, "this frontend has too many backends");
@@ -56,8 +56,8 @@ int main(int argc, char **argv) {
     motet_config_free(config);
 
     motet_props_t *props = motet_props_new(receive, &frontend);
-    motet_ref_t *self = NULL;
-    program_check(motet_system_spawn(system, props, "frontend", NULL, 0, &self));
+    motet_ref_t *self = nullptr;
+    program_check(motet_system_spawn(system, props, "frontend", nullptr, 0, &self));
     motet_props_free(props);
     motet_ref_free(self);
     program_ready(system);

@@ -10,7 +10,7 @@
 #define CLOSE_TIMEOUT_NS (10 * MOTET_SECOND)
 
 void program_check(motet_error_t *error) {
-    if (error != NULL) {
+    if (error != nullptr) {
         fprintf(stderr, "%s\n", motet_error_message(error));
         motet_error_free(error);
         exit(1);
@@ -21,7 +21,7 @@ motet_config_t *program_config(int argc, char **argv) {
     motet_config_t *config = motet_config_new();
     for (int i = 1; i < argc; i++) {
         char *equals = strchr(argv[i], '=');
-        if (strncmp(argv[i], "--", 2) != 0 || equals == NULL) {
+        if (strncmp(argv[i], "--", 2) != 0 || equals == nullptr) {
             fprintf(stderr, "expected --key=value, got %s\n", argv[i]);
             exit(2);
         }
@@ -31,7 +31,7 @@ motet_config_t *program_config(int argc, char **argv) {
     return config;
 }
 
-static sigset_t ending_signals(void) {
+static sigset_t ending_signals() {
     sigset_t signals;
     sigemptyset(&signals);
     sigaddset(&signals, SIGTERM);
@@ -41,8 +41,8 @@ static sigset_t ending_signals(void) {
 
 motet_system_t *program_start(const motet_config_t *config) {
     sigset_t signals = ending_signals();
-    pthread_sigmask(SIG_BLOCK, &signals, NULL);
-    motet_system_t *system = NULL;
+    pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    motet_system_t *system = nullptr;
     program_check(motet_system_start(config, &system));
     return system;
 }

@@ -7,7 +7,7 @@
 int main(int argc, char **argv) {
     motet_config_t *config = program_config(argc, argv);
     const char *seeds = motet_config_get(config, "cluster.seed-nodes");
-    int starts_cluster = seeds == NULL || *seeds == '\0';
+    int starts_cluster = seeds == nullptr || *seeds == '\0';
     motet_system_t *system = program_start(config);
     motet_config_free(config);
     if (starts_cluster) {

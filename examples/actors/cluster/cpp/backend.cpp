@@ -7,8 +7,8 @@
 #include <unicase.h>
 
 #include <cstdlib>
-#include <iostream>
 #include <memory>
+#include <print>
 #include <string>
 
 using namespace std::chrono_literals;
@@ -84,10 +84,11 @@ int main(int argc, char **argv) try {
     motet::System system(motet::Config().set("shutdown.on-sigterm", "on").load_arguments(argc, argv));
     system.spawn(motet::actor<Backend>(), "backend");
     system.cluster().wait_up(30s);
-    std::cout << "ready " << system.address() << std::endl;
+    std::println("ready {}", system.address());
+    std::fflush(stdout);
     system.wait_closed();
     return 0;
 } catch (const std::exception &error) {
-    std::cerr << error.what() << '\n';
+    std::println(stderr, "{}", error.what());
     return 1;
 }

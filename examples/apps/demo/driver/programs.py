@@ -113,7 +113,7 @@ def build(motet, folder):
         return [program]
 
     builds = {
-        "C": lambda: native("cc", "-std=c99", DEMO / "reader.c", folder / "reader"),
+        "C": lambda: native("cc", "-std=c23", DEMO / "reader.c", folder / "reader"),
         "Python": lambda: [sys.executable, DEMO / "paragraphs.py"],
         "C++": lambda: native("c++", "-std=c++23", DEMO / "words.cpp", folder / "words-cpp"),
         "Java": java,

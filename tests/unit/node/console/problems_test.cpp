@@ -93,8 +93,7 @@ class Incident : public testing::Test {
         ask(1, path, 1, 60 * kSecond, types::post, encode_post({"problems.Order", kNil}));
     }
 
-    void run(
-        int seconds, const std::function<void()> &each_second = [] {}) {
+    void run(int seconds, const std::function<void()> &each_second = [] {}) {
         while (seconds-- > 0) {
             each_second();
             simulation.scheduler.run_for(kSecond);

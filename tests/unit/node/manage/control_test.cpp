@@ -65,13 +65,15 @@ TEST_F(LocalControl, AnswersACommandOfTheSameUser) {
 
 TEST_F(LocalControl, NoOtherUserMayOpenIt) {
     const auto socket = open();
-    struct stat found {};
+    struct stat found{};
     ASSERT_EQ(stat(path_.c_str(), &found), 0);
     EXPECT_EQ(found.st_mode & 0777, 0600u);
 }
 
 TEST_F(LocalControl, SocketEndsWithNodeAndReplacesAStaleOne) {
-    { const auto socket = open(); }
+    {
+        const auto socket = open();
+    }
     EXPECT_FALSE(std::filesystem::exists(path_));
     EXPECT_EQ(call("status").status().code(), Code::NOT_FOUND);
     // A killed node leaves the socket like this: bound, without a listener.
@@ -129,11 +131,7 @@ TEST_F(LocalControl, EndsAtOnceAlsoWithASilentClient) {
 TEST_F(LocalControl, LargeAnswersArrive) {
     const std::string large(3'000'000, 'y');
     Result<std::unique_ptr<ControlSocket>> socket = ControlSocket::open(
-        path_,
-        [&](std::string_view, const std::string &) {
-            return ControlReply{Code::OK, large};
-        },
-        log_);
+        path_, [&](std::string_view, const std::string &) { return ControlReply{Code::OK, large}; }, log_);
     ASSERT_TRUE(socket.ok());
     EXPECT_EQ(call("all").value().text, large);
 }

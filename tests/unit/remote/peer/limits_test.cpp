@@ -194,7 +194,9 @@ std::string warnings_of(std::map<std::string, std::string> settings) {
     testing::internal::CaptureStderr();
     settings["log.level"] = "warning";
     settings["remote.curve.enabled"] = "off";
-    { const LoopbackNode node("S", 0, settings); }
+    {
+        const LoopbackNode node("S", 0, settings);
+    }
     return testing::internal::GetCapturedStderr();
 }
 

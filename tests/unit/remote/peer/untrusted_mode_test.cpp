@@ -59,8 +59,7 @@ TEST(Trust, AdmitsClientsOnlyToTheEntitiesThatTheHostHasOpened) {
     TypeTable types;
     const TypeId word = types.intern("test.Word").value();
     const auto rooms = make_counted<OpenRooms>();
-    const Trust host(
-        Config(), types, [](const Address &) { return true; }, [&rooms] { return rooms.get(); });
+    const Trust host(Config(), types, [](const Address &) { return true; }, [&rooms] { return rooms.get(); });
     const Address client = Address::tcp("S", "client", 1);
     EXPECT_TRUE(host.admits(word, "/entities/rooms/a") && host.may_name(client, "rooms/a"));
     EXPECT_TRUE(host.admits(types::client_question, "/system/receptionist"));
