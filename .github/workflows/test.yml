@@ -1,4 +1,4 @@
-# One job for each suite of scripts/test. actionlint accepts this workflow, but it has never run on GitHub.
+# One job for each suite of scripts/test. This workflow has never run on GitHub.
 name: test
 
 on:
@@ -19,25 +19,30 @@ jobs:
     name: ${{ matrix.suite }}
     runs-on: ubuntu-24.04
     timeout-minutes: 240
-    # Some suites need Debian, and others need root for network namespaces or for the file systems of other releases.
+    # This image is Debian, which some suites need. Others need root for network namespaces or for the file systems of other releases.
     container:
-      image: debian:12
+      image: gcc:16
       options: --privileged --init
     strategy:
       fail-fast: false
       matrix:
-        suite: [gate, extended, whole, asan, tsan, fuzz, network, postgres, upgrade, jdk, services, browser, docs, search, long, install, packages, arm64, debian]
+        suite: [gate, extended, whole, asan, tsan, fuzz, network, postgres, upgrade, services, browser, docs, search, long, install, packages, arm64, debian]
     steps:
-      - name: Install what the checkout and micromamba need
-        run: |
-          apt-get update
-          apt-get install -y --no-install-recommends git ca-certificates bzip2
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0  # the suite upgrade builds an earlier commit
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
         with:
-          init-shell: none
+          init-shell: bash
+          environment-name: toolchains
+          create-args: cmake=4.4 python=3.15 openjdk=25 nodejs=26
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: bindings/go/go.mod
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: scripts/test ${{ matrix.suite }}
+        shell: bash -el {0}

@@ -17,9 +17,8 @@ RESULTS = {
 
 
 def figures(store, build, *_):
-    path = f"{build.folder}/python:{build.root}/build/tools/python"  # the second one has the driver of PostgreSQL
     with store() as urls:
-        command = programs.python(build.source("python/inbox.py"), path)
+        command = programs.python(build.source("python/inbox.py"), build.folder / "python")
         output = programs.execute(*command, urls[0], os.environ.get("INBOX_KEYS", "100000"))
     for name, (ours, theirs) in json.loads(output.splitlines()[-1]).items():
         unit, yardstick = RESULTS[name]

@@ -15,7 +15,7 @@ import subprocess
 
 SOURCES = pathlib.Path(__file__).resolve().parent
 YARDSTICKS = SOURCES.parents[1] / "build/yardsticks"
-PYTHON = "python3"
+PYTHON = SOURCES.parents[1] / "build/venv/bin/python3"
 
 # The versions of Pekko and ractor are in java/pom.xml, java/durable-pom.xml and rust/Cargo.toml.
 PROTO_ACTOR = "github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9"

@@ -12,6 +12,7 @@ import re
 import signal
 import subprocess
 import sys
+import sysconfig
 import tempfile
 import time
 import unittest
@@ -51,12 +52,13 @@ class Tutorial(unittest.TestCase):
             self.install_packages()
 
     def use_build_tree(self):
-        self.execute(f"python3 -m venv --without-pip --system-site-packages .venv; cp {MOTET}/java/lib/*.jar motet.jar")
+        self.execute(f"python3 -m venv --without-pip .venv; cp {MOTET}/java/lib/*.jar motet.jar")
         (self.folder / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
         self.terminal += (
             f"export PATH={MOTET}/cli:$PATH PKG_CONFIG_PATH={MOTET}/pkgconfig LD_LIBRARY_PATH={MOTET}/lib\n"
         )
-        self.terminal += f"export PYTHONPATH={MOTET}/python CGO_LDFLAGS='-g -O2 -Wl,-rpath,{MOTET}/lib'\n"
+        self.terminal += f"export PYTHONPATH={MOTET}/python:{sysconfig.get_path('purelib')}\n"
+        self.terminal += f"export CGO_LDFLAGS='-g -O2 -Wl,-rpath,{MOTET}/lib'\n"
 
     def install_packages(self):
         """The Debian packages are only unpacked, so that the test does not change this machine."""

@@ -45,9 +45,7 @@ def install_libraries():
     """Installs the requirements of the example, for this process and its children."""
     OUT.mkdir(exist_ok=True)
     folders = [f"{BUILD}/python", f"{ROOT}/tests/search/stand_in" if HAS_STAND_IN else f"{OUT}/python"]
-    if HAS_STAND_IN:
-        folders.append(f"{ROOT}/build/tools/python")  # for FastAPI
-    else:
+    if not HAS_STAND_IN:
         make = "make", "-s", "-C", OUT, "-f", ROOT / "examples/apps/search/Makefile"
         subprocess.run([*make, f"VPATH={EXAMPLE}", "python/requirements.txt"], check=True)
         sys.dont_write_bytecode = False  # the models start much faster when the libraries have been compiled

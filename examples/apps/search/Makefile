@@ -1,6 +1,5 @@
 # Builds the programs in the working directory. ROOT is the checkout of Motet, and MOTET its build folder.
 VPATH = $(ROOT)/examples/apps/search
-export PATH := /usr/bin:$(PATH)
 export PKG_CONFIG_PATH = $(MOTET)/pkgconfig
 
 all: index web Customers.class python/requirements.txt

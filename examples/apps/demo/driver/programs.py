@@ -32,12 +32,12 @@ def check_tools():
     tools = {
         "cc": "a C compiler",
         "c++": "a C++ compiler",
-        "javac": "JDK 17 or later",
-        "go": "Go 1.19 or later",
+        "javac": "JDK 25 or later",
+        "go": "Go 1.27 or later",
     }
     missing = [name for tool, name in tools.items() if not shutil.which(tool)]
-    if sys.version_info < (3, 11):  # noqa: UP036 - an older Python gets a clear message
-        missing.append("Python 3.11 or later")
+    if sys.version_info < (3, 15):  # noqa: UP036 - an older Python gets a clear message
+        missing.append("Python 3.15 or later")
     if not importlib.util.find_spec("pip"):
         missing.append("pip for Python")
     if missing:
