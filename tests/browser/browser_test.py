@@ -448,7 +448,9 @@ class Shop(Browser):
             self.order(shop, "ask", f"orders/{key}", "add", "teapot", 1, 1)
             self.order(shop, "follow", "orders/1", "items")
         self.see("#store tbody tr", " open .* 3 0 –$")
-        with contextlib.closing(sqlite3.connect(self.folder / "shop.db", PATIENCE, isolation_level=None)) as database:
+        with contextlib.closing(
+            sqlite3.connect(self.folder / "shop.db", timeout=PATIENCE, isolation_level=None)
+        ) as database:
             database.execute("BEGIN IMMEDIATE")
             for number in range(1500):
                 self.order(shop, "send", f"orders/{number % 3}", "add", "teapot", 1, 1)

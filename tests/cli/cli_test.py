@@ -306,10 +306,11 @@ class Nodes(Scratch):
         self.start_node("one")
         self.folder.chmod(0o755)
         socket = self.folder / "one"
-        script = f"import socket\ns = socket.socket(socket.AF_UNIX)\ns.connect('{socket}')\nprint(s.recv(100))"
+        # The other user may not be able to read this Python, so the program gives up its rights after its imports.
+        script = f"import os, socket; os.setuid(65534); s = socket.socket(socket.AF_UNIX); s.connect('{socket}'); print(s.recv(100))"
 
         def stranger():
-            return subprocess.run([sys.executable, "-c", script], cwd="/", user=65534, capture_output=True, text=True)
+            return subprocess.run([sys.executable, "-c", script], capture_output=True, text=True)
 
         self.assertIn("PermissionError", stranger().stderr)
         socket.chmod(0o777)  # as if by mistake

@@ -1,6 +1,7 @@
 """A peer that takes the steps to the Unix socket of a node by hand, and wrong ones: unix_test.py BUILD"""
 
 import contextlib
+import ctypes
 import fcntl
 import os
 import random
@@ -48,7 +49,10 @@ def empty_frame(peer, sequence):
 
 
 SECRET, ELEMENTS = 77, 1 << 18
-SEALS = fcntl.F_SEAL_SHRINK | fcntl.F_SEAL_GROW | 0x10  # and no further writer
+# Portable builds of Python lack these names of Linux, and os.memfd_create().
+MFD_ALLOW_SEALING, F_ADD_SEALS = 2, 1033
+F_SEAL_SHRINK, F_SEAL_GROW, F_SEAL_FUTURE_WRITE = 0x2, 0x4, 0x10
+SEALS = F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_FUTURE_WRITE
 
 
 def array_payload(dtype="u8", tag="motet.Array"):
@@ -109,10 +113,10 @@ class UnixSocket(world.World):
     ):
         """Offers a payload as the next large message, and returns the file. wrong: other fields of the offer."""
         payload = array_payload() if payload is None else payload
-        file = os.memfd_create(name, os.MFD_ALLOW_SEALING)
+        file = ctypes.CDLL(None).memfd_create(name.encode(), MFD_ALLOW_SEALING)
         self.addCleanup(os.close, file)
         os.write(file, payload[: len(payload) - cut] + struct.pack("<Q", SECRET))
-        fcntl.fcntl(file, fcntl.F_ADD_SEALS, seals)
+        fcntl.fcntl(file, F_ADD_SEALS, seals)
         number = peer.sequences[LARGE] + 1
         fields = {
             "number": number,
@@ -141,7 +145,7 @@ class UnixSocket(world.World):
         self.admitted(peer)
         self.assertEqual(peer.hello(LARGE), WELCOME)
         wrong = [
-            {"seals": SEALS & ~fcntl.F_SEAL_SHRINK},
+            {"seals": SEALS & ~F_SEAL_SHRINK},
             {"cut": 4096},
             {"name": "other"},
             {"secret": SECRET + 1},

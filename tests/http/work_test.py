@@ -124,7 +124,9 @@ class Work(Shops):
         shop = self.start_shop("shop", **settings)
         # A node opens its store in the background, and refuses a change at once if it has failed to.
         self.assertEqual(self.order(shop, "ask", "orders/1", "add", "teapot", 1, 2450), 1)
-        with contextlib.closing(sqlite3.connect(self.folder / "shop.db", PATIENCE, isolation_level=None)) as database:
+        with contextlib.closing(
+            sqlite3.connect(self.folder / "shop.db", timeout=PATIENCE, isolation_level=None)
+        ) as database:
             database.execute("BEGIN IMMEDIATE")
             waiting = self.send(settings, "retry?serials=1", CHANGING_TOKEN, "POST")
             self.assertEqual([self.request(settings, "snapshot")[0] for _ in range(3)], [200] * 3)

@@ -102,7 +102,7 @@ class Cluster:
 
     def check_tables(self, prefix):
         """SQL sees the same JSON, whichever language has written it."""
-        with contextlib.closing(sqlite3.connect(self.folder / "wallets.db", PATIENCE)) as database:
+        with contextlib.closing(sqlite3.connect(self.folder / "wallets.db", timeout=PATIENCE)) as database:
             query = "SELECT id, value FROM rows_wallets_history WHERE key = ? ORDER BY id"
             rows = [(id, json.loads(value)) for id, value in database.execute(query, [f"{prefix}-a"])]
             (state,) = database.execute("SELECT value FROM rows_wallets WHERE key = ?", [f"{prefix}-b"]).fetchone()

@@ -204,7 +204,7 @@ class SystemView {
         detail::check(motet_system_entity(system_, detail::to_text(name), bytes, key.size(), &ref));
         return Ref(ref);
     }
-    [[nodiscard]] Ref entity(const std::string &name, std::integral auto key) const {
+    template <std::integral Key> [[nodiscard]] Ref entity(const std::string &name, Key key) const {
         return entity(name, std::to_string(key));
     }
 
