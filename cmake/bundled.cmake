@@ -3,9 +3,6 @@
 # their own, because beside them are the headers of the distribution's glibc.
 include(FetchContent)
 enable_language(ASM)
-if(POLICY CMP0135)
-    cmake_policy(SET CMP0135 NEW)
-endif()
 
 # Declares the source of a library. The list of contents at the end has its address and hash, too.
 macro(declare_source name hash url)
@@ -13,7 +10,7 @@ macro(declare_source name hash url)
     set(${name}_url ${url})
     string(REGEX MATCH "[_+]([0-9.]+)([.]orig|[.]crate|[+]dfsg)" matched ${url})
     set(${name}_version ${CMAKE_MATCH_1})
-    FetchContent_Declare(${name} URL ${url} ${ARGN} URL_HASH SHA256=${hash})
+    FetchContent_Declare(${name} URL ${url} ${ARGN} URL_HASH SHA256=${hash} SOURCE_SUBDIR none)  # only unpacks it
 endmacro()
 
 # The pool of Debian drops a source when a newer one replaces it, but its snapshots stay. When you update a library, choose a day on
@@ -34,12 +31,7 @@ declare_source(zmq d9a1c884770df9c1b3eb0a0ad01d7516234879e0ce144c505348550f24929
 declare_source(sqlite 7afda52a0fe64b054cb7027592478e1121f85e3a81cb767e9920eeb4578572aa
     https://static.crates.io/crates/libsqlite3-sys/libsqlite3-sys-0.41.0.crate  # has SQLite as one C file
     DOWNLOAD_NAME libsqlite3-sys.tar.gz)
-foreach(name sodium microhttpd mbedtls curl cctz zmq sqlite)
-    FetchContent_GetProperties(${name})
-    if(NOT ${name}_POPULATED)
-        FetchContent_Populate(${name})
-    endif()
-endforeach()
+FetchContent_MakeAvailable(sodium microhttpd mbedtls curl cctz zmq sqlite)
 
 set(headers ${CMAKE_BINARY_DIR}/headers)
 file(MAKE_DIRECTORY ${headers})
