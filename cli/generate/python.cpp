@@ -47,7 +47,7 @@ class PythonWriter {
         }
         return "# " + std::string(kNotice) + '\n' + comment(model_.left_out, "# ") +
                (model_.classes.empty() ? "" : "# mypy: disable-error-code=\"empty-body\"\n") +
-               "\nfrom __future__ import annotations\n\n" + imports + (imports.empty() ? "" : "\n") + "import motet\n" +
+               '\n' + imports + (imports.empty() ? "" : "\n") + "import motet\n" +
                body;
     }
 

@@ -91,7 +91,8 @@ def definition(name, parameters, result, meaning, entries, last):
     described = [f"{each.partition(':')[0]}: {about}." for each, about in parameters if about]
     text.append("\n".join(wrap(line, "    ", "        ", width) for line in described))
     others = [("**misplaced: Never", None)] * (name in ELSEWHERE)
-    lines = [f"def {name}(", *(f"    {each}," for each, _ in parameters + others), f") -> {result}:"]
+    variables = "[R: Referent = ActorRef]" * (result == "Props[R]")
+    lines = [f"def {name}{variables}(", *(f"    {each}," for each, _ in parameters + others), f") -> {result}:"]
     lines += [
         "\n\n".join(text),
         '    """',
@@ -135,8 +136,6 @@ def outputs():
 {options.MARK}.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import timedelta
 from enum import StrEnum
@@ -163,14 +162,12 @@ class PropsOptions(_properties.Properties):
 {options.MARK}.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from motet._actors.actor import Behavior, Props, plain_props_of, props_of
 from motet._actors.options import AllocationStrategy
 from motet._base import properties as _properties
-from motet._refs.refs import R
+from motet._refs.refs import ActorRef, Referent
 
 
 {gap.join(function(of) for of in features if of.is_kind and not of.is_hosted)}''',
@@ -178,8 +175,6 @@ from motet._refs.refs import R
 
 {options.MARK}.
 """
-
-from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import timedelta
@@ -203,8 +198,6 @@ class Hosting:
 
 {options.MARK}.
 """
-
-from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from datetime import timedelta

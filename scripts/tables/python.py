@@ -172,8 +172,6 @@ def module(namespace, messages, structs):
 {MARK}.
 """
 
-from __future__ import annotations
-
 {imports(code, namespace)}
 __all__ = [
 {"".join(f'    "{name}",{chr(10)}' for name in names)}]
@@ -199,8 +197,6 @@ def table(messages):
 
 {MARK}.
 """
-
-from __future__ import annotations
 
 from motet import {", ".join(public)}
 from motet._signals import {", ".join(private)}

@@ -84,8 +84,6 @@ def python(choices):
 {MARK}.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from motet._actors.routing import Logic, Resizer

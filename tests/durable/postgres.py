@@ -65,7 +65,7 @@ def state_and_parent(process):
     try:
         state, parent = pathlib.Path(f"/proc/{process}/stat").read_text(errors="replace").rpartition(")")[2].split()[:2]
         return state, int(parent)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return "Z", 0
 
 

@@ -131,7 +131,7 @@ class Fuzz(world.World):
                 try:
                     with Peer(node.address, f"motet.tcp://motet@127.0.4.{number % 200 + 1}:9", patience=1) as peer:
                         run_session(peer, seeds, random.Random(number))
-                except (Refused, OSError):
+                except Refused, OSError:
                     pass  # the node may close the connection or ignore a HELLO
                 if node.process.poll() is not None:
                     break

@@ -20,8 +20,6 @@ For each sender and target, these rules must hold:
 After a kill, the rules hold for all messages except those from or to a killed process, or one that was declared down.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -3,8 +3,6 @@
 As a program, it reads commands and prints its records after it has closed.
 """
 
-from __future__ import annotations
-
 import asyncio
 import dataclasses
 import json

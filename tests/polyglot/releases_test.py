@@ -163,9 +163,7 @@ async def story(cluster):
 async def main():
     with tempfile.TemporaryDirectory() as folder:
         go = {"PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib"}
-        subprocess.run(
-            ["go", "build", "-o", folder, "./payments"], cwd=HERE / "go", env=os.environ | go, check=True
-        )
+        subprocess.run(["go", "build", "-o", folder, "./payments"], cwd=HERE / "go", env=os.environ | go, check=True)
         async with Cluster(pathlib.Path(folder)) as cluster:
             await story(cluster)
 

@@ -87,9 +87,7 @@ class RollingUpdate(unittest.IsolatedAsyncioTestCase):
             "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
             "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/lib",
         }
-        subprocess.run(
-            ["go", "build", "-o", PROGRAMS["go"][0], "./shop"], cwd=HERE / "go", env=environment, check=True
-        )
+        subprocess.run(["go", "build", "-o", PROGRAMS["go"][0], "./shop"], cwd=HERE / "go", env=environment, check=True)
 
     async def asyncSetUp(self):
         asyncio.get_running_loop().set_debug(False)

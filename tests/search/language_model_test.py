@@ -273,7 +273,7 @@ class Scenario:
     def progress(self):
         """Waits until each client has begun and finished a turn."""
         goals = [count + 2 for count in self.answers]
-        self.wait_until(lambda: all(map(int.__ge__, self.answers, goals)), "the clients")
+        self.wait_until(lambda: all(map(int.__ge__, self.answers, goals, strict=True)), "the clients")
 
     def wait_for_cluster(self):
         for node in *self.servers, *self.models:

@@ -1,7 +1,5 @@
 """A history is all that was observed while a plan was carried out. Its times are those of the plan."""
 
-from __future__ import annotations
-
 import dataclasses
 from dataclasses import dataclass, field
 

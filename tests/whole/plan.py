@@ -4,8 +4,6 @@ It is plain data with no random choice left, so it can be stored as JSON, shrunk
 times are seconds since the beginning of the plan.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import json

@@ -209,7 +209,7 @@ def test_the_reader_and_the_engine_agree_on_each_pair_of_hint_and_value(wire):
 def fits(check, *arguments):
     try:
         check(*arguments)
-    except (ValueError, motet.Error):
+    except ValueError, motet.Error:
         return False
     return True
 

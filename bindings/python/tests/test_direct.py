@@ -147,7 +147,7 @@ class Text(str):
 @dataclasses.dataclass(frozen=True)
 class Tree:
     size: float
-    children: list["Tree"] = dataclasses.field(default_factory=list)
+    children: list[Tree] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)

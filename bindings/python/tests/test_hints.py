@@ -1,7 +1,5 @@
 """Hints: the values that each one lets pass, and the hints that are rejected at registration."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import datetime
@@ -48,7 +46,7 @@ class Undecorated(Deposit):
 
 
 @dataclasses.dataclass(frozen=True)
-class Page(Generic[T]):
+class Page(Generic[T]):  # noqa: UP046 - many programs and libraries declare their variables
     items: list[T]
     next: Page[T] | None = None
 
@@ -59,7 +57,7 @@ class Pairs(Page[tuple[str, T]]):
 
 
 @dataclasses.dataclass(frozen=True)
-class Growing(Generic[T]):
+class Growing[T]:
     more: Growing[list[T]] | None
 
 

@@ -180,7 +180,7 @@ def test_segments_are_shared_and_used_again():
         for turn in range(50):
             sent = [filled(turn), filled(-turn, 10), filled(turn, 20_001).astype("f8")]
             reply = await ref.ask(Tensors("x" * turn, sent), PATIENCE)
-            assert reply.name == "x" * turn and all(map(numpy.array_equal, reply.values, sent))
+            assert reply.name == "x" * turn and all(map(numpy.array_equal, reply.values, sent, strict=True))
             assert list(map(is_shared, reply.values)) == [True, False, True]
             files.add(mapping_of(reply.values[0])[1])
         assert len(files) < 25

@@ -4,7 +4,7 @@ import dataclasses
 import datetime
 import enum
 import math
-from typing import Annotated, Generic, Literal, TypeVar
+from typing import Annotated, Literal
 
 import attrs
 import msgspec
@@ -16,8 +16,6 @@ from wire import holder, register
 
 import motet
 
-T = TypeVar("T")
-
 
 @register
 class Order(pydantic.BaseModel, arbitrary_types_allowed=True):
@@ -25,7 +23,7 @@ class Order(pydantic.BaseModel, arbitrary_types_allowed=True):
     count: motet.Int32 = pydantic.Field(1, gt=0)
     retries: int = pydantic.Field(3, alias="attempts")
     within: Annotated[datetime.timedelta, motet.field(was="timeout")] = datetime.timedelta(0)
-    parts: list["Part"] = []
+    parts: list[Part] = []
     secret: str = pydantic.Field("", exclude=True)
 
     @pydantic.field_validator("item")
@@ -66,7 +64,7 @@ class Dog(pydantic.BaseModel):
     kind: Literal["dog"] = "dog"
 
 
-class Box(pydantic.BaseModel, Generic[T]):
+class Box[T](pydantic.BaseModel):
     content: T
 
 

@@ -1,7 +1,5 @@
 """Entities as classes with methods: their fields, each use of a call, refusals, and the traps of Python."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import contextvars

@@ -1,7 +1,5 @@
 """The native codec gives the same bytes and the same objects as the forms with the library msgpack."""
 
-from __future__ import annotations
-
 import dataclasses
 import datetime
 import enum
@@ -71,7 +69,7 @@ def unpack(wire, cls, payload):
 def unpack_with_forms(wire, cls, payload):
     try:
         return type_of(cls).record.read(wire.codec.parse(payload))
-    except (ValueError, motet.Error):
+    except ValueError, motet.Error:
         return None
 
 

@@ -1,7 +1,5 @@
 """The rows of entities, and following them."""
 
-from __future__ import annotations
-
 import asyncio
 import dataclasses
 import shutil

@@ -226,7 +226,7 @@ def test_many_systems_one_after_another():
     before = held()
     asyncio.run(main())
     deadline = time.monotonic() + PATIENCE
-    while not all(map(operator.le, held(), before)):  # a thread may still be listed shortly after join()
+    while not all(map(operator.le, held(), before, strict=True)):  # a thread may be listed shortly after join()
         assert time.monotonic() < deadline, f"{held()} descriptors and threads, there were {before}"
         time.sleep(0.005)
 

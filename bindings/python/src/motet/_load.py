@@ -23,7 +23,7 @@ if sys.version_info < (3, 11):  # noqa: UP036 - pip does not check a package tha
 
 try:
     import motet._native as native
-except (ModuleNotFoundError, SystemError):  # free-threaded Python tries a module of the stable ABI
+except ModuleNotFoundError, SystemError:  # free-threaded Python tries a module of the stable ABI
     raise ImportError(
         f"{dirname(__file__)} has no native module for this Python, {sysconfig.get_config_var('SOABI')}; "
         "install Motet with pip, or set PYTHONPATH to the folder `python` of a build"

@@ -4,7 +4,7 @@
 import asyncio
 import contextvars
 from collections.abc import Callable, Iterator
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from motet._actors.cell import Cell
 from motet._actors.context import Context
@@ -20,17 +20,17 @@ from motet._runtime.node import Node
 from motet._runtime.scheduler import Scheduler
 
 # type (0 for a TURN), sender, payload, trace context, arrival, self (with the first signal of an actor only), flags
-Delivery: TypeAlias = tuple[int, RefHandle | None, bytes, bytes | None, int, RefHandle | None, int]
+type Delivery = tuple[int, RefHandle | None, bytes, bytes | None, int, RefHandle | None, int]
 # actor, its deliveries in order
-Checkout: TypeAlias = tuple[int, list[Delivery]]
+type Checkout = tuple[int, list[Delivery]]
 # correlation, kind, type or code, sender, payload or error text
-Answer: TypeAlias = tuple[int, int, int, RefHandle | None, bytes]
+type Answer = tuple[int, int, int, RefHandle | None, bytes]
 # kind, type, number, payload
-Request: TypeAlias = tuple[int, int]
+type Request = tuple[int, int]
 # The result of one poll.
-Polled: TypeAlias = tuple[list[Checkout], list[Answer], list[Request]]
+type Polled = tuple[list[Checkout], list[Answer], list[Request]]
 # Of a handler that has not returned None: its context, context variables, result and exception.
-Outcome: TypeAlias = tuple[Context, contextvars.Context | None, Any, BaseException | None]
+type Outcome = tuple[Context, contextvars.Context | None, Any, BaseException | None]
 
 # These functions and the base classes are in bindings/python/native.
 

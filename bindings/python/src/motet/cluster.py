@@ -1,7 +1,5 @@
 """Cluster: which nodes belong together, which of them are up, and which can be reached."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator, Callable, Iterable

@@ -11,11 +11,9 @@ An actor that must not wait can tell the messages of this module to `ReplicatedM
 docs/replicated-map.md has the guarantees and limits.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
+from typing import TYPE_CHECKING, Any, overload
 
 from motet._base.codes import Code
 from motet._base.errors import make_error
@@ -29,8 +27,6 @@ if TYPE_CHECKING:
 
 __all__ = ["Counter", "Data", "Flag", "LwwRegister", "ReplicatedMap", "ReplicatedSet"]
 __all__ += map_messages.__all__
-
-_T = TypeVar("_T")
 
 
 @dataclass(frozen=True)
@@ -61,7 +57,7 @@ class ReplicatedMap:
     @overload
     async def get(self, key: str) -> Any: ...
     @overload
-    async def get(self, key: str, of: type[_T]) -> _T | None: ...
+    async def get[T](self, key: str, of: type[T]) -> T | None: ...
     async def get(self, key: str, of: type = object) -> Any:
         """Returns the value of an entry in this copy; None if there is none.
 
@@ -77,7 +73,7 @@ class ReplicatedMap:
     @overload
     async def entries(self, prefix: str = "") -> dict[str, Any]: ...
     @overload
-    async def entries(self, prefix: str, of: type[_T]) -> dict[str, _T]: ...
+    async def entries[T](self, prefix: str, of: type[T]) -> dict[str, T]: ...
     async def entries(self, prefix: str = "", of: type = object) -> dict[str, Any]:
         """Returns the values whose keys start with a prefix, in the order of their keys.
 
@@ -87,7 +83,7 @@ class ReplicatedMap:
         found = await self._ask(GetEntries(prefix))
         return {entry.key: entry.value for entry in found.entries if isinstance(entry.value, of)}
 
-    def changes(self, prefix: str = "") -> AsyncGenerator[Entry, None]:
+    def changes(self, prefix: str = "") -> AsyncGenerator[Entry]:
         """Yields the entries whose keys start with a prefix: first the present ones, then each change.
 
         A removed entry has the value None. A slow reader gets only the latest value of each key. The iterator ends with
@@ -124,24 +120,24 @@ class ReplicatedMap:
 
 
 @dataclass(frozen=True)
-class _Crdt(Generic[_T]):
+class _Crdt[T]:
     """A CRDT."""
 
     map: ReplicatedMap
     key: str
 
-    async def get(self, consistency: Consistency = Consistency.LOCAL) -> _T:
+    async def get(self, consistency: Consistency = Consistency.LOCAL) -> T:
         """Returns the value, merged from these copies."""
         return self._read(await self.map._ask(GetData(self.key, consistency)))
 
-    def changes(self) -> AsyncGenerator[_T, None]:
+    def changes(self) -> AsyncGenerator[T]:
         """Yields the present value, and then each new one. A slow reader gets only the latest.
 
         The iterator ends as that of `ReplicatedMap.changes` does.
         """
         return changes(self.map.ref, self.map._subscribe(SubscribeData(self.key)), MergedData, self._read)
 
-    def _read(self, data: MergedData) -> _T:
+    def _read(self, data: MergedData) -> T:
         raise NotImplementedError
 
 

@@ -5,8 +5,6 @@
 See docs/web-servers.md.
 """
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Callable, Mapping
 from typing import Any

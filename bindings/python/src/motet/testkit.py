@@ -1,14 +1,12 @@
 """Test kit: tools for tests of actors. A failed expectation is an AssertionError."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import os
 import shlex
 from collections.abc import Callable, Coroutine, Iterable
 from datetime import datetime
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from motet import _native
 from motet._actors.context import Context
@@ -22,7 +20,6 @@ from motet.signals import Terminated
 
 __all__ = ["PATIENCE", "Probe", "ProcessKit", "TestKit", "await_until"]
 
-_T = TypeVar("_T")
 
 #: How long an expectation waits by default, in seconds. Only a failing one takes so long.
 PATIENCE = 30.0
@@ -76,7 +73,7 @@ class TestKit:
         if file is not None:
             _native.testkit_store_in(self._kit, os.fspath(file))
 
-    def run(self, story: Coroutine[Any, Any, _T], within: float = 6 * 3600.0) -> _T:
+    def run[T](self, story: Coroutine[Any, Any, T], within: float = 6 * 3600.0) -> T:
         """Runs a coroutine, and returns its result.
 
         Raises TimeoutError after `within` simulated seconds that were not skipped, so that a test which hangs ends.
@@ -85,7 +82,7 @@ class TestKit:
         with asyncio.Runner(loop_factory=lambda: loop) as runner:
             return runner.run(self._limited(story, within, loop))
 
-    async def _limited(self, story: Coroutine[Any, Any, _T], within: float, loop: SimulatedLoop) -> _T:
+    async def _limited[T](self, story: Coroutine[Any, Any, T], within: float, loop: SimulatedLoop) -> T:
         activity = ""
 
         def expire() -> None:
@@ -308,9 +305,9 @@ class Probe:
         refusal(_native.ref_watch(self.ref._handle, target._handle))
 
     @overload
-    async def expect(self, expected: type[_T], within: float = PATIENCE) -> _T: ...
+    async def expect[T](self, expected: type[T], within: float = PATIENCE) -> T: ...
     @overload
-    async def expect(self, expected: _T, within: float = PATIENCE) -> _T: ...
+    async def expect[T](self, expected: T, within: float = PATIENCE) -> T: ...
     async def expect(self, expected: Any, within: float = PATIENCE) -> Any:
         """Expects that the next message is of this class, or equal to this one; gives it."""
         message = await self._next(expected, within)
@@ -320,7 +317,7 @@ class Probe:
             )
         return message
 
-    async def find(self, expected: type[_T], within: float = PATIENCE) -> _T:
+    async def find[T](self, expected: type[T], within: float = PATIENCE) -> T:
         """Takes messages until one is of this class, and returns it."""
         clock = asyncio.get_running_loop().time
         deadline = clock() + within

@@ -8,8 +8,6 @@ Handles can be used in handlers and on any event loop. Their coroutines ask, so 
 An actor that must not wait can tell the messages of this module to `ref`. docs/topics.md has the guarantees and limits.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 from typing import Any
@@ -35,7 +33,7 @@ class _Listed:
         """Returns its actors on all reachable nodes, in the order of their paths."""
         return _actors(await self.ref.ask(GetListing(), self.timeout))
 
-    def changes(self) -> AsyncGenerator[tuple[ActorRef, ...], None]:
+    def changes(self) -> AsyncGenerator[tuple[ActorRef, ...]]:
         """Yields its actors now, and after each change. A slow reader gets only the latest.
 
         The iterator ends with the system; to end it earlier, leave the loop or close it.

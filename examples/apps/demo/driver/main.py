@@ -69,7 +69,7 @@ def main():
         else:
             print(f"\n{__doc__}\n")
             asyncio.run(scenario.count(commands, folder, options))
-    except (KeyboardInterrupt, asyncio.CancelledError):
+    except KeyboardInterrupt, asyncio.CancelledError:
         if not options.stay:
             raise Failed(f"interrupted; the logs are in {folder}") from None
     except Failed as error:

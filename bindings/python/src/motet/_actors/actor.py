@@ -1,10 +1,8 @@
 """Actor: creates actors from a class, or from a function."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from typing import Any, ClassVar, Generic, TypeAlias, TypeVar
+from typing import Any, ClassVar
 
 from motet._actors.context import Context
 from motet._actors.context import Handler as Handler
@@ -16,19 +14,17 @@ from motet._entities.entity import Entity
 from motet._entities.tasks import Tasks
 from motet._handlers.results import UNHANDLED
 from motet._messages.messages import Message
-from motet._refs.refs import R, R_co
+from motet._refs.refs import ActorRef, Referent
 from motet.signals import PostRestart, PreRestart
 
-_Function = TypeVar("_Function", bound=Callable[..., Any])
 
-
-def handles(*types: type | str) -> Callable[[_Function], _Function]:
+def handles[F: Callable[..., Any]](*types: type | str) -> Callable[[F], F]:
     """Marks the method of an Actor that handles messages of these classes.
 
     For messages without a class (motet.Message), give the names of their types.
     """
 
-    def mark(function: _Function) -> _Function:
+    def mark(function: F) -> F:
         function.__motet_handles__ = types  # type: ignore[attr-defined]
         return function
 
@@ -102,7 +98,7 @@ class FunctionActor(Actor):
         self.receive = function  # type: ignore[assignment, method-assign]
 
 
-class Props(PropsOptions, Generic[R_co]):
+class Props[R: Referent = ActorRef](PropsOptions):
     """Describes an actor: its class and the arguments of the constructor, or its function; and its properties.
 
     behavior can be None for a singleton or partitions that never run on this node. The node then only sends messages to
@@ -114,7 +110,7 @@ class Props(PropsOptions, Generic[R_co]):
     __slots__ = ("_behavior", "_args", "_kwargs", "_type_name")
 
     def __init__(
-        self, behavior: type[R_co] | type[Actor] | type[Tasks] | Handler | None, *args: Any, **kwargs: Any
+        self, behavior: type[R] | type[Actor] | type[Tasks] | Handler | None, *args: Any, **kwargs: Any
     ) -> None:
         if behavior is not None and not (
             issubclass(behavior, Actor | Entity | Tasks) if isinstance(behavior, type) else callable(behavior)
@@ -146,7 +142,7 @@ class Props(PropsOptions, Generic[R_co]):
         made._behavior, made._args, made._kwargs, made.settings, made._type_name = None, args, kwargs, {}, type_name
         return made
 
-    def _with_arguments(self, arguments: Any) -> Props[R_co]:
+    def _with_arguments(self, arguments: Any) -> Props[R]:
         """Returns a copy with the arguments with which an actor of a type was created: a list, or a map with names."""
         made = copy.copy(self)
         if isinstance(arguments, dict):
@@ -179,14 +175,14 @@ class Props(PropsOptions, Generic[R_co]):
 
 
 #: All that can describe an actor.
-Behavior: TypeAlias = type[R] | type[Actor] | Handler | Props[R]
+type Behavior[R: Referent = ActorRef] = type[R] | type[Actor] | Handler | Props[R]
 
 
-def props_of(actor: Behavior[R] | None) -> Props[R]:
+def props_of[R: Referent = ActorRef](actor: Behavior[R] | None) -> Props[R]:
     return actor if isinstance(actor, Props) else Props(actor)
 
 
-def plain_props_of(actor: Behavior[R] | None) -> Props[R]:
+def plain_props_of[R: Referent = ActorRef](actor: Behavior[R] | None) -> Props[R]:
     """For `motet.entities`. A class has one place for its options, so that no host can give other ones."""
     props = props_of(actor)
     if (cls := props._entity or props._tasks) is not None:
@@ -197,7 +193,7 @@ def plain_props_of(actor: Behavior[R] | None) -> Props[R]:
     return props
 
 
-def pool(routee: Behavior[R], logic: Logic, size: int | Resizer) -> Props[R]:
+def pool[R: Referent = ActorRef](routee: Behavior[R], logic: Logic, size: int | Resizer) -> Props[R]:
     """Describes a pool: a router that creates its routees and supervises them.
 
         system.spawn(motet.pool(Worker, motet.routing.RoundRobin(), 5), "workers")
@@ -225,5 +221,7 @@ def group(logic: Logic, paths: Iterable[str]) -> Props:
     return _router(Props.of_type(""), f"{logic.name}-group", logic, {"router.paths": ",".join(paths)})
 
 
-def _router(props: Props[R], kind: str, logic: Logic, settings: Mapping[str, object]) -> Props[R]:
+def _router[R: Referent = ActorRef](
+    props: Props[R], kind: str, logic: Logic, settings: Mapping[str, object]
+) -> Props[R]:
     return props._with({"router": kind, **logic.settings(), **settings})

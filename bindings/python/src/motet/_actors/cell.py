@@ -4,8 +4,6 @@ Knows the lifecycle of an instance, and the meaning of a handler's result. Its b
 Must never run two messages of its actor at once: it is not idle from the start of a turn until it pauses.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import weakref

@@ -3,11 +3,9 @@
 It stays valid after the handler, in tasks that the handler started.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import AbstractContextManager
-from typing import Any, NoReturn, TypeAlias, TypeVar
+from typing import Any, NoReturn
 
 import motet  # only for annotations: typing.get_type_hints() must find System, Actor and Props
 from motet import _native
@@ -16,10 +14,8 @@ from motet._base.errors import Error, make_error
 from motet._entities.step import Step
 from motet._handlers import calls
 from motet._refs.invocations import Invocation, handled, own_message
-from motet._refs.refs import ActorRef, R, outcome, refusal
+from motet._refs.refs import ActorRef, Referent, outcome, refusal
 from motet._refs.scope import current
-
-_E = TypeVar("_E", bound="motet.Entity")
 
 _OK = Code.OK  # a lookup in an enum is slow
 
@@ -44,7 +40,7 @@ class Context(_native.ContextBase):
         """The key of the entity; for any other actor, its name."""
         return _native.ref_name(self._cell)
 
-    def entity(self, cls: type[_E], key: str | bytes | int) -> _E:
+    def entity[E: motet.Entity](self, cls: type[E], key: str | bytes | int) -> E:
         """Returns the reference of another entity, as `System.entity` does."""
         return self.system.entity(cls, key)
 
@@ -146,7 +142,9 @@ class Context(_native.ContextBase):
             self._cell.wake()  # a task can call this after its handler has ended
         return count
 
-    def spawn(self, behavior: type[R] | type[motet.Actor] | Handler | motet.Props[R], name: str | None = None) -> R:
+    def spawn[R: Referent = ActorRef](
+        self, behavior: type[R] | type[motet.Actor] | Handler | motet.Props[R], name: str | None = None
+    ) -> R:
         """Creates a child of this actor, which supervises it. behavior: as for `System.spawn`."""
         child: R = self._cell.node.runner.spawn(behavior, name, parent=self._cell)
         return child
@@ -259,7 +257,7 @@ class Context(_native.ContextBase):
 
 
 #: An actor without a class: a plain or async function f(context, message).
-Handler: TypeAlias = Callable[[Context, Any], Any]
+type Handler = Callable[[Context, Any], Any]
 
 
 class StepContext(Context):

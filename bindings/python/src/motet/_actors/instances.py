@@ -4,8 +4,6 @@ Knows steps and replies. Must never decide whether a step is stored, which the e
 equal to the state that the engine has.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 from collections.abc import Awaitable, Callable

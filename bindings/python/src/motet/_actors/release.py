@@ -3,8 +3,6 @@
 Knows the garbage collector. Must never know the turn of an actor.
 """
 
-from __future__ import annotations
-
 import gc
 import time
 import weakref

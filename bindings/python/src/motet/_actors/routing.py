@@ -1,7 +1,5 @@
 """The base classes of motet.routing."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Iterator
 from dataclasses import dataclass

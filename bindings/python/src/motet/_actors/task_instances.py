@@ -3,8 +3,6 @@
 Knows calls and replies. Must never know steps or fields, because a task stores nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any

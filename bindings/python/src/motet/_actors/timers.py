@@ -4,8 +4,6 @@ Knows what was started under which key. Must never keep time: the engine does. I
 that was cancelled or replaced.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 

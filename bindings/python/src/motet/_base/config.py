@@ -1,7 +1,5 @@
 """Config: the settings of a system, from a file, the environment and code."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from datetime import timedelta

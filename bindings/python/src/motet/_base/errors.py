@@ -1,7 +1,5 @@
 """Errors: every failure has a code, which is the same in every language, and a message."""
 
-from __future__ import annotations
-
 import builtins
 import contextlib
 import weakref

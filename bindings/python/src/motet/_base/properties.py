@@ -1,7 +1,5 @@
 """Holds the properties of an actor, and converts typed options to values of settings."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Iterable, Mapping
 from datetime import timedelta

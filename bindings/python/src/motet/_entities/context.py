@@ -3,12 +3,10 @@
 Knows the functions of the engine for a step. Must never offer what a refusal cannot undo: that belongs to its actor.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Coroutine
 from contextlib import AbstractContextManager
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Generic, TypeAlias, TypeVar, overload
+from typing import Any, overload
 from zoneinfo import ZoneInfo
 
 import motet  # only for annotations: typing.get_type_hints() must find Context, Entity and System
@@ -19,19 +17,10 @@ from motet._entities.step import Step, milliseconds, schedule, time_of
 from motet._messages import methods
 from motet._refs.invocations import Running, invocation_of, own_message, task_of, typed
 
-_T = TypeVar("_T")
-_E = TypeVar("_E", bound="motet.Entity")
-_Call: TypeAlias = Coroutine[Any, Any, object]
-
-if TYPE_CHECKING:
-    import typing_extensions  # `typing` has defaults only from Python 3.13 on
-
-    _Own = typing_extensions.TypeVar("_Own", bound="motet.Entity", default="motet.Entity", covariant=True)
-else:
-    _Own = TypeVar("_Own", covariant=True)
+type _Call = Coroutine[Any, Any, object]
 
 
-class EntityContext(Generic[_Own]):
+class EntityContext[Own: motet.Entity = motet.Entity]:
     """`self.context` in the methods and hooks of a `motet.Entity`.
 
     What it changes is committed together with the fields, or undone together with them. Timers, children and all else
@@ -53,12 +42,12 @@ class EntityContext(Generic[_Own]):
         return _native.ref_name(self._context._cell)
 
     @property
-    def self(self) -> _Own:
+    def self(self) -> Own:
         """A reference to this entity, to give to others. Its own methods are simply called on the object."""
-        own: _Own = typed(self._running[0].cls, self._context.self)
+        own: Own = typed(self._running[0].cls, self._context.self)
         return own
 
-    def entity(self, cls: type[_E], key: str | bytes | int) -> _E:
+    def entity[E: motet.Entity](self, cls: type[E], key: str | bytes | int) -> E:
         """Returns the reference of another entity, as `System.entity` does."""
         return self.system.entity(cls, key)
 
@@ -192,7 +181,7 @@ class EntityContext(Generic[_Own]):
     @overload
     async def progress(self, name: str) -> list[Any]: ...
     @overload
-    async def progress(self, name: str, item: type[_T]) -> list[_T]: ...
+    async def progress[T](self, name: str, item: type[T]) -> list[T]: ...
     async def progress(self, name: str, item: Any = Any) -> list[Any]:
         """Returns what a task has yielded so far, also in the step that cancels it or handles its outcome.
 

@@ -3,8 +3,6 @@
 Knows what such a class may contain. Must never know steps and replies: instances.py runs its methods.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import contextvars
@@ -14,7 +12,7 @@ import functools
 import inspect
 import weakref
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Generator, Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING, Any, ClassVar, Concatenate, ParamSpec, Self, TypeVar, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Concatenate, Self, overload
 
 from motet._base import properties
 from motet._base.codes import Code
@@ -33,10 +31,6 @@ from motet._messages.methods import Method
 from motet._messages.values import fold
 from motet._refs.invocations import Activity, Call, Invocation, Reference, StreamCall, handled
 from motet._refs.refs import ActorRef
-
-_P = ParamSpec("_P")
-_S = TypeVar("_S")
-_T = TypeVar("_T")
 
 _HOOKS = ("pre_start", "post_stop", "receive")
 _NOT_HANDLED = (None, None, None)
@@ -361,11 +355,13 @@ def _function_of(member: Any) -> Any:
 
 
 @overload
-def blocking(  # type: ignore[overload-overlap]
-    function: Callable[Concatenate[_S, _P], Iterator[_T]],
-) -> Callable[Concatenate[_S, _P], AsyncIterator[_T]]: ...
+def blocking[S, **P, T](  # type: ignore[overload-overlap]
+    function: Callable[Concatenate[S, P], Iterator[T]],
+) -> Callable[Concatenate[S, P], AsyncIterator[T]]: ...
 @overload
-def blocking(function: Callable[Concatenate[_S, _P], _T]) -> Callable[Concatenate[_S, _P], Coroutine[Any, Any, _T]]: ...
+def blocking[S, **P, T](
+    function: Callable[Concatenate[S, P], T],
+) -> Callable[Concatenate[S, P], Coroutine[Any, Any, T]]: ...
 def blocking(function: Callable[..., Any]) -> Callable[..., Any]:
     """Makes a plain method or hook run in a thread, so that it may block, as the ORM of Django does.
 

@@ -3,12 +3,10 @@
 Knows the types of their items. Must never resume a stream, which the engine does.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import math
 from collections.abc import Callable
-from typing import Any, Generic, Literal, TypeVar
+from typing import Any, Literal
 
 from motet._binding import Follow
 from motet._entities.entity import Entity
@@ -21,24 +19,20 @@ from motet._messages.values import fold
 from motet._refs.invocations import untyped
 from motet._refs.streams import Stream
 
-_T = TypeVar("_T")
-_E = TypeVar("_E", bound=Entity)
-_Item = TypeVar("_Item", covariant=True)
-
 
 @dataclasses.dataclass(frozen=True)
-class FollowedRow(Generic[_Item]):
+class FollowedRow[T]:
     """What a follower of a `RowList` gets."""
 
     #: The number of the row.
     id: int
-    value: _Item
+    value: T
     #: A short text of ASCII, with which a later stream resumes after this row.
     cursor: str
 
 
 @dataclasses.dataclass(frozen=True)
-class ProgressEvent(Generic[_Item]):
+class ProgressEvent[T]:
     """What a follower of a task gets: "begin", then an "item" for each value that the task yields, and "end".
 
     Each "begin" makes the earlier items void, because a repeated attempt or a new task starts over.
@@ -46,10 +40,10 @@ class ProgressEvent(Generic[_Item]):
 
     kind: Literal["begin", "item", "end"]
     #: None unless the kind is "item".
-    value: _Item | None = None
+    value: T | None = None
 
 
-def follow(rows: RowList[_T], /, *, after: str | int | None = 0) -> Stream[FollowedRow[_T]]:
+def follow[T](rows: RowList[T], /, *, after: str | int | None = 0) -> Stream[FollowedRow[T]]:
     """Returns the endless stream of the rows that an entity appends to a list, each when it has been committed.
 
         async for row in motet.follow(chat.lines, after=cursor):
@@ -68,7 +62,7 @@ def follow(rows: RowList[_T], /, *, after: str | int | None = 0) -> Stream[Follo
         raise TypeError(f"a RowList of a reference is expected, as in motet.follow(chat.lines), not {rows!r}")
     collection = rows._collection
 
-    def read(item: dict[str, Any]) -> FollowedRow[_T]:
+    def read(item: dict[str, Any]) -> FollowedRow[T]:
         cursor = item.pop("cursor", "")
         row = read_row(collection.row, item)
         return FollowedRow(row.id, row.value, cursor)
@@ -77,7 +71,7 @@ def follow(rows: RowList[_T], /, *, after: str | int | None = 0) -> Stream[Follo
     return _open(rows._owner, Follow(collection.name, 0, "", schema, str(after or 0)), read)
 
 
-def follow_state(entity: _E, /) -> Stream[_E]:
+def follow_state[E: Entity](entity: E, /) -> Stream[E]:
     """Returns the endless stream of the committed states of an entity, beginning with the present one.
 
     Each item is a new object of its class that has only the stored fields. A field with a computed default is None
@@ -107,7 +101,7 @@ def follow_state(entity: _E, /) -> Stream[_E]:
     return _open(entity, Follow("state", 0, "", description.state.schema, ""), read)
 
 
-def follow_progress(entity: Entity, name: str, item: type[_T], /) -> Stream[ProgressEvent[_T]]:
+def follow_progress[T](entity: Entity, name: str, item: type[T], /) -> Stream[ProgressEvent[T]]:
     """Returns the endless stream of what the tasks of an entity with one name yield, beginning with the items so far.
 
     item: the type of these items.
@@ -116,7 +110,7 @@ def follow_progress(entity: Entity, name: str, item: type[_T], /) -> Stream[Prog
     """
     known = methods.item_type(item)  # type: ignore[arg-type]
 
-    def read(event: dict[str, Any]) -> ProgressEvent[_T]:
+    def read(event: dict[str, Any]) -> ProgressEvent[T]:
         kind = event.pop("kind")
         return ProgressEvent(kind, read_value(known, event) if kind == "item" else None)
 

@@ -3,10 +3,8 @@
 Knows how a change or a read reaches the step. Must never keep a row: the engine shows a step its own changes.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from motet import _native
 from motet._base.codes import Code
@@ -19,8 +17,6 @@ from motet._refs.invocations import handled
 if TYPE_CHECKING:
     from motet._entities.step import Step
 
-_Id = TypeVar("_Id", int, str)
-_T = TypeVar("_T")
 
 _ALL = 2**63 - 1
 #: A hint can be a text that names a later class, so it is recognized before it can be evaluated.
@@ -30,7 +26,7 @@ _MARK = re.compile(r""".*\b(?:field|Names)\((.*)\)\]['")]*$""")
 _NAME = re.compile(r"""name=['"](\w+)['"](, was=\(\))?""")
 
 
-class _Rows(Generic[_Id, _T]):
+class _Rows[Id: (int, str), T]:
     """What lists and maps share."""
 
     __slots__ = ("_owner", "_collection")
@@ -39,7 +35,7 @@ class _Rows(Generic[_Id, _T]):
         """Only Motet creates these objects: declare the field with a hint, and without a default."""
         self._owner, self._collection = owner, collection
 
-    def _text_of(self, id: _Id) -> str:
+    def _text_of(self, id: Id) -> str:
         raise NotImplementedError
 
     @property
@@ -50,16 +46,16 @@ class _Rows(Generic[_Id, _T]):
             raise make_error(Code.INVALID_STATE, f"only the methods and hooks of its entity can use {self!r}: {advice}")
         return context._step
 
-    def _encoded(self, step: Step, value: _T) -> tuple[int, bytes]:
+    def _encoded(self, step: Step, value: T) -> tuple[int, bytes]:
         row = self._collection.row
         return step.codec.encoder_of(row)(row.cls(value))
 
-    def put(self, id: _Id, value: _T) -> None:
+    def put(self, id: Id, value: T) -> None:
         """Adds or replaces a row, with the value as it is now. In a list, the number must have been appended."""
         with self._step as step:
             step.call(_native.step_put_row, self._collection.name, self._text_of(id), *self._encoded(step, value))
 
-    def delete(self, id: _Id) -> None:
+    def delete(self, id: Id) -> None:
         """Deletes a row, if there is one."""
         with self._step as step:
             step.call(_native.step_delete_row, self._collection.name, self._text_of(id))
@@ -68,31 +64,29 @@ class _Rows(Generic[_Id, _T]):
         """Deletes all rows. A list continues with its next number."""
         self._step.call(_native.step_clear_rows, self._collection.name, _ALL)
 
-    async def get(self, id: _Id) -> _T | None:
+    async def get(self, id: Id) -> T | None:
         """Returns a copy of the value of a row; None if there is none. To change the row, `put` it."""
         found = await self._read(_native.step_get_row, self._text_of(id))
         return found[0].value if found else None
 
-    async def range(
-        self, *, after: _Id | None = None, before: _Id | None = None, limit: int = 100
-    ) -> list[Row[_Id, _T]]:
+    async def range(self, *, after: Id | None = None, before: Id | None = None, limit: int = 100) -> list[Row[Id, T]]:
         """Returns the first rows between two ids, which are not included, in the order of their ids.
 
         limit: at most 10,000. Raises motet.Error with Code.TOO_LARGE if the rows have more than 16 MiB.
         """
         return await self._scan(after, before, limit, 1)
 
-    async def last(self, count: int, *, before: _Id | None = None) -> list[Row[_Id, _T]]:
+    async def last(self, count: int, *, before: Id | None = None) -> list[Row[Id, T]]:
         """Returns the last rows, or the last ones before an id. Their order and limits are those of `range`."""
         return await self._scan(None, before, count, -1)
 
-    async def _scan(self, after: _Id | None, before: _Id | None, count: int, direction: int) -> list[Row[_Id, _T]]:
+    async def _scan(self, after: Id | None, before: Id | None, count: int, direction: int) -> list[Row[Id, T]]:
         if not 0 <= count <= _native.ROWS_MAX_READ:
             raise make_error(Code.INVALID, f"{self!r}: cannot read {count} rows; use 0 to {_native.ROWS_MAX_READ}")
         bounds = self._text_of(after) if after else "", "" if before is None else self._text_of(before)
         return await self._read(_native.step_read_rows, *bounds, count * direction) if count else []
 
-    async def _read(self, function: Any, *arguments: Any) -> list[Row[_Id, _T]]:
+    async def _read(self, function: Any, *arguments: Any) -> list[Row[Id, T]]:
         step, collection = self._step, self._collection
         return await step.read(step.call(function, collection.name, *arguments), collection.page, collection.row)
 
@@ -100,7 +94,7 @@ class _Rows(Generic[_Id, _T]):
         return self._collection.title
 
 
-class RowList(_Rows[int, _T]):
+class RowList[T](_Rows[int, T]):
     """A field of a durable entity whose rows get the numbers 1, 2, 3 and so on. No number is used twice.
 
         class Chat(motet.Entity, name="chats"):
@@ -119,7 +113,7 @@ class RowList(_Rows[int, _T]):
             raise TypeError(f"{self!r}: the number of a row is an int, not {id!r}")
         return f"{id:d}"
 
-    def append(self, value: _T) -> int:
+    def append(self, value: T) -> int:
         """Adds a row with the value as it is now, and returns its number."""
         with self._step as step:
             step.call(_native.step_append_row, self._collection.name, *self._encoded(step, value))
@@ -140,7 +134,7 @@ class RowList(_Rows[int, _T]):
                 step.call(_native.step_clear_rows, self._collection.name, through)
 
 
-class RowMap(_Rows[str, _T]):
+class RowMap[T](_Rows[str, T]):
     """A field of a durable entity whose rows have ids of 1 to 512 bytes, in the order of these bytes.
 
         members: motet.RowMap[Member]

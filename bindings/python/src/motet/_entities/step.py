@@ -4,15 +4,13 @@ The engine decides what a late or refused call does (docs/methods.md). This modu
 cannot see: a value that cannot be encoded.
 """
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import math
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 from inspect import isawaitable
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._base.codes import Code
@@ -29,7 +27,6 @@ if TYPE_CHECKING:
     from motet._actors.context import Context
     from motet._runtime.codec import Codec
 
-_T = TypeVar("_T")
 
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
@@ -60,7 +57,7 @@ class Step:
             result = None
         return result
 
-    def call(self, function: Callable[..., _T], *arguments: Any) -> _T:
+    def call[T](self, function: Callable[..., T], *arguments: Any) -> T:
         """Calls a function of the engine for this step."""
         return function(self._cell, self._number, *arguments)
 

@@ -3,13 +3,11 @@
 Knows the entries that the engine puts into the call of an attempt. Must never know when or where a task runs.
 """
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections.abc import Callable, Iterable
 from datetime import timedelta
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 import msgpack
 
@@ -23,8 +21,6 @@ from motet._entities.step import milliseconds
 from motet._messages.methods import Field, Method
 from motet._messages.values import fold
 from motet._refs.invocations import Kind, handled
-
-_T = TypeVar("_T", bound="Tasks")
 
 #: The head of a map, and its first key.
 _ATTEMPT = re.compile(rb"(?:[\x80-\x8f]|\xde..|\xdf....)\xa5\$task", re.DOTALL)
@@ -149,11 +145,11 @@ def attempt() -> Attempt:
     return Attempt(running[1], id, number)
 
 
-def task(cls: type[_T]) -> _T:
+def task[T: Tasks](cls: type[T]) -> T:
     """Returns an object whose calls describe tasks for `EntityContext.start_task`: `motet.task(Mailer).send(to)`.
 
     They run on the nodes that serve this class with `System.serve`. Such a call cannot be used in any other way.
     """
     description = signatures_of(cls)
-    described: _T = description.reference(Kind(description.name))  # type: ignore[assignment, arg-type]
+    described: T = description.reference(Kind(description.name))  # type: ignore[assignment, arg-type]
     return described

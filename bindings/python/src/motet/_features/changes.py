@@ -3,15 +3,13 @@
 Knows an actor that takes each change at once, so a slow reader blocks neither a mailbox nor the close of the system.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import threading
 from collections import OrderedDict
 from collections.abc import AsyncGenerator, Callable
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from motet._actors.actor import Actor, Props
 from motet._actors.context import Context
@@ -22,25 +20,22 @@ from motet._refs.refs import ActorRef
 from motet._refs.scope import running_loop
 from motet.signals import Failure, Terminated
 
-_M = TypeVar("_M")
-_T = TypeVar("_T")
-
 #: The number of keys with unread changes at which an iterator fails.
 MOST_UNREAD = 1_000_000
 
 
-async def changes(
+async def changes[M, T](
     source: ActorRef,
     subscribe: Callable[[Context], Code],
-    kind: type[_M],
-    read: Callable[[_M], _T],
-    key: Callable[[_T], str] | None = None,
-) -> AsyncGenerator[_T, None]:
+    kind: type[M],
+    read: Callable[[M], T],
+    key: Callable[[T], str] | None = None,
+) -> AsyncGenerator[T]:
     """Yields what `read` makes of the messages of a subscription, which are of the class `kind`.
 
     subscribe: sends the request, in the subscriber. key: tells several values apart; None: there is one value.
     """
-    unread: _Unread[_T] = _Unread(key)
+    unread: _Unread[T] = _Unread(key)
     subscriber = source._node.runner.spawn(Props(_Subscriber, source, subscribe, kind, read, unread), None)
     end = source._node.at_end(unread.end)  # an actor that is cut off has no post_stop
     try:
@@ -52,20 +47,20 @@ async def changes(
             subscriber.stop()
 
 
-class _Unread(Generic[_T]):
+class _Unread[T]:
     """The latest unread value of each key. The reader can be on any event loop."""
 
-    def __init__(self, key: Callable[[_T], str] | None) -> None:
+    def __init__(self, key: Callable[[T], str] | None) -> None:
         self._key = key
         self._loop = asyncio.get_running_loop()
         self._changed = asyncio.Event()
         self._lock = threading.Lock()
-        self._values: OrderedDict[str, _T] = OrderedDict()
-        self._last: tuple[_T] | None = None  # only without keys
+        self._values: OrderedDict[str, T] = OrderedDict()
+        self._last: tuple[T] | None = None  # only without keys
         self._ended = False
         self._error: Error | None = None
 
-    def put(self, value: _T) -> bool:
+    def put(self, value: T) -> bool:
         """Returns False if too many keys are unread."""
         with self._lock:
             if self._ended:
@@ -83,7 +78,7 @@ class _Unread(Generic[_T]):
             self._ended, self._error = True, error
         self._wake()
 
-    async def take(self) -> tuple[_T] | None:
+    async def take(self) -> tuple[T] | None:
         """Returns the next value; None after the end."""
         while True:
             self._changed.clear()

@@ -1,7 +1,5 @@
 """Discovery: finds the first nodes of a cluster when there are no fixed seed nodes."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Collection
 

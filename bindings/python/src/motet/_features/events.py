@@ -1,7 +1,5 @@
 """Events: publish and subscribe within one system. For a cluster, see motet.topic."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from motet import _native

@@ -1,7 +1,5 @@
 """Keys: prove the identity of a node, if remote.curve.enabled is on. See docs/security.md."""
 
-from __future__ import annotations
-
 import os
 
 from motet import _native

@@ -1,7 +1,5 @@
 """Shutdown: ends a system in phases, and runs tasks of the program on the way. docs/shutdown.md lists the phases."""
 
-from __future__ import annotations
-
 import enum
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any

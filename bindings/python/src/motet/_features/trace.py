@@ -1,7 +1,5 @@
 """Trace: spans of the program. Messages carry their trace context automatically. See docs/tracing.md."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import ExitStack
 from types import TracebackType

@@ -3,8 +3,6 @@
 Knows the states of a call. Must never know the turn of an actor: a producer runs beside its handlers, or in a step.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import contextvars

@@ -1,7 +1,5 @@
 """The results of a handler that are not replies, but instructions for its cell."""
 
-from __future__ import annotations
-
 import enum
 
 

@@ -3,8 +3,6 @@
 Knows NumPy and DLPack. Must never need NumPy or PyTorch, nor import NumPy before an array arrives.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import importlib

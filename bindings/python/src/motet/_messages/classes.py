@@ -3,8 +3,7 @@
 Knows how each library declares a field. Must never import one of them, nor know what a hint means.
 """
 
-from __future__ import annotations
-
+import annotationlib
 import copy
 import dataclasses
 import inspect
@@ -55,11 +54,7 @@ def is_record(cls: type) -> bool:
 
 def own_annotations(cls: Any) -> Mapping[str, Any]:
     """Those of a function, or of a class without its bases. A name that is not defined yet is a forward reference."""
-    if sys.version_info >= (3, 14):
-        import annotationlib
-
-        return annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
-    return inspect.get_annotations(cls)
+    return annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
 
 
 def declared_fields(cls: Any) -> list[Declared]:

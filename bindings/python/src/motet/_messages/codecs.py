@@ -1,7 +1,5 @@
 """Codecs: convert messages to payloads and back. The part after '+' in the name of a message type selects the codec."""
 
-from __future__ import annotations
-
 import re
 from typing import Any, Protocol
 

@@ -1,7 +1,5 @@
 """Fields: what the hint of a field can say beyond its type. All of it stands in `typing.Annotated`."""
 
-from __future__ import annotations
-
 import dataclasses
 import datetime
 from collections.abc import Iterable

@@ -26,8 +26,6 @@ for each value that has no parts, or does not match them exactly. So the rules f
     tuple      a list or a tuple: that class, and the layout of its items
 """
 
-from __future__ import annotations
-
 import dataclasses
 import datetime
 import decimal
@@ -317,7 +315,7 @@ class AsText(Form):
         try:
             if type(value) is str and self._matches(value):
                 return self._parse(value)
-        except (ArithmeticError, ValueError):
+        except ArithmeticError, ValueError:
             pass
         raise expected(self.what, value)
 
@@ -417,7 +415,7 @@ class Choice(Form):
     def write(self, value: Any) -> Any:
         try:
             return self._sent[type(value), value]
-        except (KeyError, TypeError):
+        except KeyError, TypeError:
             raise expected(self.what, value) from None
 
     def schema(self, records: Records) -> Any:

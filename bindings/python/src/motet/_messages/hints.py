@@ -3,8 +3,6 @@
 Knows the module `typing`. Must never know systems, or how values are converted.
 """
 
-from __future__ import annotations
-
 import collections
 import contextlib
 import datetime

@@ -1,7 +1,5 @@
 """Messages: classes with a registered type name."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import enum
@@ -14,7 +12,7 @@ import typing
 import weakref
 from collections.abc import Callable, Iterable, Sequence
 from types import FrameType
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from motet import _native
 from motet._base.errors import InvalidError
@@ -24,9 +22,6 @@ from motet._messages.fields import names_of
 from motet._messages.forms import Layout, Records
 from motet._messages.hints import Hints
 from motet._messages.records import Record
-
-_Class = TypeVar("_Class", bound=type)
-_Value = TypeVar("_Value")
 
 #: The codecs whose payload is the value of one field, and its type.
 PLAIN = {"utf8": "text", "raw": "bytes"}
@@ -118,7 +113,7 @@ _listeners: weakref.WeakSet[Listener] = weakref.WeakSet()
 
 
 @typing.dataclass_transform(frozen_default=True, field_specifiers=(dataclasses.field,))
-def message(name: str, *, was: str | Iterable[str] = (), receive_only: bool = False) -> Callable[[_Class], _Class]:
+def message[C: type](name: str, *, was: str | Iterable[str] = (), receive_only: bool = False) -> Callable[[C], C]:
     """Registers a class as a message type, for all systems of this process.
 
         @motet.message("demo.Job")
@@ -144,9 +139,9 @@ def message(name: str, *, was: str | Iterable[str] = (), receive_only: bool = Fa
     return lambda cls: register(_with_fields(cls) if codec_of(name) in BUILT_IN else cls)
 
 
-def register_message(
+def register_message[C: type](
     name: str, *, was: str | Iterable[str] = (), receive_only: bool = False
-) -> Callable[[_Class], _Class]:
+) -> Callable[[C], C]:
     """Registers a dataclass, or a class of pydantic, attrs or msgspec, as it is.
 
     `message` describes the arguments and errors.
@@ -158,7 +153,7 @@ def register_message(
     former = names_of(was)
     check_names(name, former)
 
-    def register(cls: _Class) -> _Class:
+    def register(cls: C) -> C:
         if codec_of(name) in BUILT_IN and not _has_fields(cls):
             raise TypeError(
                 f"{cls.__qualname__} is not a dataclass: use @motet.message, or put @dataclass below this decorator"
@@ -336,7 +331,7 @@ def fields_of(signal: Any) -> dict[str, Any]:
     return {field.name: getattr(signal, field.attribute) for field in record_of(signal.__class__).fields}
 
 
-def read(cls: type[_Value], value: Any) -> _Value:
+def read[Value](cls: type[Value], value: Any) -> Value:
     """Creates an object from the map that has arrived. Raises ValueError with the field that does not fit."""
-    made: _Value = record_of(typing.cast(type, cls)).read({} if value is None else value)
+    made: Value = record_of(typing.cast(type, cls)).read({} if value is None else value)
     return made

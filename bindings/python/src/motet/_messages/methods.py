@@ -3,8 +3,7 @@
 Knows the names and payloads that all languages use for them. Must never know systems, or how a method runs.
 """
 
-from __future__ import annotations
-
+import annotationlib
 import collections
 import contextlib
 import copy
@@ -12,7 +11,6 @@ import dataclasses
 import functools
 import inspect
 import re
-import sys
 from collections.abc import Callable
 from typing import Annotated, Any, NamedTuple
 
@@ -127,12 +125,7 @@ def is_stream(function: Callable[..., Any]) -> bool:
 
 def parameters_of(function: Callable[..., Any]) -> list[inspect.Parameter]:
     """Those of a method, without self."""
-    options: dict[str, Any] = {}
-    if sys.version_info >= (3, 14):
-        import annotationlib
-
-        options["annotation_format"] = annotationlib.Format.FORWARDREF
-    return list(inspect.signature(function, **options).parameters.values())[1:]
+    return list(inspect.signature(function, annotation_format=annotationlib.Format.FORWARDREF).parameters.values())[1:]
 
 
 def is_mutable(value: object) -> bool:

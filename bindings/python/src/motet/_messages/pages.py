@@ -3,24 +3,19 @@
 Knows the payloads of motet/binding/step.h. Must never know steps or streams.
 """
 
-from __future__ import annotations
-
 import dataclasses
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from motet._messages.messages import MessageType, completed
 
-_Id = TypeVar("_Id", covariant=True)
-_Value = TypeVar("_Value", covariant=True)
-
 
 @dataclasses.dataclass(frozen=True)
-class Row(Generic[_Id, _Value]):
+class Row[Id, Value]:
     """A row of a `RowList` or `RowMap`. A method can return it."""
 
     #: Its number in a list, or its text in a map.
-    id: _Id
-    value: _Value
+    id: Id
+    value: Value
 
 
 def read_value(known: MessageType, fields: dict[str, Any]) -> Any:

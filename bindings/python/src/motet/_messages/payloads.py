@@ -5,8 +5,6 @@ MessagePack.
 Must never know the types of messages.
 """
 
-from __future__ import annotations
-
 import os
 
 from motet import _native

@@ -3,8 +3,6 @@
 Knows how the keys of a map find their fields. Must never know hints, message types or systems.
 """
 
-from __future__ import annotations
-
 import contextlib
 import copy
 import json
@@ -214,11 +212,11 @@ def _is_same(form: Form, old: Any, new: Any) -> bool:
     try:
         if (old == new) is True:
             return True
-    except (RuntimeError, ValueError):  # arrays inside them
+    except RuntimeError, ValueError:  # arrays inside them
         pass
     try:
         return repr(form.write(old)) == repr(form.write(new))  # NaN is not equal to itself
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return False
 
 
@@ -244,7 +242,7 @@ def _schema_of(field: Field, records: Records) -> dict[str, Any]:
             default = "" if default == b"" else default  # JSON has no bytes
             if json.loads(json.dumps(default, allow_nan=False, ensure_ascii=False).encode()) == default:
                 return described | {"default": default}
-    except (TypeError, ValueError):  # JSON cannot show it
+    except TypeError, ValueError:  # JSON cannot show it
         pass
     return described | {"computed-default": True}
 

@@ -3,8 +3,6 @@
 Knows Python's own types for times and numbers. Must never know messages or systems.
 """
 
-from __future__ import annotations
-
 import datetime
 import decimal
 import enum

@@ -5,8 +5,6 @@ Its base class sends the direct ones; see docs/internals/direct-messages.md.
 Knows the futures that wait for replies, and their event loops. Must never know how an actor handles a message.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import contextvars

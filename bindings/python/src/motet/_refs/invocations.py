@@ -3,13 +3,11 @@
 Knows how a call is sent. Must never know how a class is described, or how its methods run.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import warnings
 from collections.abc import AsyncIterator, Callable, Coroutine, Generator
-from typing import TYPE_CHECKING, Any, ClassVar, NoReturn, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, NoReturn
 
 import motet  # only for annotations: typing.get_type_hints() must find Entity
 from motet import _native
@@ -22,15 +20,13 @@ from motet._refs.streams import Stream
 if TYPE_CHECKING:
     from motet._messages.methods import Method
 
-_T = TypeVar("_T")
-_E = TypeVar("_E", bound="motet.Entity")
 
 #: The seconds that a whole stream may take by default, as with ActorRef.
 _STREAM = 60.0
 
 #: A method or hook that runs: its Instance, the context of its actor, and the Method, which a hook lacks. It is a plain
 #: tuple because each call makes one.
-Running: TypeAlias = "tuple[Any, motet.Context, Method | None]"
+type Running = tuple[Any, motet.Context, Method | None]
 
 #: The method or hook to which the present code belongs. Its tasks inherit it, so none acts in a later step.
 handled: contextvars.ContextVar[Running] = contextvars.ContextVar("motet context")
@@ -139,7 +135,7 @@ class _Sending(Call):
         return self.message.__await__()  # type: ignore[no-any-return]
 
 
-def _in_place_of(call: Invocation, work: Coroutine[Any, Any, _T]) -> Coroutine[Any, Any, _T]:
+def _in_place_of[T](call: Invocation, work: Coroutine[Any, Any, T]) -> Coroutine[Any, Any, T]:
     """Returns the coroutine that sends a call, which must now be used in its place."""
     call.is_used = True
     return work if call._maker is None else _Sending(call.target, call.method, work)
@@ -247,14 +243,14 @@ def task_of(call: object) -> tuple[str, bool, Any]:
     return kind._public_path, call.method.is_stream, message
 
 
-def typed(cls: type[_E], ref: ActorRef) -> _E:
+def typed[E: motet.Entity](cls: type[E], ref: ActorRef) -> E:
     """Returns a reference with the methods of a class, for an actor that was found by its path or in a message.
 
     It does not check the actor. One that lacks a method fails its calls with Code.UNHANDLED.
     """
     if not isinstance(ref, ActorRef):
         raise TypeError(f"a motet.ActorRef is expected, not {ref!r}")
-    reference: _E = cls._motet_interface().reference(ref)  # type: ignore[assignment]
+    reference: E = cls._motet_interface().reference(ref)  # type: ignore[assignment]
     return reference
 
 
@@ -265,9 +261,9 @@ def untyped(reference: motet.Entity) -> ActorRef:
     return reference._ref
 
 
-def call(
-    call: Coroutine[Any, Any, _T], /, *, idempotency_key: str | None = None, timeout: float = TIMEOUT
-) -> Coroutine[Any, Any, _T]:
+def call[T](
+    call: Coroutine[Any, Any, T], /, *, idempotency_key: str | None = None, timeout: float = TIMEOUT
+) -> Coroutine[Any, Any, T]:
     """Does the same as `await call`, with options. Raises the method's Refusal, and the errors of `ActorRef.ask`.
 
         await motet.call(account.deposit(10), idempotency_key=request_id)
@@ -330,14 +326,14 @@ def tell(call: Coroutine[Any, Any, object], /) -> Code:
     return target._tell_encoded(message, None, trace) if code is None else code
 
 
-def stream(
-    call: AsyncIterator[_T],
+def stream[T](
+    call: AsyncIterator[T],
     /,
     *,
     timeout: float = _STREAM,
     window: int = _native.STREAM_WINDOW,
     silence: float | None = None,
-) -> Stream[_T]:
+) -> Stream[T]:
     """Opens the stream of a method that yields, as `async for` does, but with the options of `ActorRef.stream`."""
     invocation = invocation_of(call, StreamCall)
     target, message = invocation.take()

@@ -1,26 +1,19 @@
 """ActorRef: a reference to an actor on any node."""
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn
 
+import motet  # only for annotations: typing.get_type_hints() must find Entity
 from motet import _native
 from motet._base.codes import Code
 from motet._base.errors import ClosedError, make_error
 from motet._refs.streams import Stream
 
 if TYPE_CHECKING:
-    import typing_extensions  # `typing` has defaults only from Python 3.13 on
-
-    from motet._entities.entity import Entity
     from motet._runtime.node import Node
 
-    #: The type of the references to an actor: its class if that has methods, and otherwise ActorRef.
-    R = typing_extensions.TypeVar("R", bound="Entity | ActorRef", default="ActorRef")
-    R_co = typing_extensions.TypeVar("R_co", bound="Entity | ActorRef", default="ActorRef", covariant=True)
-else:
-    R, R_co = TypeVar("R"), TypeVar("R_co", covariant=True)
+#: The type of the references to an actor: its class if that has methods, and otherwise ActorRef.
+type Referent = motet.Entity | ActorRef
 
 _OK = Code.OK
 #: The seconds that every request waits by default. They outlast a join, and the takeover after a crash.

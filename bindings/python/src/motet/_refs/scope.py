@@ -4,8 +4,6 @@ Knows context variables, so that a scope follows the code into the tasks that it
 Must never know its readers: refs take sender and trace from here without any code of the user.
 """
 
-from __future__ import annotations
-
 import asyncio
 from typing import TYPE_CHECKING, Any
 

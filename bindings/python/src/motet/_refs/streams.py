@@ -1,10 +1,8 @@
 """Calls: the reader of a stream, and asks that inherit no deadline. See docs/calls.md."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Any, Generic, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Self
 
 from motet import _native
 from motet._base.codes import Code
@@ -15,10 +13,8 @@ if TYPE_CHECKING:
     from motet._refs.asks import Inbox
     from motet._runtime.node import Node
 
-_R_co = TypeVar("_R_co", covariant=True)
 
-
-class Stream(Generic[_R_co]):
+class Stream[T]:
     """The items of a stream, as an async iterator. Read it in one task at a time, on any event loop.
 
     If the stream fails, the items that have arrived come first. Then it raises motet.Error, as `ask` does.
@@ -41,7 +37,7 @@ class Stream(Generic[_R_co]):
     def __aiter__(self) -> Self:
         return self
 
-    async def __anext__(self) -> _R_co:
+    async def __anext__(self) -> T:
         node, entries = self._node, self._inbox.entries
         try:
             while not entries and not self._canceled:
@@ -49,7 +45,7 @@ class Stream(Generic[_R_co]):
             if self._canceled:
                 raise make_error(Code.CANCELED, "the reader has canceled the stream")
             if isinstance(entry := entries[0], tuple):
-                item: _R_co = node.asks.decode(*entry, self._read)
+                item: T = node.asks.decode(*entry, self._read)
                 if self._convert is not None:
                     item = self._convert(item)
                 entries.popleft()

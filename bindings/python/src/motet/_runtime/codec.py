@@ -4,8 +4,6 @@ Knows MessagePack, the codecs, the registry of message classes, and the type num
 Must never know actors, and how bytes are sent.
 """
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import functools
@@ -157,7 +155,7 @@ class Codec:
         try:
             known = type_of(cls)
             self.number(known.name)  # a dead letter needs it, also after the system has closed
-        except (TypeError, Error):
+        except TypeError, Error:
             return None
         self.adopt(known.of_class)
         return known.shapes if self._type_named(known.name) is known else None

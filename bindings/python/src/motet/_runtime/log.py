@@ -3,8 +3,6 @@
 Knows the engine's log and its levels. Must never make a line wait for the logger, or keep a program from ending.
 """
 
-from __future__ import annotations
-
 import contextvars
 import itertools
 import logging

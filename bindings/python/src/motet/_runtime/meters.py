@@ -4,8 +4,6 @@ It has its own thread, so that it works while the event loop is blocked. In a te
 simulated time passes. It must never change a task or a cell. See motet/binding/meter.h.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import contextvars

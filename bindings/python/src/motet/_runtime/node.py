@@ -4,8 +4,6 @@ Knows the descriptor of the polled dispatcher, which wakes the loop. Then the Ac
 Threads of the engine never call this code.
 """
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import contextlib
@@ -14,7 +12,7 @@ import functools
 import itertools
 import threading
 from collections.abc import AsyncGenerator, Callable, Coroutine, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import msgpack
 
@@ -39,8 +37,6 @@ from motet.signals import PoisonPill
 if TYPE_CHECKING:
     from motet._features.trace import TraceBridge
     from motet._system.system import System
-
-_T = TypeVar("_T")
 
 
 class Node:
@@ -81,7 +77,7 @@ class Node:
         self._lock = threading.Lock()
         self._awaited: set[object] = set()  # one for each wait of another thread for the loop; under _lock
         self._loop_over = False  # the loop takes no more work of other threads; under _lock
-        self._guard: AsyncGenerator[None, None] | None = None
+        self._guard: AsyncGenerator[None] | None = None
 
     @property
     def handle(self) -> Any:
@@ -102,7 +98,7 @@ class Node:
         asyncio.run() closes the generators that its loop still has, while coroutines can still run.
         """
 
-        async def guard() -> AsyncGenerator[None, None]:
+        async def guard() -> AsyncGenerator[None]:
             try:
                 yield
             finally:
@@ -184,7 +180,7 @@ class Node:
         message = PoisonPill() if message is None else message
         await self.asks.graceful_stop(target, message, timeout)
 
-    def submit(self, work: Coroutine[Any, Any, _T]) -> concurrent.futures.Future[_T] | None:
+    def submit[T](self, work: Coroutine[Any, Any, T]) -> concurrent.futures.Future[T] | None:
         """Runs a coroutine on the loop of the system, which does not end before; from any thread.
 
         None when it has ended.
@@ -248,7 +244,9 @@ class Node:
             once()
         return once
 
-    def start_task(self, work: Coroutine[Any, Any, _T], context: contextvars.Context | None = None) -> asyncio.Task[_T]:
+    def start_task[T](
+        self, work: Coroutine[Any, Any, T], context: contextvars.Context | None = None
+    ) -> asyncio.Task[T]:
         """Runs an awaitable without a waiter as a task, which the loop alone would not keep alive.
 
         asyncio.run() cancels the tasks that it finds, before it closes the system. It is not to find these: a handler

@@ -3,8 +3,6 @@
 Knows which function of the program answers what. Must never know why something is asked: that is the engine's business.
 """
 
-from __future__ import annotations
-
 import contextvars
 import threading
 from collections.abc import Awaitable, Callable

@@ -4,8 +4,6 @@ Knows the polled dispatcher, which has the ready work, and how actors are create
 Must never know how an actor handles a message: that is the job of its cell.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from motet import _native

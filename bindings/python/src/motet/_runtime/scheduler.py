@@ -4,8 +4,6 @@ Knows the event loop, and which classes of messages can stay objects. Its base c
 Must never know how an actor handles a message: that is the job of its cell.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 from collections.abc import Callable

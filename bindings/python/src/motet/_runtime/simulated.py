@@ -3,8 +3,6 @@
 Knows a kit's clock, and how to let its systems run. Must never know what they do.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import random

@@ -1,7 +1,5 @@
 """Reads and writes the messages of the engine, whose classes are in motet.signals and the modules of features."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, fields
 from typing import Any

@@ -3,8 +3,6 @@
 Knows the props of each name. Must never know the options, which hosting.py turns into properties.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple

@@ -4,8 +4,6 @@ Knows multiprocessing, gevent and the reloaders of web frameworks, where the pro
 Must never know how a system closes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import atexit
 import contextvars

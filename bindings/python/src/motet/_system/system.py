@@ -3,8 +3,6 @@
 If a program ends without closing its system, the system closes itself. In a forked child it does nothing.
 """
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import contextlib
@@ -18,7 +16,7 @@ from collections.abc import Coroutine, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from types import TracebackType
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from motet import _native
 from motet._actors.actor import Behavior, Props
@@ -32,7 +30,7 @@ from motet._features.shutdown import Shutdown, ShutdownReason
 from motet._features.trace import Span, TraceBridge
 from motet._messages.messages import all_types, read
 from motet._refs.invocations import typed
-from motet._refs.refs import LOOK, TIMEOUT, ActorRef, R
+from motet._refs.refs import LOOK, TIMEOUT, ActorRef, Referent
 from motet._refs.scope import outside_spans, running_loop
 from motet._runtime.log import LogReader
 from motet._runtime.node import Node
@@ -45,9 +43,6 @@ from motet.map import ReplicatedMap
 from motet.signals import ActorIdentity, Identify
 from motet.store import KeyPage, ListKeys
 from motet.topic import Service, Topic
-
-_T = TypeVar("_T")
-_E = TypeVar("_E", bound=Entity)
 
 #: The seconds that a system has to close when the program has left it open.
 LAST_CLOSE = 5.0
@@ -195,7 +190,7 @@ class System(Hosting):
     def closed(self) -> bool:
         return self._node.closed
 
-    def spawn(self, behavior: Behavior[R], name: str | None = None) -> R:
+    def spawn[R: Referent = ActorRef](self, behavior: Behavior[R], name: str | None = None) -> R:
         """Creates an actor below /user. behavior: an Entity or Actor class, a function f(context, message), or Props.
 
         For an Entity class, the reference has its methods. It needs a name, under which its state is stored, unless
@@ -205,7 +200,7 @@ class System(Hosting):
         return ref
 
     @overload
-    def entity(self, name: type[_E], key: str | bytes | int) -> _E: ...
+    def entity[E: Entity](self, name: type[E], key: str | bytes | int) -> E: ...
     @overload
     def entity(self, name: str, key: str | bytes | int) -> ActorRef: ...
     def entity(self, name: type[Entity] | str, key: str | bytes | int) -> Entity | ActorRef:
@@ -325,7 +320,7 @@ class System(Hosting):
         """Returns the baggage of the current trace as the value of a baggage header; empty if there is none."""
         return _native.trace_baggage_header(self._node.handle, self._node.trace()).decode()
 
-    def run(self, work: Coroutine[Any, Any, _T]) -> _T:
+    def run[T](self, work: Coroutine[Any, Any, T]) -> T:
         """Runs a coroutine on the event loop of this system, and returns its result.
 
         Call it in any thread but that of this loop: in a program without an event loop, or in a thread of a web server.

@@ -3,8 +3,6 @@
 Knows signals and the main thread. Must never know how a system closes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import signal
