@@ -19,8 +19,8 @@ PYTHON = SOURCES.parents[1] / "build/venv/bin/python3"
 
 # The versions of Pekko and ractor are in java/pom.xml, java/durable-pom.xml and rust/Cargo.toml.
 PROTO_ACTOR = "github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9"
-PYZMQ = "pyzmq==27.1.0"
-NUMPY = "numpy==2.4.6"
+PYZMQ = "pyzmq==27.3.0"
+NUMPY = "numpy==2.6.0"
 GRPCIO = "grpcio==1.86.1"
 GRPC_GO = "google.golang.org/grpc v1.76.0"
 RIVER = "v0.51.2"
