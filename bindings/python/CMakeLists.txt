@@ -44,9 +44,10 @@ target_include_directories(motet_python PRIVATE ${PROJECT_SOURCE_DIR}/native)
 target_compile_features(motet_python PRIVATE cxx_std_23)
 target_compile_definitions(motet_python PRIVATE MSGPACK_NO_BOOST)
 if(soabi STREQUAL "abi3")
-    target_compile_definitions(motet_python PRIVATE Py_LIMITED_API=0x030B0000)
+    target_compile_definitions(motet_python PRIVATE Py_LIMITED_API=0x030F0000)
 endif()
 target_link_libraries(motet_python PRIVATE ${library})
+target_link_options(motet_python PRIVATE LINKER:--enable-new-dtags)  # or some linkers put our path before LD_LIBRARY_PATH
 # The generated functions take arguments that they do not use.
 target_compile_options(motet_python PRIVATE -Wall -Wno-cast-function-type)
 set_target_properties(motet_python PROPERTIES OUTPUT_NAME _native SUFFIX .${soabi}.so CXX_VISIBILITY_PRESET hidden)
@@ -60,7 +61,6 @@ set(package_dir ${CMAKE_BINARY_DIR}/python/motet)
 set_target_properties(motet_python PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${package_dir})
 set(source_dir ${PROJECT_SOURCE_DIR}/src/motet)
 file(GLOB_RECURSE python_files CONFIGURE_DEPENDS RELATIVE ${source_dir} ${source_dir}/*.py ${source_dir}/*.pyi ${source_dir}/py.typed)
-file(REMOVE ${package_dir}/_native.${Python3_SOABI}.so)  # of an older commit; Python would prefer it
 file(GLOB_RECURSE links ${package_dir}/*.py)
 foreach(link ${links})
     if(NOT EXISTS ${link})  # its file was removed, and type checkers would fail on it

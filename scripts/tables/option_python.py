@@ -129,7 +129,6 @@ def class_keywords():
 
 def outputs():
     features = options.features()
-    gap = "\n\n"
     return {
         "bindings/python/src/motet/_actors/options.py": f'''"""The typed options of Props, and their enums.
 
@@ -145,7 +144,7 @@ from motet._base import properties as _properties
 from motet._base.codes import Code
 
 
-{gap.join(map(enum, options.enums()))}
+{"\n\n".join(map(enum, options.enums()))}
 
 class PropsOptions(_properties.Properties):
     """The methods of Props that set properties.
@@ -156,7 +155,7 @@ class PropsOptions(_properties.Properties):
 
     __slots__ = ()
 
-{chr(10).join(function(of) for of in features if not of.is_kind)}''',
+{"\n".join(function(of) for of in features if not of.is_kind)}''',
         "bindings/python/src/motet/_actors/kinds.py": f'''"""Entities that are plain actors, partitions and singletons.
 
 {options.MARK}.
@@ -170,7 +169,7 @@ from motet._base import properties as _properties
 from motet._refs.refs import ActorRef, Referent
 
 
-{gap.join(function(of) for of in features if of.is_kind and not of.is_hosted)}''',
+{"\n\n".join(function(of) for of in features if of.is_kind and not of.is_hosted)}''',
         "bindings/python/src/motet/_system/hosting.py": f'''"""The methods of System that host entities and serve tasks.
 
 {options.MARK}.
@@ -193,7 +192,7 @@ class Hosting:
 
     _hosts: Hosts
 
-{chr(10).join(function(of) for of in features if of.is_hosted)}''',
+{"\n".join(function(of) for of in features if of.is_hosted)}''',
         "bindings/python/src/motet/_entities/options.py": f'''"""The typed options of a class of entities.
 
 {options.MARK}.

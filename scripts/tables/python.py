@@ -174,7 +174,7 @@ def module(namespace, messages, structs):
 
 {imports(code, namespace)}
 __all__ = [
-{"".join(f'    "{name}",{chr(10)}' for name in names)}]
+{"".join(f'    "{name}",\n' for name in names)}]
 
 
 {code}'''

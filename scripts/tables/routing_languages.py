@@ -89,10 +89,10 @@ from dataclasses import dataclass, field
 from motet._actors.routing import Logic, Resizer
 
 __all__ = [
-{"".join(f'    "{name}",{chr(10)}' for name in sorted(names))}]
+{"".join(f'    "{name}",\n' for name in sorted(names))}]
 
 
-{(chr(10) * 2).join(map(python_class, choices))}'''
+{"\n\n".join(map(python_class, choices))}'''
 
 
 def java_default(field):

@@ -61,7 +61,7 @@ def script(
 ) -> subprocess.CompletedProcess[str]:
     """Runs a program and sends SIGINT after its first line. The result has the seconds until its end as .seconds."""
     head = "import motet, asyncio, os, sys, threading, time\nfrom conftest import *\n"
-    # Since Python 3.15 os.fork() raises its warning about threads.
+    # With -W error, os.fork() would raise its warning about threads.
     warnings = ["-W", "error", "-W", "ignore:This process:DeprecationWarning"]
     process = subprocess.Popen(
         [sys.executable, *warnings, "-c", head + text, *arguments],

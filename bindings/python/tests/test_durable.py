@@ -200,25 +200,10 @@ def test_receive_can_reply_after_the_stop_of_its_actor():
     simulate(story)
 
 
-async def hides_interruption(context):
-    with contextlib.suppress(motet.Error), context.interruptible():
-        await asyncio.sleep(100)
-
-
-async def hides_failed_task(context):
-    async def fail():
-        raise RuntimeError("broken")
-
-    with contextlib.suppress(ExceptionGroup):  # before Python 3.13, this leaves the task marked as canceled
-        async with asyncio.TaskGroup() as group:
-            group.create_task(fail())
-    await asyncio.sleep(2)
-
-
-@pytest.mark.parametrize("wait", [hides_interruption, hides_failed_task])
-def test_a_method_that_hides_a_cancel_after_its_caller_has_given_up_is_stored(wait):
+def test_a_method_that_hides_a_cancel_after_its_caller_has_given_up_is_stored():
     async def run(self):
-        await wait(self.context)
+        with contextlib.suppress(motet.Error), self.context.interruptible():
+            await asyncio.sleep(100)
         self.total = 1
 
     async def story(kit, system, _):

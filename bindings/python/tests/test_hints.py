@@ -8,7 +8,6 @@ import enum
 import json
 import pathlib
 import re
-import sys
 import typing
 import uuid
 from collections.abc import Callable, Mapping, Sequence
@@ -362,10 +361,8 @@ run_local(lambda system: system.ref("/user").ask(Broken(1)))
     )
 
 
-@pytest.mark.skipif(sys.version_info < (3, 12), reason="the syntax is new")
 def test_type_statements_and_type_parameters():
-    quote = "" if sys.version_info >= (3, 14) else '"'
-    result = script(f"""
+    result = script("""
 import dataclasses
 
 type Term = Sum | Leaf[int]
@@ -375,8 +372,8 @@ type Endless = list[Endless]
 @motet.message("hints.Formula")
 class Formula:
     term: Term
-    inner: {quote}Formula | None{quote}
-    leaf: {quote}Leaf[bytes]{quote}
+    inner: Formula | None
+    leaf: Leaf[bytes]
 
 @dataclasses.dataclass
 class Leaf[T]:

@@ -19,11 +19,6 @@ def error_of(program: str, **variables: object) -> str:
     return done.stderr.splitlines()[-1]
 
 
-def test_an_old_python_is_refused():
-    error = error_of("import sys; sys.version_info = (3, 10, 1); import motet")
-    assert error.startswith("ImportError: Motet needs Python 3.11 or later") and sys.executable in error
-
-
 def test_a_package_without_its_native_module_is_refused(tmp_path):
     shutil.copytree(Path(motet.__file__).parent, tmp_path / "motet", ignore=shutil.ignore_patterns("_native*.so"))
     error = error_of("import motet", PYTHONPATH=tmp_path)

@@ -1,7 +1,7 @@
 """The native module has exactly the functions of its stub files."""
 
+import _interpreters
 import ast
-import importlib
 import sys
 from pathlib import Path
 
@@ -25,22 +25,15 @@ def test_the_stub_names_everything_and_nothing_else():
     assert {name for name in offered if callable(getattr(_native, name))} == functions
 
 
-def error_in_second_interpreter(program):
-    """Returns the text of the error with which a program ends in another interpreter."""
-    interpreters = importlib.import_module("_interpreters" if sys.version_info >= (3, 13) else "_xxsubinterpreters")
-    second = interpreters.create()
+@pytest.mark.parametrize(("kind", "problem"), [("isolated", "subinterpreters"), ("legacy", "another interpreter")])
+def test_a_second_interpreter_is_refused(kind, problem):
+    """Python itself keeps the module out of an isolated interpreter, but not out of one as mod_wsgi creates it."""
+    second = _interpreters.create(kind)
     try:
-        return interpreters.run_string(second, program).formatted
-    except RuntimeError as error:  # up to Python 3.12
-        return str(error)
+        error = _interpreters.run_string(second, f"import sys\nsys.path[:] = {sys.path!r}\nimport motet\n")
     finally:
-        interpreters.destroy(second)
-
-
-def test_a_second_interpreter_is_refused():
-    """Either the binding refuses it, or Python itself since version 3.12."""
-    error = error_in_second_interpreter(f"import sys\nsys.path[:] = {sys.path!r}\nimport motet\n")
-    assert "another interpreter" in error or "subinterpreters" in error
+        _interpreters.destroy(second)
+    assert problem in error.formatted
     with pytest.raises(motet.InvalidError, match="no.such.key"):
         motet.System({"no.such.key": 1})
 

@@ -1,9 +1,5 @@
-"""Loads the native module, or raises an ImportError that names the cause and the cure.
+"""Loads the native module, or raises an ImportError that names the cause and the cure."""
 
-Must also run in versions of Python that are too old for the rest of the package.
-"""
-
-import sys
 import sysconfig
 from os.path import dirname
 
@@ -15,11 +11,6 @@ CURES = {
     "libmotet.so.0: cannot open": "install libmotet, or set LD_LIBRARY_PATH to its folder",
     "": "install Motet for this system with pip",
 }
-
-if sys.version_info < (3, 11):  # noqa: UP036 - pip does not check a package that is found through PYTHONPATH
-    raise ImportError(
-        f"Motet needs Python 3.11 or later, and {sys.executable} is {sys.version.split()[0]}; start a newer one"
-    )
 
 try:
     import motet._native as native

@@ -36,8 +36,6 @@ def check_tools():
         "go": "Go 1.27 or later",
     }
     missing = [name for tool, name in tools.items() if not shutil.which(tool)]
-    if sys.version_info < (3, 15):  # noqa: UP036 - an older Python gets a clear message
-        missing.append("Python 3.15 or later")
     if not importlib.util.find_spec("pip"):
         missing.append("pip for Python")
     if missing:

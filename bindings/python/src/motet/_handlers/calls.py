@@ -150,10 +150,8 @@ async def produce(
             if close := getattr(items, "aclose", None):
                 await close()
     except (Exception, asyncio.CancelledError, SystemExit) as error:
-        # Before Python 3.13, a TaskGroup whose task has failed leaves this task marked as canceled. So the mark alone
-        # does not show that the instance of the actor has ended, which fails the call.
         if isinstance(error, asyncio.CancelledError) and _is_task_canceled():
-            raise
+            raise  # the instance of the actor has ended, which fails the call
         refusal = refusal_in(error)
         if refusal is not None and context._step is not None:
             raise
