@@ -38,7 +38,7 @@ class Account(motet.Entity, name="accounts", publish_state=True, open_to_sql=["m
 def connect():
     if URL.startswith("sqlite:"):
         file = URL.removeprefix("sqlite:")
-        return contextlib.closing(sqlite3.connect(file, 60, isolation_level=None, check_same_thread=False))
+        return contextlib.closing(sqlite3.connect(file, timeout=60, isolation_level=None, check_same_thread=False))
     import psycopg
 
     return psycopg.connect(URL, autocommit=True, options="-c search_path=motet")

@@ -72,7 +72,7 @@ class Store:
     def connect(self, **login):
         """Returns a connection that commits each statement, unless that is BEGIN."""
         if not self.url:
-            return contextlib.closing(sqlite3.connect(self.file, PATIENCE, isolation_level=None))
+            return contextlib.closing(sqlite3.connect(self.file, timeout=PATIENCE, isolation_level=None))
         import psycopg
 
         return psycopg.connect(self.url, autocommit=True, options="-c search_path=motet", **login)

@@ -238,7 +238,7 @@ async def test_a_renamed_field_is_unique_only_when_it_is_published_under_its_new
             await system.cluster.wait_up(PATIENCE)
             member = system.entity(cls, key)
             await motet.call(member.join() if cls is Before else member.enter(), timeout=PATIENCE)
-            with contextlib.closing(sqlite3.connect(tmp_path / "store.db", PATIENCE)) as file:
+            with contextlib.closing(sqlite3.connect(tmp_path / "store.db", timeout=PATIENCE)) as file:
                 forms.update(await until(lambda: set(file.execute("SELECT form FROM row_marks")) - forms, "the fill"))
 
     forms = set()
@@ -259,7 +259,7 @@ async def test_queries_with_the_documented_spelling_use_the_indexes(tmp_path):
     }
     async with host(*queries, settings={"store.url": f"sqlite:{tmp_path}/store.db", "log.level": "off"}) as system:
         await system.cluster.wait_up(PATIENCE)
-        with contextlib.closing(sqlite3.connect(tmp_path / "store.db", PATIENCE)) as file:
+        with contextlib.closing(sqlite3.connect(tmp_path / "store.db", timeout=PATIENCE)) as file:
             for query in queries.values():
                 assert "_motet_" in str(file.execute(f"EXPLAIN QUERY PLAN SELECT key FROM {query}").fetchall()), query
 

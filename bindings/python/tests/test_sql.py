@@ -33,7 +33,7 @@ class Customer(motet.Entity, name="customers", partitions=2, publish_state=True)
 def connect(file, **login):
     """Connects as the owner of the tables, or with a login that may only read them."""
     if not POSTGRES:
-        return sqlite3.connect(f"file:{file}?mode={'ro' if login else 'rw'}", PATIENCE, uri=True)
+        return sqlite3.connect(f"file:{file}?mode={'ro' if login else 'rw'}", timeout=PATIENCE, uri=True)
     import psycopg
 
     return psycopg.connect(POSTGRES, autocommit=True, options="-c search_path=motet", **login)
