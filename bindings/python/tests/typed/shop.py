@@ -167,3 +167,18 @@ async def wrong(system: motet.System, ada: Account) -> None:
     class Many(Account, partitions="many"): ...  # wrong
 
     print(text, other, Many)
+
+
+def of_a_subclass(
+    row: motet.Row[int, bool],
+    followed: motet.FollowedRow[bool],
+    event: motet.ProgressEvent[bool],
+    stream: motet.Stream[bool],
+) -> tuple[motet.Row[int, int], motet.FollowedRow[int], motet.ProgressEvent[int], motet.Stream[int]]:
+    return row, followed, event, stream
+
+
+def of_any_entity(
+    props: motet.Props[Account], context: motet.EntityContext[Account]
+) -> tuple[motet.Props[motet.Entity], motet.EntityContext]:
+    return props, context

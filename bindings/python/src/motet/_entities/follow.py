@@ -6,7 +6,7 @@ Knows the types of their items. Must never resume a stream, which the engine doe
 import dataclasses
 import math
 from collections.abc import Callable
-from typing import Any, Literal
+from typing import Any, Generic, Literal
 
 from motet._binding import Follow
 from motet._entities.entity import Entity
@@ -14,25 +14,25 @@ from motet._entities.rows import RowList
 from motet._messages import methods
 from motet._messages.classes import is_computed
 from motet._messages.messages import completed
-from motet._messages.pages import read_row, read_value
+from motet._messages.pages import Value, read_row, read_value
 from motet._messages.values import fold
 from motet._refs.invocations import untyped
 from motet._refs.streams import Stream
 
 
 @dataclasses.dataclass(frozen=True)
-class FollowedRow[T]:
+class FollowedRow(Generic[Value]):  # noqa: UP046 - covariant, as Row is
     """What a follower of a `RowList` gets."""
 
     #: The number of the row.
     id: int
-    value: T
+    value: Value
     #: A short text of ASCII, with which a later stream resumes after this row.
     cursor: str
 
 
 @dataclasses.dataclass(frozen=True)
-class ProgressEvent[T]:
+class ProgressEvent(Generic[Value]):  # noqa: UP046 - covariant, as Row is
     """What a follower of a task gets: "begin", then an "item" for each value that the task yields, and "end".
 
     Each "begin" makes the earlier items void, because a repeated attempt or a new task starts over.
@@ -40,7 +40,7 @@ class ProgressEvent[T]:
 
     kind: Literal["begin", "item", "end"]
     #: None unless the kind is "item".
-    value: T | None = None
+    value: Value | None = None
 
 
 def follow[T](rows: RowList[T], /, *, after: str | int | None = 0) -> Stream[FollowedRow[T]]:

@@ -4,13 +4,17 @@ Knows the payloads of motet/binding/step.h. Must never know steps or streams.
 """
 
 import dataclasses
-from typing import Any
+from typing import Any, Generic, TypeVar
 
 from motet._messages.messages import MessageType, completed
 
+# The syntax for generics cannot declare variance, and pyright infers none for a dataclass, which has __replace__.
+Id = TypeVar("Id", covariant=True)
+Value = TypeVar("Value", covariant=True)
+
 
 @dataclasses.dataclass(frozen=True)
-class Row[Id, Value]:
+class Row(Generic[Id, Value]):  # noqa: UP046
     """A row of a `RowList` or `RowMap`. A method can return it."""
 
     #: Its number in a list, or its text in a map.
