@@ -4,10 +4,13 @@ Knows how each library declares a field. Must never import one of them, nor know
 """
 
 import annotationlib
+import builtins
 import copy
 import dataclasses
 import inspect
+import re
 import sys
+import types
 import typing
 from collections.abc import Iterator, Mapping
 from typing import Annotated, Any, NamedTuple
@@ -15,6 +18,7 @@ from typing import Annotated, Any, NamedTuple
 #: In place of a default: there is none; a function makes it; and that can differ each time.
 #: In place of a hint: the annotations have it.
 REQUIRED, COMPUTED, VARYING, ANNOTATED = object(), object(), object(), object()
+_MAY_MARK_LATER = re.compile(r"Annotated\[.*ForwardRef\(")
 
 
 class Copies(NamedTuple):
@@ -52,9 +56,46 @@ def is_record(cls: type) -> bool:
     return dataclasses.is_dataclass(cls) or is_of_library(cls) or is_typed_dict(cls)
 
 
+def is_alias(hint: Any) -> bool:
+    return type(hint).__name__ == "TypeAliasType"  # also one of typing_extensions
+
+
+def is_hint(value: Any) -> bool:
+    return isinstance(value, type) or typing.get_origin(value) is not None or is_alias(value)
+
+
 def own_annotations(cls: Any) -> Mapping[str, Any]:
     """Those of a function, or of a class without its bases. A name that is not defined yet is a forward reference."""
-    return annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
+    annotate = getattr(cls, "__annotate__", None)
+    if corrected := _without_namesakes(annotate):
+        hints = annotationlib.call_annotate_function(corrected, annotationlib.Format.FORWARDREF, owner=cls)
+    else:
+        hints = annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
+    # Python never resolves a forward reference in a mark such as motet.Fallback(Later), so such a hint stays text.
+    if annotate and (unfinished := [name for name, hint in hints.items() if _MAY_MARK_LATER.search(repr(hint))]):
+        texts = annotationlib.get_annotations(cls, format=annotationlib.Format.STRING)
+        return hints | {name: texts[name] for name in unfinished}
+    return hints
+
+
+def _without_namesakes(annotate: Any) -> Any:
+    """Returns a copy of an `__annotate__` that skips the members which have the name of a type; None if there are none.
+
+    Python evaluates a hint after the whole body of its class, and looks there first. Beside the field
+    `date: date | None = None`, the hint `-> date` would mean None, and the method would never return its result.
+    """
+    if not inspect.isfunction(annotate) or "__classdict__" not in annotate.__code__.co_freevars:
+        return None
+    cells = dict(zip(annotate.__code__.co_freevars, annotate.__closure__ or (), strict=True))
+    members = dict(cells["__classdict__"].cell_contents)
+    for name in members.keys() & annotate.__code__.co_names:
+        outer = annotate.__globals__.get(name, getattr(builtins, name, None))
+        if not is_hint(members[name]) and (is_hint(outer) or inspect.ismodule(outer)):
+            del members[name]
+    if len(members) == len(cells["__classdict__"].cell_contents):
+        return None
+    cells["__classdict__"] = types.CellType(members)
+    return types.FunctionType(annotate.__code__, annotate.__globals__, closure=tuple(cells.values()))
 
 
 def declared_fields(cls: Any) -> list[Declared]:
@@ -98,7 +139,8 @@ def _has_setter(attribute: Any) -> bool:
 
 
 def _of_dataclass(cls: Any) -> Iterator[Declared]:
-    fields, parameters = dataclasses.fields(cls), inspect.signature(cls).parameters
+    fields = dataclasses.fields(cls)
+    parameters = inspect.signature(cls, annotation_format=annotationlib.Format.FORWARDREF).parameters
     for name, parameter in parameters.items():
         is_needed = parameter.default is parameter.empty and parameter.kind not in (
             parameter.VAR_KEYWORD,

@@ -26,6 +26,8 @@ from motet._messages.classes import (
     VARYING,
     Declared,
     declared_fields,
+    is_alias,
+    is_hint,
     is_record,
     is_typed_dict,
     own_annotations,
@@ -86,7 +88,6 @@ _LISTS: dict[Any, type] = {
     abc.MutableSet: set,
 }
 _MAPS = (dict, abc.Mapping, abc.MutableMapping)
-UNIONS: tuple[Any, ...] = (typing.Union, types.UnionType)
 _QUALIFIERS = ("Final", "Required", "NotRequired", "ReadOnly")
 
 #: Only a type that contains itself reaches these limits.
@@ -129,11 +130,7 @@ class Hints:
             **(self._local_names if "<locals>" in owner.__qualname__ else {}),
             owner.__name__: owner,
             **{variable.__name__: variable for variable in getattr(owner, "__type_params__", ())},
-            **{
-                name: value
-                for name, value in vars(owner).items()
-                if isinstance(value, type) or typing.get_origin(value) or _is_alias(value)
-            },
+            **{name: value for name, value in vars(owner).items() if is_hint(value)},
         }
         holder = type("Holder", (), {"__annotations__": {"hint": hint}, "__module__": owner.__module__})
         return typing.get_type_hints(
@@ -214,7 +211,7 @@ class Hints:
 
     def _bare(self, hint: Any, depth: int) -> Form:
         origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
-        if origin in UNIONS:
+        if origin is typing.Union:
             forms = [self._form(each, depth) for each in arguments if each is not types.NoneType]
             return self._union(forms, types.NoneType in arguments)
         if origin is typing.Literal:
@@ -370,10 +367,6 @@ class _Key(enum.Enum):
     NOT_REQUIRED = "NotRequired"
 
 
-def _is_alias(hint: Any) -> bool:
-    return type(hint).__name__ == "TypeAliasType"
-
-
 def unwrap(hint: Any) -> tuple[Any, list[Any]]:
     """Returns a hint without aliases and qualifiers, and the marks of its Annotated from the inside out."""
     marks: list[Any] = []
@@ -384,7 +377,7 @@ def unwrap(hint: Any) -> tuple[Any, list[Any]]:
             hint, marks = arguments[0], [*arguments[1:], *marks]
         elif isinstance(origin, typing.NewType):
             hint = origin.__supertype__
-        elif _is_alias(origin):
+        elif is_alias(origin):
             hint = substitute(origin.__value__, dict(zip(origin.__type_params__, arguments, strict=False)))
         elif name in _QUALIFIERS and arguments:
             hint, marks = arguments[0], [*(key for key in _Key if key.value == name), *marks]

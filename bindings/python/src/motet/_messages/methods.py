@@ -67,7 +67,8 @@ class Method:
         parameters = [
             each if each.name != "outcome" or _has_value(each.hint) else each._replace(hint=Any) for each in parameters
         ]
-        value = Field("value", result, source, declaration(None if result is Any else dataclasses.MISSING))
+        is_required = "return" in hints or self.is_stream
+        value = Field("value", result, source, declaration(dataclasses.MISSING if is_required else None))
         self.call = _record(owner, attribute, parameters)
         self.reply = _record(owner, f"{attribute}.reply", [value] if self.has_result else [])
         if not self.has_result:
