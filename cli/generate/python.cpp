@@ -46,9 +46,8 @@ class PythonWriter {
             imports += "from " + module + " import " + joined({names.begin(), names.end()}) + '\n';
         }
         return "# " + std::string(kNotice) + '\n' + comment(model_.left_out, "# ") +
-               (model_.classes.empty() ? "" : "# mypy: disable-error-code=\"empty-body\"\n") +
-               '\n' + imports + (imports.empty() ? "" : "\n") + "import motet\n" +
-               body;
+               (model_.classes.empty() ? "" : "# mypy: disable-error-code=\"empty-body\"\n") + '\n' + imports +
+               (imports.empty() ? "" : "\n") + "import motet\n" + body;
     }
 
   private:

@@ -26,8 +26,7 @@ class Copier {
             return copy_fields(value, parts, depth + 1);
         }
         if (PyDict_CheckExact(parts)) {
-            return copy_items(
-                value, [parts](Py_ssize_t) { return parts; }, depth + 1);
+            return copy_items(value, [parts](Py_ssize_t) { return parts; }, depth + 1);
         }
         if (parts == Py_Ellipsis) {
             PyObject *handle = RefBase::from(value)->handle;
@@ -42,8 +41,7 @@ class Copier {
         if (PyTuple_Size(value) != PyTuple_Size(parts)) {
             return Object();
         }
-        return copy_items(
-            value, [parts](Py_ssize_t index) { return PyTuple_GetItem(parts, index); }, depth + 1);
+        return copy_items(value, [parts](Py_ssize_t index) { return PyTuple_GetItem(parts, index); }, depth + 1);
     }
 
     // fields: whether the class is frozen; then a name and its shape, for one field after the other.
