@@ -611,7 +611,10 @@ std::vector<Line> problem_lines(const json &value) {
         }
         add_effects(problem.list("effects"), lines);
     }
-    return lines.empty() ? std::vector<Line>{{"no problems", Tone::good}} : lines;
+    if (lines.empty()) {
+        lines.push_back({"no problems", Tone::good});
+    }
+    return lines;
 }
 
 std::string harmless(std::string_view text) {

@@ -27,7 +27,11 @@ class Contracts final : public Extension {
     static Status open(System &system);
 
     // Returns the extension of a node.
-    static Contracts &of(System &system) { return *system.extensions().find<Contracts>(); }
+    static Contracts &of(System &system) {
+        Contracts *found = system.extensions().find<Contracts>();
+        [[assume(found)]];  // each node has them
+        return *found;
+    }
 
     explicit Contracts(System &system);
 

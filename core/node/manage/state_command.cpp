@@ -796,8 +796,10 @@ Status StateCommand::request(store::Store &store, Result<std::string> &outcome) 
     case Verb::export_:
         if (key) {
             return answer(store.queries().load({{}, {actor}}), [&](const auto &states) {
-                const bool has_page = after.path.empty() && !states.empty() && states[0];
-                return has_page ? page(std::vector<store::StoredState>{{actor, *states[0]}}) : "";
+                if (!after.path.empty() || states.empty() || !states[0]) {
+                    return std::string();
+                }
+                return page(std::vector<store::StoredState>{{actor, *states[0]}});
             });
         }
         return answer(store.queries().list_states({path, {after.path, after_key}}), page);

@@ -461,7 +461,8 @@ void TableUpkeep::go_on_with_fill(Round &round) {
 void TableUpkeep::begin_fill(Hosted &all, std::span<const store::Published> marks) {
     const std::string &path = filled_path();
     Fill &fill = fills_.at(path);
-    fill = {.cursor = {}, .next = {}, .owners = {}, .stuck = {}, .page = fill.page, .began = system_.clock().mono()};
+    fill.page = std::exchange(fill, Fill()).page;  // all else begins anew
+    fill.began = system_.clock().mono();
     const Layout *layout = find_hosted_layout(all, path);
     for (int32_t number = 0; layout && layout->settings.publishes_state && number < layout->count; ++number) {
         if (const PartitionWriter *hosted = find_claimed(all, {path, number}, 0)) {
