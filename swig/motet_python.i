@@ -3,7 +3,7 @@
  * Must never know: actors and codecs. These are written in Python, in bindings/python/src/motet. The path of a direct
  * message is in bindings/python/native.
  *
- * It uses only the stable ABI of Python 3.15, so that one module works with every later version.
+ * It uses only the stable ABI of Python 3.11, so that one module works with every later version.
  *
  * SWIG runs with -threads, so that every wrapper releases the interpreter lock. Functions that never block keep the
  * lock (%nothread): releasing it would cost more than their work. The functions written by hand below use Python

@@ -22,7 +22,7 @@ else()
     set(headers_dir ${CMAKE_SOURCE_DIR}/capi/include)
 endif()
 find_package(SWIG 4.5 REQUIRED)
-find_package(Python3 3.15 REQUIRED COMPONENTS Interpreter Development.Module)
+find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter Development.Module)
 
 set(interface ${PROJECT_SOURCE_DIR}/swig/motet_python.i)
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${headers_dir}/motet/*.h)
@@ -44,7 +44,8 @@ target_include_directories(motet_python PRIVATE ${PROJECT_SOURCE_DIR}/native)
 target_compile_features(motet_python PRIVATE cxx_std_23)
 target_compile_definitions(motet_python PRIVATE MSGPACK_NO_BOOST)
 if(soabi STREQUAL "abi3")
-    target_compile_definitions(motet_python PRIVATE Py_LIMITED_API=0x030F0000)
+    # In each later stable ABI, a change of a reference count is a call of a function.
+    target_compile_definitions(motet_python PRIVATE Py_LIMITED_API=0x030B0000)
 endif()
 target_link_libraries(motet_python PRIVATE ${library})
 target_link_options(motet_python PRIVATE LINKER:--enable-new-dtags)  # or some linkers put our path before LD_LIBRARY_PATH

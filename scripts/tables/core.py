@@ -61,14 +61,14 @@ constexpr TypeId first_user = 128;  // the types of programs
 }}  // namespace types
 
 constexpr EngineType kEngineTypes[] = {{
-{chr(10).join(rows(by_number))}
+{"\n".join(rows(by_number))}
 }};
 
 {topics()}
 
 // The keys of a payload, in the order in which encode_body() takes their values.
 namespace keys {{
-{(chr(10) * 2).join(keys)}
+{("\n" * 2).join(keys)}
 }}  // namespace keys
 
 }}  // namespace motet

@@ -80,7 +80,7 @@ def scope(namespace):
 
 
 def within(namespace, declarations):
-    return f"namespace {scope(namespace)} {{\n\n{chr(10).join(declarations)}\n}}  // namespace {scope(namespace)}\n"
+    return f"namespace {scope(namespace)} {{\n\n{'\n'.join(declarations)}\n}}  // namespace {scope(namespace)}\n"
 
 
 def consistency():
@@ -152,8 +152,8 @@ routers and replicated
 #include <string>
 #include <vector>
 
-{chr(10).join(within(namespace, declarations(own)) for namespace, own in types.by_namespace(messages).items())}
-{chr(10).join(map(engine_message, messages))}
+{"\n".join(within(namespace, declarations(own)) for namespace, own in types.by_namespace(messages).items())}
+{"\n".join(map(engine_message, messages))}
 """
 
 

@@ -97,7 +97,7 @@ def c_header(messages, structs):
 
 #include <motet/export.h>
 
-{chr(10).join(sections)}
+{"\n".join(sections)}
 /* The types of programs have numbers from here on. */
 #define MOTET_TYPE_FIRST_USER 128
 
@@ -160,7 +160,7 @@ MessagePack map |
 | Python | Times are in seconds |
 | Go | A `Failure` is an `*Error`. `uid` is `UID` |
 
-{chr(10).join(sections)}"""
+{"\n".join(sections)}"""
 
 
 def sample(field, structs, zero):

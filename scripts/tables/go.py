@@ -180,7 +180,7 @@ type RemotingEvent interface {{
 func (d RemotingDetails) Details() RemotingDetails {{ return d }}
 
 {consistency()}
-{chr(10).join(map(declaration, messages))}
+{"\n".join(map(declaration, messages))}
 {markers}
 
 // received has the Go types of received messages by their type numbers.

@@ -142,7 +142,7 @@ def source(namespace, text):
     code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
     known = {word: f"dev.motet.{word}" for word in OWN if namespace} | IMPORTS
     imports = "".join(f"import {name};\n" for word, name in known.items() if re.search(rf"\b{word}\b", code))
-    return f"package {package(namespace)};\n\n{imports}{chr(10) if imports else ''}// {MARK}.\n\n{text}"
+    return f"package {package(namespace)};\n\n{imports}{'\n' if imports else ''}// {MARK}.\n\n{text}"
 
 
 def sealed(name, base, meaning, permitted, fields=()):

@@ -127,8 +127,8 @@ supervision, mailboxes and the placement of actors.
 
 namespace motet {{
 
-{chr(10).join(map(enum, options.enums()))}
-{chr(10).join([*class_structs(), *map(feature, options.features())])}
+{"\n".join(map(enum, options.enums()))}
+{"\n".join([*class_structs(), *map(feature, options.features())])}
 // The threads for handlers that block. blocking: a pool that such actors share. pinned: a thread for this actor alone.
 enum class Dispatcher {{ blocking, pinned }};
 

@@ -25,7 +25,7 @@ type {of.name} int
 // The values of {of.name}.
 const (
 \t{first} {of.name} = iota + 1
-{"".join(f"{chr(9)}{name}{chr(10)}" for name in others)})
+{"".join(f"{'\t'}{name}{'\n'}" for name in others)})
 
 // String returns the word for it in a configuration.
 func (v {of.name}) String() string {{
@@ -108,7 +108,7 @@ import (
 \t"motet.dev/motet/internal/property"
 )
 
-{chr(10).join(map(enum, options.enums()))}
+{"\n".join(map(enum, options.enums()))}
 {class_options()}
-{chr(10).join(map(feature, options.features()))}"""
+{"\n".join(map(feature, options.features()))}"""
     }

@@ -33,7 +33,7 @@ def source(body):
     imports = "".join(
         f"import java.{package}.{name};\n" for package, name in (("time", "Duration"), ("util", "Map")) if name in body
     )
-    return f"package dev.motet;\n\n{imports}{chr(10) * bool(imports)}// {options.MARK}.\n\n{body}"
+    return f"package dev.motet;\n\n{imports}{'\n' * bool(imports)}// {options.MARK}.\n\n{body}"
 
 
 def enum(of):
@@ -86,7 +86,7 @@ public final class {name} {{
         return new {name}({first});
     }}
 
-{chr(10).join(method(name, option) for option in of.options)}}}
+{"\n".join(method(name, option) for option in of.options)}}}
 """
 
 
@@ -133,7 +133,7 @@ public @interface EntityOptions {{
      */
     String[] indexes() default {{}};
 
-{chr(10).join(element(option) for option in options.class_options())}}}
+{"\n".join(element(option) for option in options.class_options())}}}
 """
 
 

@@ -31,7 +31,7 @@ def cpp_class(choice):
         lines += ["", "    void describe(Props &props) const {", calls, "    }"]
     else:
         lines += ["", "    void describe(Props &) const {}"]
-    return f"{comment}\nstruct {choice.class_name} {{\n{chr(10).join(lines)}\n}};\n"
+    return f"{comment}\nstruct {choice.class_name} {{\n{'\n'.join(lines)}\n}};\n"
 
 
 def cpp(choices):
@@ -52,7 +52,7 @@ namespace motet::routing {{
 
 using std::chrono::nanoseconds;
 
-{chr(10).join(map(cpp_class, choices))}
+{"\n".join(map(cpp_class, choices))}
 }}  // namespace motet::routing
 """
 
@@ -73,7 +73,7 @@ def python_class(choice):
         lines += [wrap(f"{upper_first(meaning)}.", "    #: "), f"    {field.name}: {hints[field.type]} = {default}"]
     return (
         f"@dataclass(frozen=True, slots=True)\nclass {choice.class_name}({base}):\n{docstring(choice.meaning)}\n\n"
-        f"{chr(10).join(lines)}\n"
+        f"{'\n'.join(lines)}\n"
     )
 
 
@@ -163,7 +163,7 @@ def java_class(choice):
     documentation = javadoc(
         choice.meaning, [(name, meaning(field)) for field, name in zip(choice.fields, names, strict=True)], "    "
     )
-    return f"{documentation}\n{heading}\n{chr(10).join(parts)}    }}\n"
+    return f"{documentation}\n{heading}\n{'\n'.join(parts)}    }}\n"
 
 
 def java(choices):
@@ -208,7 +208,7 @@ public final class Routing {{
         Map<String, String> settings();
     }}
 
-{chr(10).join(map(java_class, choices))}
+{"\n".join(map(java_class, choices))}
     /** Returns properties without those that are null. pairs: keys and values. */
     private static Map<String, String> present(Object... pairs) {{
         Map<String, String> settings = new LinkedHashMap<>();
@@ -267,7 +267,7 @@ import (
 \t"motet.dev/motet/internal/property"
 )
 
-{chr(10).join(map(go_class, choices))}"""
+{"\n".join(map(go_class, choices))}"""
 
 
 def outputs():

@@ -307,7 +307,8 @@ class Nodes(Scratch):
         self.folder.chmod(0o755)
         socket = self.folder / "one"
         # The other user may not be able to read this Python, so the program gives up its rights after its imports.
-        script = f"import os, socket; os.setuid(65534); s = socket.socket(socket.AF_UNIX); s.connect('{socket}'); print(s.recv(100))"
+        script = "import os, socket; os.setuid(65534); s = socket.socket(socket.AF_UNIX); "
+        script += f"s.connect('{socket}'); print(s.recv(100))"
 
         def stranger():
             return subprocess.run([sys.executable, "-c", script], capture_output=True, text=True)

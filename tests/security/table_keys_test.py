@@ -5,6 +5,7 @@ Each case has a cluster of its own. They run at the same time, because they most
 
 import asyncio
 import contextlib
+import inspect
 import json
 import logging
 import pathlib
@@ -54,7 +55,7 @@ class Room(motet.Entity, name="rooms", partitions=1, open_to_clients=["test.Call
 
 async def until(what, condition):
     deadline = time.monotonic() + PATIENCE
-    while not (result := await condition() if asyncio.iscoroutinefunction(condition) else condition()):
+    while not (result := await condition() if inspect.iscoroutinefunction(condition) else condition()):
         assert time.monotonic() < deadline, f"waited {PATIENCE} s until {what}"
         await asyncio.sleep(0.05)
     return result

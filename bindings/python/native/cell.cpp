@@ -7,8 +7,12 @@ static Object make_outcome(const Object &context, const Object &variables, const
     if (result) {
         return Object(PyTuple_Pack(4, context.get(), variables.get(), result.get(), Py_None));
     }
-    const Object error(PyErr_GetRaisedException());
-    return Object(PyTuple_Pack(4, context.get(), Py_None, Py_None, error.get()));
+    PyObject *type, *value, *traceback;
+    PyErr_Fetch(&type, &value, &traceback);
+    PyErr_NormalizeException(&type, &value, &traceback);
+    const Object owned[] = {Object(type), Object(value), Object(traceback)};
+    PyException_SetTraceback(value, traceback ? traceback : Py_None);
+    return Object(PyTuple_Pack(4, context.get(), Py_None, Py_None, value));
 }
 
 CellBase::~CellBase() {
@@ -122,7 +126,6 @@ Object CellBase::make_variables(PyObject *trace, PyObject *within) {
     filled.self_handle = Py_NewRef(object());
     filled.trace = Py_NewRef(trace);
     filled.call = Py_NewRef(within);
-    filled.step = Py_NewRef(Py_None);
     if (!call(constants.run_in_variables, variables.get(), constants.set_scope, scope.get())) {
         return Object();
     }

@@ -8,11 +8,11 @@
 namespace motet::python {
 
 static PyMemberDef object_field(const char *name, size_t offset) {
-    return {name, Py_T_OBJECT_EX, static_cast<Py_ssize_t>(offset), 0, nullptr};
+    return {name, T_OBJECT_EX, static_cast<Py_ssize_t>(offset), 0, nullptr};
 }
 
 static PyMemberDef flag_field(const char *name, size_t offset) {
-    return {name, Py_T_BOOL, static_cast<Py_ssize_t>(offset), 0, nullptr};
+    return {name, T_BOOL, static_cast<Py_ssize_t>(offset), 0, nullptr};
 }
 
 static PyTypeObject *make_context_class() {
@@ -32,7 +32,7 @@ static PyTypeObject *make_scope_class() {
                                    object_field("self_handle", offsetof(ScopeBase, self_handle)),
                                    object_field("trace", offsetof(ScopeBase, trace)),
                                    object_field("call", offsetof(ScopeBase, call)),
-                                   object_field("step", offsetof(ScopeBase, step)),
+                                   {"step", T_OBJECT, offsetof(ScopeBase, step), 0, nullptr},
                                    {}};
     static PyMethodDef methods[] = {{}};
     return ScopeBase::make_class("motet._native.ScopeBase", fields, methods);
@@ -101,7 +101,7 @@ static PyTypeObject *make_cell_class() {
     static PyMemberDef fields[] = {object_field("scheduler", offsetof(CellBase, scheduler)),
                                    object_field("instance", offsetof(CellBase, instance)),
                                    object_field("receive", offsetof(CellBase, receive)),
-                                   {"number", Py_T_ULONGLONG, offsetof(CellBase, number), 0, nullptr},
+                                   {"number", T_ULONGLONG, offsetof(CellBase, number), 0, nullptr},
                                    flag_field("idle", offsetof(CellBase, idle)),
                                    flag_field("must_complete", offsetof(CellBase, must_complete)),
                                    flag_field("handled_direct", offsetof(CellBase, handled_direct)),
@@ -135,7 +135,7 @@ static PyTypeObject *make_scheduler_class() {
                                    object_field("accepted", offsetof(SchedulerBase, accepted)),
                                    object_field("find_trace", offsetof(SchedulerBase, find_trace)),
                                    object_field("ready", offsetof(SchedulerBase, ready)),
-                                   {"timed_since", Py_T_LONGLONG, offsetof(SchedulerBase, timed_since), 0, nullptr},
+                                   {"timed_since", T_LONGLONG, offsetof(SchedulerBase, timed_since), 0, nullptr},
                                    flag_field("scheduled", offsetof(SchedulerBase, scheduled)),
                                    flag_field("simulated", offsetof(SchedulerBase, simulated)),
                                    flag_field("records_spans", offsetof(SchedulerBase, records_spans)),

@@ -72,7 +72,7 @@ struct ScopeBase : Instance<ScopeBase> {
     PyObject *self_handle;
     PyObject *trace;
     PyObject *call;  // the handle of the call that asks inherit, or None
-    PyObject *step;  // of a durable class; else None
+    PyObject *step;  // of a durable class; else None or nullptr
 
     void each_object(auto visit) {
         for (PyObject **field : {&node, &self_handle, &trace, &call, &step}) {

@@ -1,8 +1,10 @@
 // Object owns a reference to an object of Python. The functions below it make classes of Python from structs.
-// Knows: the stable ABI of Python 3.15. Must never know: actors. All of it needs the interpreter lock.
+// Knows: the stable ABI of Python 3.11. Must never know: actors. All of it needs the interpreter lock.
 #pragma once
 
 #include <Python.h>
+
+#include <structmember.h>
 
 #include <utility>
 

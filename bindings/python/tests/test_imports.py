@@ -1,10 +1,13 @@
 """Classes whose hints name what is defined later, or whose modules are imported late or import each other."""
 
+import pathlib
 import subprocess
-import sys
 
+import msgpack
 import pytest
 from conftest import PATIENCE
+
+import motet
 
 #: With this first line, all hints of a module are text. Without it, Python evaluates them when Motet asks for them.
 AS_TEXT = "from __future__ import annotations\n"
@@ -18,10 +21,12 @@ def uses(module, name, is_lazy):
 
 
 def run(folder, *options, head="", **modules):
-    """Returns what the module `main` prints."""
+    """Returns what the module `main` prints. Only Python 3.15 has lazy imports."""
     for name, text in modules.items():
         (folder / f"{name}.py").write_text(f"{head}import motet\n{text}")
-    command = [sys.executable, "-B", *options, "main.py"]
+    for package in motet, msgpack:  # msgpack also works without its native part, which fits only one Python
+        (folder / package.__name__).symlink_to(pathlib.Path(package.__file__).parent)
+    command = ["python3.15", "-B", "-E", *options, "main.py"]
     done = subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=PATIENCE)
     assert done.returncode == 0, done.stderr
     return done.stdout
