@@ -81,7 +81,7 @@ def newest_go():
 def build_go(folder, source, requirements, *environment):
     for each in *source.parent.glob("rounds.go"), source:
         shutil.copy(each, folder)
-    (folder / "go.mod").write_text(f"module contest\ngo 1.19\n{requirements}\n")
+    (folder / "go.mod").write_text(f"module contest\ngo 1.27\n{requirements}\n")
     execute("env", *environment, newest_go(), "build", "-mod=mod", "-buildvcs=false", "-o", "program", where=folder)
     return [folder / "program"]
 

@@ -1,6 +1,6 @@
 module motet.dev/motet
 
-go 1.19
+go 1.27
 
 require github.com/vmihailenco/msgpack/v5 v5.4.1
 

@@ -284,7 +284,7 @@ func main() {
 }
 """,
         f"""gofmt -d messages.go >&2 && test -z "$(gofmt -l .)" &&
-        printf 'go 1.19\\n\\nuse {ROOT}/bindings/go\\n' >go.work &&
+        printf 'go 1.27\\n\\nuse {ROOT}/bindings/go\\n' >go.work &&
         CGO_LDFLAGS='-g -O2 -Wl,-rpath,{BUILD}/lib' go run main.go messages.go""",
     ),
     "java": (

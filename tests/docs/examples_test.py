@@ -87,7 +87,7 @@ class Examples(unittest.TestCase):
         return self.execute(*JAVA, "-cp", f"{BUILD}/java/lib/*:{classes / example.name}", "Main")
 
     def go(self, example):
-        (self.scratch / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
+        (self.scratch / "go.work").write_text(f"go 1.27\n\nuse {ROOT}/bindings/go\n")
         if (example / "main_test.go").exists():
             self.execute("go", "test", "-c", "-o", "main", example / "main_test.go")
             return self.execute("./main").removesuffix("PASS\n")

@@ -27,7 +27,7 @@ introduction, shown = re.match(r"(.*?)```text\n(.*?)```", page, re.DOTALL).group
 commands = "\n".join(re.findall(r"^    (.*)", introduction, re.MULTILINE))
 with tempfile.TemporaryDirectory(prefix="motet-tour-") as scratch:
     folder = shutil.copytree(EXAMPLE, pathlib.Path(scratch) / "tour")
-    pathlib.Path(scratch, "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
+    pathlib.Path(scratch, "go.work").write_text(f"go 1.27\n\nuse {ROOT}/bindings/go\n")
     environment = os.environ | {  # as in scripts/activate
         "PYTHONPATH": f"{BUILD}/python",
         "PYTHONWARNINGS": "error",

@@ -53,7 +53,7 @@ class Tutorial(unittest.TestCase):
 
     def use_build_tree(self):
         self.execute(f"python3 -m venv --without-pip .venv; cp {MOTET}/java/lib/*.jar motet.jar")
-        (self.folder / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
+        (self.folder / "go.work").write_text(f"go 1.27\n\nuse {ROOT}/bindings/go\n")
         self.terminal += (
             f"export PATH={MOTET}/cli:$PATH PKG_CONFIG_PATH={MOTET}/pkgconfig LD_LIBRARY_PATH={MOTET}/lib\n"
         )

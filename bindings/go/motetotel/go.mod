@@ -1,6 +1,6 @@
 module motet.dev/motet/motetotel
 
-go 1.19
+go 1.27
 
 require (
 	go.opentelemetry.io/otel v1.17.0

@@ -1,6 +1,6 @@
 module marketplace
 
-go 1.19
+go 1.27
 
 require (
 	github.com/lib/pq v1.10.9

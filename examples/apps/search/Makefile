@@ -8,7 +8,7 @@ index: index.cpp signatures.hpp $(wildcard $(ROOT)/bindings/cpp/include/motet/* 
 	$(CXX) -std=c++23 -Wall $(CXXFLAGS) $< -o $@ $$(pkg-config --cflags --libs motet) -Wl,-rpath,$(MOTET)/lib
 
 web: web.go signatures.go page.html $(wildcard $(ROOT)/bindings/go/*.go)
-	printf 'go 1.19\n\nuse $(ROOT)/bindings/go\n' >go.work
+	printf 'go 1.27\n\nuse $(ROOT)/bindings/go\n' >go.work
 	GOWORK=$(CURDIR)/go.work CGO_LDFLAGS="-g -O2 -Wl,-rpath,$(MOTET)/lib" go build -o $@ $< $(VPATH)/signatures.go
 
 Customers.class: Customers.java Signatures.java CustomersTest.java $(wildcard $(MOTET)/java/lib/*)

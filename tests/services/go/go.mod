@@ -1,6 +1,6 @@
 module motet-service
 
-go 1.26.0
+go 1.27
 
 require (
 	go.opentelemetry.io/otel v1.48.0

@@ -1,7 +1,7 @@
 // Pins the Jaeger that `scripts/lib/setup services` builds.
 module motet-jaeger
 
-go 1.26.0
+go 1.27
 
 tool github.com/jaegertracing/jaeger/cmd/all-in-one
 

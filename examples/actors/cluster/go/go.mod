@@ -1,6 +1,6 @@
 module motet-example
 
-go 1.19
+go 1.27
 
 require (
 	golang.org/x/text v0.21.0

@@ -103,7 +103,7 @@ def build(motet, folder):
         return ["java", *options, "-cp", f"{motet.jars}:{folder}", "Words"]
 
     def go():
-        (folder / "go.work").write_text(f'go 1.19\n\nuse "{motet.go}"\n')
+        (folder / "go.work").write_text(f'go 1.27\n\nuse "{motet.go}"\n')
         # With the same flags as scripts/activate and the tests, Go compiles Motet once for all.
         variables = {"PKG_CONFIG_PATH": motet.pkgconfig, "CGO_LDFLAGS": f"-g -O2 {rpath}"}
         program = folder / "words-go"

@@ -1,6 +1,6 @@
 module motet-whole
 
-go 1.19
+go 1.27
 
 require motet.dev/motet v0.1.0
 
