@@ -3,8 +3,8 @@ module motet.dev/tests/durable
 go 1.27
 
 require (
-	github.com/lib/pq v1.10.9
-	github.com/mattn/go-sqlite3 v1.14.22
+	github.com/lib/pq v1.12.3
+	github.com/mattn/go-sqlite3 v1.14.58
 	motet.dev/motet v0.1.0
 )
 

@@ -3,7 +3,7 @@ module motet-example
 go 1.27
 
 require (
-	golang.org/x/text v0.21.0
+	golang.org/x/text v0.45.0
 	motet.dev/motet v0.1.0
 )
 
