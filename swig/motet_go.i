@@ -59,8 +59,7 @@
 /* Memory of the library. Go reads it through unsafe.Slice while its owner exists. */
 %typemap(gotype) const uint8_t * "*byte"
 
-/* The codes are constants of the hand-written package. SWIG would make them variables, each with a call to set it.
- * So this defines the include guard of the header. */
+/* The codes are typed constants of the hand-written package, so this defines the include guard of their header. */
 #define MOTET_CODES_H
 
 /* Optional text: "" means none. */
