@@ -6,10 +6,7 @@ A yardstick is downloaded from its package registry on first use, and kept in bu
 """
 
 import dataclasses
-import functools
-import os
 import pathlib
-import re
 import shutil
 import subprocess
 
@@ -22,8 +19,8 @@ PROTO_ACTOR = "github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca1
 PYZMQ = "pyzmq==27.3.0"
 NUMPY = "numpy==2.6.0"
 GRPCIO = "grpcio==1.86.1"
-GRPC_GO = "google.golang.org/grpc v1.76.0"
-RIVER = "v0.51.2"
+GRPC_GO = "google.golang.org/grpc v1.86.0"
+RIVER = "v0.52.0"
 
 
 class Failure(Exception):
@@ -71,18 +68,11 @@ def outdated(product, *sources):
     return not product.exists() or any(source.stat().st_mtime > product.stat().st_mtime for source in sources)
 
 
-@functools.cache
-def newest_go():
-    """Both programs in Go use this compiler. Proto.Actor needs 1.21, which is newer than that of some distributions."""
-    found = {shutil.which("go", path=folder) for folder in os.get_exec_path()} - {None} or {"go"}
-    return max(found, key=lambda go: [int(number) for number in re.findall(r"\d+", execute(go, "env", "GOVERSION"))])
-
-
 def build_go(folder, source, requirements, *environment):
     for each in *source.parent.glob("rounds.go"), source:
         shutil.copy(each, folder)
     (folder / "go.mod").write_text(f"module contest\ngo 1.27\n{requirements}\n")
-    execute("env", *environment, newest_go(), "build", "-mod=mod", "-buildvcs=false", "-o", "program", where=folder)
+    execute("env", *environment, "go", "build", "-mod=mod", "-buildvcs=false", "-o", "program", where=folder)
     return [folder / "program"]
 
 

@@ -18,14 +18,6 @@ if(NOT MOTET_TESTS)
     return()
 endif()
 
-execute_process(COMMAND ${GO} env GOVERSION OUTPUT_VARIABLE go_version OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
-# The strict check of what Go hands to C: a run-time switch up to 1.20, one of the compiler since.
-if(go_version MATCHES "^go1\\.(19|20)")
-    set(strict_pointers GODEBUG=cgocheck=2)
-else()
-    set(strict_pointers GOEXPERIMENT=cgocheck2)
-endif()
-
 function(add_go_test name)
     add_test(NAME go/${name} COMMAND ${ARGN} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
     set_tests_properties(go/${name} PROPERTIES ENVIRONMENT "${go_environment}" TIMEOUT 600)
@@ -33,17 +25,17 @@ endfunction()
 
 add_go_test(vet ${GO} vet ./...)
 add_go_test(package ${GO} test -count=1 ./...)
-add_go_test(race env ${strict_pointers} ${GO} test -count=1 -race ./...)
+add_go_test(race env GOEXPERIMENT=cgocheck2 ${GO} test -count=1 -race ./...)  # with the strict check of what Go hands to C
 set_tests_properties(go/race PROPERTIES LABELS extended)
 set_tests_properties(go/package go/race go/vet PROPERTIES COST 200)
 set_tests_properties(go/vet PROPERTIES DEPENDS go/package)  # both need the compiled tests, and the second finds them in the cache
 
 # The bridge to OpenTelemetry is a module of its own, so the pattern ./... above leaves it out.
-add_go_test(vet/motetotel ${CMAKE_COMMAND} -E chdir motetotel ${GO} vet ./...)
+add_go_test(vet/motetotel ${GO} -C motetotel vet ./...)
 set_tests_properties(go/vet/motetotel PROPERTIES LABELS extended)  # it compiles OpenTelemetry first
 
 # Rows through real drivers. The tag makes the driver use the SQLite of the system, as the library does.
-set(drivers ${CMAKE_COMMAND} -E chdir ${PROJECT_SOURCE_DIR}/tests/durable/go ${GO} test -count=1 -tags libsqlite3 .)
+set(drivers ${GO} -C ${PROJECT_SOURCE_DIR}/tests/durable/go test -count=1 -tags libsqlite3 .)
 add_go_test(rows/sqlite env --unset=POSTGRES_URL ${drivers})
 add_go_test(rows/postgres ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${drivers})
 add_go_test(marketplace ${MOTET_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/docs/marketplace_test.py ${GO})

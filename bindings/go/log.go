@@ -1,7 +1,11 @@
 package motet
 
 import (
+	"context"
 	"fmt"
+	"log"
+	"log/slog"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"time"
@@ -35,12 +39,35 @@ type LogLine struct {
 	requested bool
 }
 
-// defaultLog writes the lines of a system without Config.Log. If it is nil, the engine writes them to standard error.
-var defaultLog func(LogLine)
+// logToDefault leaves the form of a line to the engine while the program has not set up logging, because the lines of
+// package log have no time zone. slog.SetDefault changes the writer and the flags of that package.
+func logToDefault(line LogLine) {
+	if log.Writer() != os.Stderr || log.Flags() != log.LstdFlags || log.Prefix() != "" {
+		LogTo(slog.Default())(line)
+	} else if line.requested || slog.Default().Enabled(context.Background(), slogLevels[line.Level]) {
+		raw.Log_add(0, int(line.Level), line.System, line.Category, line.Text, 0)
+	}
+}
+
+var slogLevels = map[LogLevel]slog.Level{
+	LogDebug: slog.LevelDebug, LogInfo: slog.LevelInfo, LogWarning: slog.LevelWarn, LogError: slog.LevelError,
+}
+
+// LogTo returns a function for Config.Log that writes to a logger. Each record has the level and time of its line,
+// and the attributes "system" and "category".
+func LogTo(logger *slog.Logger) func(LogLine) {
+	return func(line LogLine) {
+		if level := slogLevels[line.Level]; line.requested || logger.Enabled(context.Background(), level) {
+			record := slog.NewRecord(line.Time, level, line.Text, 0)
+			record.AddAttrs(slog.String("system", line.System), slog.String("category", line.Category))
+			_ = logger.Handler().Handle(context.Background(), record) // as the methods of slog.Logger do
+		}
+	}
+}
 
 // logReader is a log of the engine, and the goroutine that passes its lines to the program.
 type logReader struct {
-	// handle is 0 for standard error. It is freed with the logReader, because a handler can outlast its system.
+	// handle is freed with the logReader, because a handler can outlast its system.
 	handle uintptr
 	system string
 	// least has the lowest level that is logged, for each category of this package. The engine does not filter their lines.
@@ -55,15 +82,12 @@ func readLog(write func(LogLine), settings uintptr) (*logReader, error) {
 		r.least[category] = levels[raw.Config_get(settings, "log.category."+category)]
 	}
 	if write == nil {
-		write = defaultLog
-	}
-	if write == nil {
-		return r, nil
+		write = logToDefault
 	}
 	if r.handle = raw.Log_new(); r.handle == 0 {
 		return nil, ErrNoMemory
 	}
-	runtime.SetFinalizer(r, func(r *logReader) { raw.Log_free(r.handle) })
+	runtime.AddCleanup(r, raw.Log_free, r.handle)
 	if err := takeError(raw.Config_set_log(settings, r.handle)); err != nil {
 		return nil, err
 	}

@@ -21,8 +21,8 @@ const (
 	profileShare = 20
 	// executorLabel is the label whose value is the name of the meter of a goroutine.
 	executorLabel = "motet.executor"
-	// profileDepth is the number of calls after which the oldest version of Go cuts off a stack.
-	profileDepth = 32
+	// profileDepth is the number of calls after which Go cuts off a stack, unless GODEBUG has profstackdepth.
+	profileDepth = 128
 )
 
 // watched is what the watcher knows about the handler of a meter. Each number is a sequence.
@@ -58,7 +58,7 @@ func (s *System) watchHandlers() {
 	}
 }
 
-// reportHeap tells the engine how much of GOMEMLIMIT the collector cannot free. Go before 1.21 lacks these metrics.
+// reportHeap tells the engine how much of GOMEMLIMIT the collector cannot free.
 func (w *handlerWatcher) reportHeap() {
 	if time.Now().Before(w.nextHeap) {
 		return
@@ -72,13 +72,8 @@ func (w *handlerWatcher) reportHeap() {
 	}
 	metrics.Read(samples)
 	var live uint64
-	for i, sample := range samples {
-		if sample.Value.Kind() != metrics.KindUint64 {
-			return
-		}
-		if i > 0 {
-			live += sample.Value.Uint64()
-		}
+	for _, sample := range samples[1:] {
+		live += sample.Value.Uint64()
 	}
 	raw.Meter_heap(w.system.dispatcher, int64(live), int64(samples[0].Value.Uint64()))
 }

@@ -185,8 +185,6 @@ async def full_heap(cluster):
     async def has_room():
         return all(each["kind"] != "memory" for each in await cluster.first.problems())
 
-    if LANGUAGE == "go" and subprocess.check_output(["go", "env", "GOVERSION"]).startswith((b"go1.19", b"go1.20")):
-        return  # these do not tell how much of the heap is live
     if setting := {"java": "-Xmx", "go": "GOMEMLIMIT"}.get(LANGUAGE):
         back = cluster.system.ref(cluster.second.address + "/user/back")
         back.tell(Do("", "hoard", "", 93))

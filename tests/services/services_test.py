@@ -55,7 +55,7 @@ LOGGED = {
 
 
 def setUpModule():
-    subprocess.run([TOOLS / "go/bin/go", "build", "-o", MADE / "service", "."], cwd=HERE / "go", check=True)
+    subprocess.run(["go", "build", "-o", MADE / "service", "."], cwd=HERE / "go", check=True)
     subprocess.run(["rm", "-rf", MADE / "lib"], check=True)
     subprocess.run(
         ["mvn", "--quiet", "--batch-mode", f"-DoutputDirectory={MADE}/lib", "dependency:copy-dependencies"],

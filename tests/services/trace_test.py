@@ -113,7 +113,7 @@ class Order(unittest.TestCase):
         ]
 
     def test_its_trace_tells_the_whole_story(self):
-        subprocess.run([TOOLS / "go/bin/go", "build", "-o", MADE / "wallets", "./wallets"], cwd=HERE / "go", check=True)
+        subprocess.run(["go", "build", "-o", MADE / "wallets", "./wallets"], cwd=HERE / "go", check=True)
         subprocess.run(
             ["javac", "-parameters", "-cp", CLASS_PATH, "-d", MADE / "order", HERE / "order/Orders.java"], check=True
         )

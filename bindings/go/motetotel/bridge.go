@@ -8,7 +8,7 @@ package motetotel
 import (
 	"context"
 	"net/url"
-	"sort"
+	"slices"
 	"strings"
 
 	"go.opentelemetry.io/otel/baggage"
@@ -22,8 +22,7 @@ type Bridge struct{}
 
 // Current returns the values of the headers traceparent, tracestate and baggage for a context.
 //
-// It does not use the propagator for baggage: that writes the members in any order, and older versions write a space
-// as "+", which other languages read as a plus sign.
+// It does not use the propagator for baggage, because that writes the members in any order.
 func (Bridge) Current(ctx context.Context) (traceparent, tracestate, header string) {
 	if span := trace.SpanContextFromContext(ctx); span.IsValid() {
 		traceparent = "00-" + span.TraceID().String() + "-" + span.SpanID().String() + "-" + span.TraceFlags().String()
@@ -35,7 +34,7 @@ func (Bridge) Current(ctx context.Context) (traceparent, tracestate, header stri
 	for _, member := range baggage.FromContext(ctx).Members() {
 		members = append(members, member.Key()+"="+url.PathEscape(member.Value()))
 	}
-	sort.Strings(members)
+	slices.Sort(members)
 	return traceparent, tracestate, strings.Join(members, ",")
 }
 
@@ -46,7 +45,7 @@ func (Bridge) Enter(ctx context.Context, traceparent, tracestate, header string,
 	for _, text := range strings.Split(header, ",") {
 		text, _, _ = strings.Cut(text, ";")
 		key, value, _ := strings.Cut(text, "=")
-		if member, err := baggage.NewMember(key, strings.ReplaceAll(value, "+", "%2B")); err == nil {
+		if member, err := baggage.NewMember(key, value); err == nil {
 			all, _ = all.SetMember(member)
 		}
 	}
