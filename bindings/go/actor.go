@@ -271,7 +271,7 @@ func (c *Context) Children() []*Ref {
 		count = raw.Ref_children(c.cell.self.handle, handles)
 	}
 	var children []*Ref
-	for i := int64(0); i < count; i++ {
+	for i := range count {
 		children = append(children, newRef(c.System(), handles[i]))
 	}
 	return children

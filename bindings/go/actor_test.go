@@ -46,7 +46,7 @@ func TestTellAskAndReply(t *testing.T) {
 func TestHandlersMayWaitForOtherActors(t *testing.T) {
 	system, ctx := local(t), within(t)
 	last := mustSpawn(t, system, "", func(ctx *Context, message any) error { return ctx.Reply(message) })
-	for i := 0; i < 50; i++ {
+	for range 50 {
 		target := last
 		last = mustSpawn(t, system, "", func(ctx *Context, message any) error {
 			reply, err := Ask[number](ctx, target, message)
@@ -109,7 +109,7 @@ func TestRefsTravelInMessages(t *testing.T) {
 	if !back.Ref.Equal(target) || back.Ref.String() != target.String() || back.Ref.Equal(courier) {
 		t.Errorf("%s came back for %s", back.Ref, target)
 	}
-	for i := 0; i < 4; i++ {
+	for range 4 {
 		expect[text](t, received)
 	}
 }

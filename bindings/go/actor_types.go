@@ -96,7 +96,7 @@ func (s *System) spawnOfType(from spawner, props Props, name string) (*Ref, erro
 	}
 	defer arguments.free()
 	handle, err := s.create(from, raw.Props_of_type(props.Type, arguments.Bytes()), props, name)
-	if failed := (*Error)(nil); props.Type == "" && props.defaults == nil && errors.As(err, &failed) && failed.Code == CodeInvalid {
+	if failed, ok := errors.AsType[*Error](err); ok && props.Type == "" && props.defaults == nil && failed.Code == CodeInvalid {
 		failed.Message += "; set New, or Type"
 	}
 	if err != nil {

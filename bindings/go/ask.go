@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"reflect"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -145,7 +146,7 @@ func replyAs[Reply any](target *Ref, value any) (Reply, error) {
 	if reply, ok := value.(Reply); ok {
 		return reply, nil
 	}
-	if reply, ok := convert(value, typeFor[Reply]()).(Reply); ok {
+	if reply, ok := convert(value, reflect.TypeFor[Reply]()).(Reply); ok {
 		return reply, nil
 	}
 	if loose, ok := value.(Message); ok {
@@ -169,8 +170,8 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	defer waiting.end()
 	if stepOf(ctx, actorOf(ctx)) == nil {
 		left := l.timeout
-		if l.within != nil && inherited < left {
-			left = inherited
+		if l.within != nil {
+			left = min(left, inherited)
 		}
 		if direct := r.askDirectly(ctx, message, l, left, waiting); direct != nil {
 			return direct.await(ctx, message, left)
@@ -330,12 +331,10 @@ func (w *waiter) awaitTimeout(direct *directAsk, got *answer) bool {
 	if direct != nil && direct.state.Load() == askPending {
 		_ = direct.promote() // A failure is an answer too.
 	}
-	late := time.NewTimer(25 * rounding)
-	defer late.Stop()
 	select {
 	case *got = <-w.answers:
 		return true
-	case <-late.C:
+	case <-time.After(25 * rounding):
 		return false
 	}
 }
@@ -369,11 +368,6 @@ func (r *Ref) gaveUp(cause Code, message any) error {
 
 // milliseconds converts a duration for the C interface. It rounds up, and returns at least 1.
 func milliseconds(duration time.Duration) int64 {
-	if duration <= time.Millisecond {
-		return 1
-	}
-	if duration > math.MaxInt64-time.Millisecond {
-		duration = math.MaxInt64 - time.Millisecond
-	}
+	duration = min(max(duration, time.Millisecond), math.MaxInt64-time.Millisecond)
 	return int64((duration + time.Millisecond - 1) / time.Millisecond)
 }

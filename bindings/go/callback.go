@@ -13,7 +13,7 @@ type Failure struct {
 	Error string `msgpack:"error"`
 }
 
-// Err returns the failure as an *Error, in which errors.Is and errors.As find a Refusal.
+// Err returns the failure as an *Error, in which errors.Is and errors.AsType find a Refusal.
 func (f Failure) Err() error { return &Error{Code: f.Code, Message: f.Error} }
 
 // callback returns the message of Done or Failed; nil if there is none. outcome is the type that it would get, or nil.
@@ -31,7 +31,7 @@ func (c *EntityContext) callback(option string, callback Callable, outcome refle
 		return message, err
 	}
 	parameters := reflect.ValueOf(message).Field(0)
-	for i := 0; i < parameters.NumField(); i++ {
+	for i := range parameters.NumField() {
 		field := parameters.Type().Field(i)
 		if !field.IsExported() || !parameters.Field(i).IsZero() {
 			continue
@@ -39,7 +39,7 @@ func (c *EntityContext) callback(option string, callback Callable, outcome refle
 		advice := func() string {
 			return fmt.Sprintf("the field %s of %s stays empty: to get the outcome in %s, name it Outcome", field.Name, m.title, option)
 		}
-		if withoutPointer(field.Type) == typeFor[Failure]() {
+		if withoutPointer(field.Type) == reflect.TypeFor[Failure]() {
 			return nil, &Error{Code: CodeInvalid, Message: advice()}
 		}
 		if field.Type == outcome && !m.hasWarned.Swap(true) {
@@ -56,8 +56,8 @@ func withoutOutcome(parameters reflect.Type) reflect.Type {
 		return nil
 	}
 	var others []reflect.StructField
-	for i := 0; i < parameters.NumField(); i++ {
-		if field := parameters.Field(i); field.Anonymous {
+	for field := range parameters.Fields() {
+		if field.Anonymous {
 			return parameters
 		} else if field.IsExported() && field.Name != "Outcome" {
 			others = append(others, reflect.StructField{Name: field.Name, Type: field.Type, Tag: field.Tag})

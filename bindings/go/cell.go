@@ -135,7 +135,7 @@ func (c *cell) handleDelivery(e *executor) (Code, string) {
 // contextOf returns the context for the handler of a delivery.
 func (c *cell) contextOf(d *delivery) *Context {
 	life := c.lifetime()
-	ctx := &Context{Context: life, source: source{cell: c}, record: d}
+	ctx := &Context{Context: life, cell: c, record: d}
 	if d.trace != (Trace{}) {
 		trace := d.trace
 		ctx.trace = &trace

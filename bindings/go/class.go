@@ -33,7 +33,7 @@ type class struct {
 	hasRival atomic.Bool
 }
 
-func (c *class) isTasks() bool   { return c.context == typeFor[*Attempt]() }
+func (c *class) isTasks() bool   { return c.context == reflect.TypeFor[*Attempt]() }
 func (c *class) isDurable() bool { return c.options.Durable == nil || *c.options.Durable }
 
 // properties returns those of its options whose keys have a prefix.
@@ -75,7 +75,7 @@ func (m *method) callWith(parameters reflect.Value) any {
 	if m.sent != parameters.Type() {
 		all := parameters
 		parameters = reflect.New(m.sent).Elem()
-		for i := 0; i < m.sent.NumField(); i++ {
+		for i := range m.sent.NumField() {
 			parameters.Field(i).Set(all.FieldByName(m.sent.Field(i).Name))
 		}
 	}
@@ -83,7 +83,7 @@ func (m *method) callWith(parameters reflect.Value) any {
 }
 
 func mustDeclare(function, name string, goType, context reflect.Type, options ClassOptions) *class {
-	c := &class{registration: registration{name: name, goType: goType}, options: options, context: context,
+	c := &class{name: name, goType: goType, options: options, context: context,
 		byCall: map[reflect.Type]*method{}}
 	err := c.addMethods()
 	if err == nil {
@@ -119,7 +119,7 @@ func (c *class) addMethod(found reflect.Method) error {
 	if c.goType.Kind() != reflect.Interface { // Only the method of a struct lists its receiver.
 		m.signature = withoutReceiver(found.Type)
 	}
-	isReceive := found.Name == "Receive" && !c.isTasks() && c.goType.Implements(typeFor[receiver]())
+	isReceive := found.Name == "Receive" && !c.isTasks() && c.goType.Implements(reflect.TypeFor[receiver]())
 	if !found.IsExported() || m.signature.NumIn() == 0 || !isContext(m.signature.In(0)) || isHook(found.Name) || isReceive {
 		return nil
 	}
@@ -145,13 +145,13 @@ func (c *class) addMethod(found reflect.Method) error {
 }
 
 func isContext(goType reflect.Type) bool {
-	return goType == typeFor[*EntityContext]() || goType == typeFor[*Attempt]() || goType == typeFor[*Context]()
+	return goType == reflect.TypeFor[*EntityContext]() || goType == reflect.TypeFor[*Attempt]() || goType == reflect.TypeFor[*Context]()
 }
 
 // findForm reads the signature, and makes the messages. It returns false if no method can have this signature.
 func (m *method) findForm(name string) bool {
 	of, next := m.signature, 1
-	m.parameters, m.reply = typeFor[nothing](), wrapper(name+".reply", typeFor[nothing](), ",inline")
+	m.parameters, m.reply = reflect.TypeFor[nothing](), wrapper(name+".reply", reflect.TypeFor[nothing](), ",inline")
 	if next < of.NumIn() && of.In(next).Kind() == reflect.Struct {
 		m.parameters, next = of.In(next), next+1
 	}
@@ -163,11 +163,11 @@ func (m *method) findForm(name string) bool {
 		m.reply, m.outcome, results = wrapper(name+".reply", of.Out(0), "value"), of.Out(0), 2
 	}
 	m.call, m.sent = wrapper(name, m.parameters, ",inline"), withoutOutcome(m.parameters)
-	return next == of.NumIn() && of.NumOut() == results && of.Out(results-1) == typeFor[error]()
+	return next == of.NumIn() && of.NumOut() == results && of.Out(results-1) == reflect.TypeFor[error]()
 }
 
 func isSend(goType reflect.Type) bool {
-	return goType.Kind() == reflect.Func && goType.NumIn() == 1 && goType.NumOut() == 1 && goType.Out(0) == typeFor[error]()
+	return goType.Kind() == reflect.Func && goType.NumIn() == 1 && goType.NumOut() == 1 && goType.Out(0) == reflect.TypeFor[error]()
 }
 
 // wrapper makes the message with a name, whose only field has this type and this tag msgpack.
@@ -377,7 +377,7 @@ func (c *class) methodsOf(goType reflect.Type) (*layout, error) {
 		}
 	}
 	if c.isTasks() { // Its hooks run outside of any attempt.
-		return made, checkHooks(goType, typeFor[*Context]())
+		return made, checkHooks(goType, reflect.TypeFor[*Context]())
 	}
 	return made, checkHooks(goType, c.context)
 }

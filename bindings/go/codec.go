@@ -10,7 +10,7 @@ import (
 )
 
 func init() {
-	value.Bind(value.Host{Ref: typeFor[*Ref](), PathOf: pathOf, FromJSON: fromJSON, AnyArray: typeFor[AnyArray](), Arrays: arrays})
+	value.Bind(value.Host{Ref: reflect.TypeFor[*Ref](), PathOf: pathOf, FromJSON: fromJSON, AnyArray: reflect.TypeFor[AnyArray](), Arrays: arrays})
 }
 
 // pathOf returns what is sent for a ref inside a message.

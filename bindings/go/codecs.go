@@ -31,7 +31,7 @@ func RegisterCodec(name string, codec Codec) {
 	bad := func(r rune) bool {
 		return !(r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '.' || r == '-' || r == '_')
 	}
-	if name == "" || strings.IndexFunc(name, bad) >= 0 {
+	if name == "" || strings.ContainsFunc(name, bad) {
 		panic(fmt.Sprintf("motet.RegisterCodec: %q: a name of a-z, 0-9, '.', '-' and '_' is expected", name))
 	}
 	_, taken := codecs.LoadOrStore(name, codec)

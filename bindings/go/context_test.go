@@ -38,7 +38,7 @@ func TestAnActorBecomesAnotherUntilItIsRestarted(t *testing.T) {
 		for i := 0; i <= maxBecome; i++ {
 			err = ctx.Become(closed)
 		}
-		for i := 0; i < maxBecome; i++ {
+		for range maxBecome {
 			if err := ctx.Unbecome(); err != nil {
 				return err
 			}

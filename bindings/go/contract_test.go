@@ -59,7 +59,7 @@ type (
 		Amount int64 `json:"amount"`
 	}
 
-	event  interface{}
+	event  any
 	opened struct {
 		By string `json:"by"`
 	}
@@ -97,7 +97,7 @@ func vectorRows(t *testing.T, name string) (rows [][]string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, line := range strings.Split(strings.TrimSpace(string(file)), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(string(file)), "\n") {
 		if !strings.HasPrefix(line, "#") {
 			rows = append(rows, strings.Split(line, "\t"))
 		}
@@ -230,13 +230,13 @@ func TestSchemasNameTheTypesOfGo(t *testing.T) {
 		goType reflect.Type
 		schema string
 	}{
-		{typeFor[[]*Ref](), `{"list":"ref"}`},
-		{typeFor[map[uint][2]int](), `{"map":["u64",{"list":"i64"}]}`},
-		{typeFor[**vectorID](), `{"optional":"text"}`},
-		{typeFor[[4]byte](), `"bytes"`},
-		{typeFor[Array[BFloat16]](), `{"array":"bf16"}`},
-		{typeFor[level](), `{"enum":[-1,5],"fallback":-1}`},
-		{typeFor[nested](), `{"map":["text","any"]}`},
+		{reflect.TypeFor[[]*Ref](), `{"list":"ref"}`},
+		{reflect.TypeFor[map[uint][2]int](), `{"map":["u64",{"list":"i64"}]}`},
+		{reflect.TypeFor[**vectorID](), `{"optional":"text"}`},
+		{reflect.TypeFor[[4]byte](), `"bytes"`},
+		{reflect.TypeFor[Array[BFloat16]](), `{"array":"bf16"}`},
+		{reflect.TypeFor[level](), `{"enum":[-1,5],"fallback":-1}`},
+		{reflect.TypeFor[nested](), `{"map":["text","any"]}`},
 	} {
 		form, err := value.Of(row.goType)
 		if err != nil {

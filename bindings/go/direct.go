@@ -291,10 +291,7 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 
 // open announces direct messages to the engine. The caller holds the mutex of the inbox.
 func (c *cell) open() bool {
-	capacity := raw.Direct_open(c.self.handle)
-	if capacity > math.MaxInt32 {
-		capacity = math.MaxInt32
-	}
+	capacity := min(raw.Direct_open(c.self.handle), math.MaxInt32)
 	if capacity >= 0 {
 		c.inbox.capacity, c.inbox.size = uint32(capacity), uint32(raw.Direct_mailbox_size(c.self.handle))
 	}

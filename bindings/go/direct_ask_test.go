@@ -49,7 +49,7 @@ func TestAskAndItsReplyAreDirectCopies(t *testing.T) {
 		"Reply": (*Context).Reply,
 		"Tell":  func(ctx *Context, message any) error { return ctx.Sender().Tell(ctx, message) },
 	} {
-		reply, done := reply, make(chan any, 1)
+		done := make(chan any, 1)
 		target := spawnWith(t, system, nil, func(ctx *Context, message any) error {
 			got := message.(parcel)
 			got.Data[0]++
@@ -119,12 +119,10 @@ func TestEachReplyArrivesOrIsADeadLetter(t *testing.T) {
 		return ctx.Reply(got)
 	})
 	var group sync.WaitGroup
-	for i := range cancels {
-		cancels[i] = make(chan context.CancelFunc, each)
-		group.Add(1)
-		go func(asker int) {
-			defer group.Done()
-			for i := 0; i < each; i++ {
+	for asker := range cancels {
+		cancels[asker] = make(chan context.CancelFunc, each)
+		group.Go(func() {
+			for i := range each {
 				ctx, cancel := context.WithTimeout(context.Background(), patience)
 				cancels[asker] <- cancel
 				if got, err := Ask[step](ctx, target, step{Sender: asker, Number: i}); err == nil && got.Sender == asker && got.Number == i {
@@ -134,7 +132,7 @@ func TestEachReplyArrivesOrIsADeadLetter(t *testing.T) {
 				}
 				cancel()
 			}
-		}(i)
+		})
 	}
 	group.Wait()
 	eventually(t, "all replies are counted", func() bool { return handled.Load() == askers*each && arrived.Load()+lost.Load() == askers*each })

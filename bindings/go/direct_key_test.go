@@ -130,7 +130,7 @@ func TestMessageWithoutItsKeyIsADeadLetter(t *testing.T) {
 	system, ctx := alone(t, nil), within(t)
 	for name, options := range map[string]PartitionOptions{"none": {}, "other": {Key: "other"}} {
 		target := spawnRouter(t, system, Partitions(Func((*Context).Reply), 1, options), name)
-		for i := 0; i < 20; i++ {
+		for range 20 {
 			if _, err := Ask[parcel](ctx, target, ConsistentHashableEnvelope{Key: "a", Message: newParcel()}); err != nil {
 				t.Fatal(err)
 			}
@@ -158,14 +158,12 @@ func TestOrderByKeyHoldsWhileEntitiesPassivate(t *testing.T) {
 			return nil
 		}}
 	}}
-	entities := hostEntities(t, system, "steps", props, EntityOptions{Partitions: 2}, HostOptions{PassivateAfter: Ptr(2 * time.Millisecond)})
+	entities := hostEntities(t, system, "steps", props, EntityOptions{Partitions: 2}, HostOptions{PassivateAfter: new(2 * time.Millisecond)})
 	var group sync.WaitGroup
-	for i := 0; i < senders; i++ {
-		group.Add(1)
-		go func(key int) {
-			defer group.Done()
+	for key := range senders {
+		group.Go(func() {
 			target := entities(strconv.Itoa(key))
-			for i := 0; i < rounds*each; i++ {
+			for i := range rounds * each {
 				message, err := step{Sender: key, Number: i, Asked: i%10 == 9}, error(nil)
 				if i%7 == 0 {
 					message.Padding = make([]byte, 2000)
@@ -183,7 +181,7 @@ func TestOrderByKeyHoldsWhileEntitiesPassivate(t *testing.T) {
 					system.pollUntil(ctx, func() bool { return living[key].Load() == 0 })
 				}
 			}
-		}(i)
+		})
 	}
 	group.Wait()
 }
@@ -256,7 +254,7 @@ func TestEndingEntityPassesItsDirectMessagesOn(t *testing.T) {
 			}
 		})
 	}}
-	options := HostOptions{PassivateAfter: Ptr(10 * time.Millisecond)}
+	options := HostOptions{PassivateAfter: new(10 * time.Millisecond)}
 	target := hostEntities(t, system, "ending", Props{New: func() Actor { return entity }}, EntityOptions{Partitions: 1}, options)("7")
 	targets <- target
 	tell(t, ctx, target, text{"7"})

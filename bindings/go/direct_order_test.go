@@ -74,7 +74,7 @@ func TestOrderHoldsOnMixedWays(t *testing.T) {
 	}
 	path := mustRef(t, system, "/user/target")
 	var group sync.WaitGroup
-	for i := 0; i < senders; i++ {
+	for i := range senders {
 		sender := i
 		send := func(ctx context.Context) {
 			defer group.Done()

@@ -33,8 +33,7 @@ func newParcel() parcel { return parcel{Data: []byte{1}, Mark: mark} }
 
 // isDirect returns whether a parcel that was sent with the mark has arrived directly.
 func (p parcel) isDirect() bool {
-	sent := mark
-	return *(*uintptr)(unsafe.Pointer(&sent)) == *(*uintptr)(unsafe.Pointer(&p.Mark))
+	return unsafe.StringData(mark) == unsafe.StringData(p.Mark)
 }
 
 func wantWay(t *testing.T, what string, received parcel, direct bool) {
@@ -90,8 +89,7 @@ func held(t *testing.T, system *System, settings map[string]string, receive Acto
 		<-gate
 		return nil
 	})
-	var once sync.Once
-	release = func() { once.Do(func() { close(gate) }) }
+	release = sync.OnceFunc(func() { close(gate) })
 	t.Cleanup(release)
 	tell(t, context.Background(), ref, text{"hold"})
 	next(t, begun)
@@ -279,7 +277,7 @@ func TestToldActorDoesNotWaitForItsTeller(t *testing.T) {
 	arrived := make(chan any)
 	told := spawnWith(t, system, nil, into(arrived))
 	teller := mustSpawn(t, system, "", func(ctx *Context, message any) error {
-		for i := 0; i < 2*eagerStarts; i++ {
+		for range 2 * eagerStarts {
 			if err := told.Tell(ctx, message); err != nil {
 				return err
 			}
@@ -297,7 +295,7 @@ func TestRefsOfAStoppedActorAreFreed(t *testing.T) {
 	func() {
 		state := &struct{ own *Ref }{}
 		marker := new([64]byte)
-		runtime.SetFinalizer(marker, func(*[64]byte) { freed <- true })
+		runtime.AddCleanup(marker, func(freed chan any) { freed <- true }, freed)
 		state.own = mustSpawn(t, system, "", func(*Context, any) error { marker[0]++; runtime.KeepAlive(state); return nil })
 		tell(t, within(t), state.own, number{})
 		if err := state.own.GracefulStop(within(t), PoisonPill{}); err != nil {

@@ -38,7 +38,7 @@ type Entity[T any] struct{ class *class }
 // NewEntity panics if a method has another form, or if NewTasks has declared the name. If a message cannot contain a parameter or a
 // result, Start returns ErrInvalid; while a system runs, NewEntity panics.
 func NewEntity[T any](name string, options ...ClassOptions) *Entity[T] {
-	return &Entity[T]{mustDeclare("NewEntity", name, typeFor[T](), typeFor[*EntityContext](), sumOf(options))}
+	return &Entity[T]{mustDeclare("NewEntity", name, reflect.TypeFor[T](), reflect.TypeFor[*EntityContext](), sumOf(options))}
 }
 
 // Host makes this node a host of the entities, as System.Host does with the result of Props.
@@ -99,7 +99,7 @@ func (e *Entity[T]) Props(create func() T) Props {
 
 // orZero replaces nil by a function that creates the zero struct.
 func orZero[T any](create func() T) (func() T, error) {
-	switch goType := typeFor[T](); {
+	switch goType := reflect.TypeFor[T](); {
 	case create != nil:
 		return create, nil
 	case goType.Kind() == reflect.Pointer:

@@ -3,6 +3,7 @@ package motet
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -129,7 +130,7 @@ func (c *EntityContext) encodeCalls(call invocation, then PostOptions, use func(
 	if messages[1], err = c.callback("Done", then.Done, call.method.outcome); err != nil {
 		return err
 	}
-	if messages[2], err = c.callback("Failed", then.Failed, typeFor[Failure]()); err != nil {
+	if messages[2], err = c.callback("Failed", then.Failed, reflect.TypeFor[Failure]()); err != nil {
 		return err
 	}
 	var numbers [3]int

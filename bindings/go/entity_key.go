@@ -1,6 +1,7 @@
 package motet
 
 import (
+	"maps"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -103,8 +104,6 @@ func (s *siblings) add(name string, entity uintptr) {
 	}
 	// It has no system, because a cycle with a finalizer is never collected.
 	more := map[string]*Ref{name: newRef(nil, raw.Ref_retain(entity))}
-	for other, sibling := range known {
-		more[other] = sibling
-	}
+	maps.Copy(more, known)
 	s.byName.Store(&more)
 }

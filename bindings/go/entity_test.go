@@ -54,7 +54,7 @@ func (c *cupboard) List_All(_ *EntityContext, send func(string) error) (err erro
 
 func TestClassInMemoryHasDirectMethodsThatLeaveNoTraceOfAnError(t *testing.T) {
 	system := local(t)
-	props := NewEntity[shelf]("shelves", ClassOptions{Durable: Ptr(false)}).Props(func() shelf { return &cupboard{} }).Supervised(SupervisionOptions{Directive: DirectiveResume})
+	props := NewEntity[shelf]("shelves", ClassOptions{Durable: new(false)}).Props(func() shelf { return &cupboard{} }).Supervised(SupervisionOptions{Directive: DirectiveResume})
 	ref, err := system.Spawn(props, "")
 	if err != nil {
 		t.Fatal(err)

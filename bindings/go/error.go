@@ -70,8 +70,7 @@ func failureOf(err error) (Code, string) {
 	if refusal := refusalIn(err); refusal != nil {
 		return CodeRefusal, refusal.Error()
 	}
-	var ours *Error
-	if errors.As(err, &ours) && ours.Code < 0 && ours.Code != CodeUnhandled && ours.Code != CodeTypeMismatch {
+	if ours, ok := errors.AsType[*Error](err); ok && ours.Code < 0 && ours.Code != CodeUnhandled && ours.Code != CodeTypeMismatch {
 		if err == error(ours) {
 			return ours.Code, ours.Message
 		}

@@ -52,7 +52,7 @@ func withEvents[Event any](subscriber *Ref, change func(Events, *Ref, string) er
 		return err
 	}
 	defer subscriber.release()
-	goType := withoutPointer(typeFor[Event]())
+	goType := withoutPointer(reflect.TypeFor[Event]())
 	if name := subscriber.system.eventName(goType); name != "" {
 		return change(subscriber.system.Events(), subscriber, name)
 	}

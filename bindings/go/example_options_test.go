@@ -67,7 +67,7 @@ func pay(system *motet.System, props motet.Props, payments ...Payment) {
 	}
 	for _, payment := range payments {
 		balance, err := motet.Ask[Balance](ctx, accounts, payment)
-		if failed := (*motet.Error)(nil); errors.As(err, &failed) {
+		if failed, ok := errors.AsType[*motet.Error](err); ok {
 			fmt.Println(payment.Customer, failed.Code)
 		} else {
 			fmt.Println(payment.Customer, balance.Amount)

@@ -266,7 +266,7 @@ func (e *executor) contextFor(c *cell, from *source) *Context {
 	}
 	recent := &e.recent[key%uint64(len(e.recent))]
 	if ctx := *recent; ctx == nil || ctx.cell != c || ctx.sender != from.cell || ctx.trace != from.trace || !ctx.isUnchanged() {
-		*recent = &Context{Context: c.self.system.shareTrace(c.lifetime(), from.trace), source: source{cell: c, trace: from.trace}, direct: true, sender: from.cell}
+		*recent = &Context{Context: c.self.system.shareTrace(c.lifetime(), from.trace), cell: c, trace: from.trace, direct: true, sender: from.cell}
 	}
 	return *recent
 }

@@ -96,7 +96,7 @@ func TestFailuresAreSupervised(t *testing.T) {
 func TestZeroRetriesStopTheActor(t *testing.T) {
 	life := make(chan any, 8)
 	props := Props{New: func() Actor { return &fragile{life: life} }}
-	actor := spawnRouter(t, local(t), props.Supervised(SupervisionOptions{Directive: DirectiveRestart, MaxRetries: Ptr(0)}), "")
+	actor := spawnRouter(t, local(t), props.Supervised(SupervisionOptions{Directive: DirectiveRestart, MaxRetries: new(0)}), "")
 	tell(t, within(t), actor, text{"error"})
 	wantNext(t, life, "start", "stop, <nil>")
 }

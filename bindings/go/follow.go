@@ -39,9 +39,9 @@ func FollowRows[V, T any, After int | int64 | string](ctx context.Context, targe
 //
 // The class must have "state" in ClassOptions.Followed. All else is as for FollowRows.
 func FollowState[S, T any](ctx context.Context, target EntityRef[T]) (*Items[S], error) {
-	fields, initial, err := initialOf(typeFor[S]())
+	fields, initial, err := initialOf(reflect.TypeFor[S]())
 	if err != nil {
-		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf("%s cannot be a state: %v", typeFor[S](), err)}
+		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf("%s cannot be a state: %v", reflect.TypeFor[S](), err)}
 	}
 	return follow(ctx, target, followMessage{What: "state", Reader: schemaOfReader(fields.Form)}, func(s *System, data []byte) (state S, err error) {
 		err = (*messageType)(nil).read(data, func(data []byte) error {
@@ -68,7 +68,7 @@ func initialOf(goType reflect.Type) (fields value.State, initial []byte, err err
 
 // readerOf returns the schema with which the engine sees a renamed field. A type that has none fails when an item is decoded.
 func readerOf[Item any]() string {
-	form, err := value.Of(typeFor[Item]())
+	form, err := value.Of(reflect.TypeFor[Item]())
 	if err != nil {
 		return ""
 	}
@@ -76,7 +76,7 @@ func readerOf[Item any]() string {
 }
 
 func schemaOfReader(form *value.Form) string {
-	reader := messageType{registration: registration{name: "followed"}, form: form}
+	reader := messageType{name: "followed", form: form}
 	if reader.makeSchema() != nil {
 		return ""
 	}

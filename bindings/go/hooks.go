@@ -3,6 +3,7 @@ package motet
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -22,7 +23,7 @@ func checkActor(actor Actor) error {
 	if _, isChecked := checkedActors.Load(goType); isChecked {
 		return nil
 	}
-	err := checkHooks(goType, typeFor[*Context]())
+	err := checkHooks(goType, reflect.TypeFor[*Context]())
 	if err == nil {
 		checkedActors.Store(goType, true)
 	}
@@ -35,16 +36,16 @@ func checkHooks(goType, context reflect.Type) error {
 	for _, hook := range hooks {
 		in := []reflect.Type{context}
 		if strings.HasSuffix(hook, "Restart") {
-			in = append(in, typeFor[*Error]())
+			in = append(in, reflect.TypeFor[*Error]())
 		}
-		wanted := reflect.FuncOf(in, []reflect.Type{typeFor[error]()}, false)
+		wanted := reflect.FuncOf(in, []reflect.Type{reflect.TypeFor[error]()}, false)
 		if own, has := goType.MethodByName(hook); has && withoutReceiver(own.Type) == wanted {
 			continue
 		}
-		for i := 0; i < goType.NumMethod(); i++ {
-			if name := goType.Method(i).Name; strings.EqualFold(name, hook) {
+		for method := range goType.Methods() {
+			if strings.EqualFold(method.Name, hook) {
 				return &Error{Code: CodeInvalid, Message: fmt.Sprintf(
-					"%s of %v would never be called: give it the name %s and the signature %v", name, goType, hook, wanted)}
+					"%s of %v would never be called: give it the name %s and the signature %v", method.Name, goType, hook, wanted)}
 			}
 		}
 		if _, has := reflect.PointerTo(goType).MethodByName(hook); has {
@@ -57,21 +58,7 @@ func checkHooks(goType, context reflect.Type) error {
 
 // withoutReceiver returns the signature of a method, for the type of its method expression.
 func withoutReceiver(function reflect.Type) reflect.Type {
-	var in, out []reflect.Type
-	for i := 1; i < function.NumIn(); i++ {
-		in = append(in, function.In(i))
-	}
-	for i := 0; i < function.NumOut(); i++ {
-		out = append(out, function.Out(i))
-	}
-	return reflect.FuncOf(in, out, function.IsVariadic())
+	return reflect.FuncOf(slices.Collect(function.Ins())[1:], slices.Collect(function.Outs()), function.IsVariadic())
 }
 
-func isHook(name string) bool {
-	for _, hook := range hooks {
-		if hook == name {
-			return true
-		}
-	}
-	return false
-}
+func isHook(name string) bool { return slices.Contains(hooks[:], name) }

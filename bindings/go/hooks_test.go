@@ -31,7 +31,6 @@ func TestAHookThatWouldNeverBeCalledFailsTheStart(t *testing.T) {
 		if err := checkActor(actor); err == nil || !strings.Contains(err.Error(), cure) {
 			t.Errorf("%T: %v", actor, err)
 		}
-		actor := actor
 		ref, err := system.Spawn(Props{New: func() Actor { return actor }}, "")
 		succeed(t, err)
 		if _, err = Ask[text](ctx, ref, text{}); err == nil {

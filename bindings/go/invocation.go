@@ -83,7 +83,7 @@ func (i Invocation[R]) WithIdempotencyKey(key string) Invocation[R] {
 }
 
 // Ask runs the method, and returns its result. If the entity is durable, its changes are committed by then. The time limit and the
-// errors are those of the function Ask. If the method has refused, the error is that Refusal for errors.Is and errors.As.
+// errors are those of the function Ask. If the method has refused, the error is that Refusal for errors.Is and errors.AsType.
 func (i Invocation[R]) Ask(ctx context.Context) (R, error) {
 	reply, err := i.call.ask(ctx)
 	return resultOf[R](i.call, reply, err)

@@ -105,7 +105,7 @@ func TestEqualPanicsAreCountedInJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	orders := mustSpawn(t, system, "", func(*Context, any) error { panic("the database is down") })
-	for i := 0; i < 100; i++ {
+	for range 100 {
 		_, err = Ask[any](within(t), orders, text{})
 		wantCode(t, err, ErrFailed)
 	}
@@ -131,7 +131,7 @@ func TestABlockedLoggerStopsNothingAndHidesNoError(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := 0; i < 100; i++ {
+	for range 100 {
 		_, err = Ask[any](within(t), mustSpawn(t, system, "", func(*Context, any) error { panic("no stock") }), text{})
 		wantCode(t, err, ErrFailed)
 	}

@@ -32,18 +32,16 @@ func TestMemoryStaysFlat(t *testing.T) {
 	})
 	round := func() {
 		var group sync.WaitGroup
-		for asker := 0; asker < askers; asker++ {
-			group.Add(1)
-			go func() {
-				defer group.Done()
-				for i := int64(0); i < asks; i++ {
+		for range askers {
+			group.Go(func() {
+				for i := range int64(asks) {
 					reply, err := Ask[carrier](ctx, echo, carrier{Ref: echo, Other: map[string]any{"i": i}})
 					if err != nil || reply.Other["i"] != i {
 						t.Errorf("%v, %v", reply, err)
 						return
 					}
 				}
-			}()
+			})
 		}
 		group.Wait()
 		runtime.GC()

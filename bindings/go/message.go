@@ -195,7 +195,7 @@ func convert(message any, wanted reflect.Type) any {
 // isBuiltIn returns whether a program can send values of a type without registering it.
 func isBuiltIn(goType reflect.Type) bool {
 	_, ok := sent[goType]
-	return ok || goType == reflect.TypeOf(Message{})
+	return ok || goType == reflect.TypeFor[Message]()
 }
 
 // origin is where a message came from.

@@ -135,7 +135,7 @@ func (m *meter) show(c *cell, trace *Trace, number int) {
 	if trace == nil {
 		m.words.trace = [16]byte{}
 	} else {
-		m.words.trace = *(*[16]byte)(trace[1:17])
+		m.words.trace = [16]byte(trace[1:17])
 	}
 	m.advance(number)
 	m.words.actor = c.number

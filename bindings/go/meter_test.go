@@ -78,7 +78,7 @@ func TestMessagesAreCountedOnEachPath(t *testing.T) {
 	onEachPath(t, func(t *testing.T, model served) {
 		release := model.hold(t)
 		var results []chan any
-		for i := 0; i < 10; i++ {
+		for range 10 {
 			results = append(results, askInOrder(t, within(t), model.ref, task{Key: "a"}))
 		}
 		release()
@@ -94,7 +94,7 @@ func TestCountsOutliveTheirMeters(t *testing.T) {
 	system := local(t)
 	var together sync.WaitGroup
 	together.Add(actors)
-	for i := 0; i < actors; i++ {
+	for i := range actors {
 		tell(t, within(t), mustSpawn(t, system, fmt.Sprint("guest-", i), func(*Context, any) error {
 			together.Done()
 			together.Wait()
@@ -222,7 +222,6 @@ func TestHandlersThatWaitInMotetLeaveTheNodeAlive(t *testing.T) {
 		},
 	}
 	for name, way := range ways {
-		way := way
 		tell(t, within(t), mustSpawn(t, system, name, func(ctx *Context, _ any) error {
 			waiting, cancel := context.WithTimeout(ctx, patience)
 			defer cancel()
@@ -242,7 +241,6 @@ func TestMeterNamesTheAskThatAHandlerAwaits(t *testing.T) {
 	for _, message := range []any{text{}, filled(2000)} {
 		system, senders, meters, latch := local(t), make(chan any, 1), make(chan any, 1), make(chan any)
 		target := mustSpawn(t, system, "", func(ctx *Context, _ any) error { senders <- ctx.Sender(); return nil })
-		message := message
 		tell(t, within(t), mustSpawn(t, system, "", func(ctx *Context, _ any) error {
 			meters <- ctx.cell.executor.Load().meter
 			waiting, cancel := context.WithTimeout(ctx, patience)
@@ -267,7 +265,7 @@ func TestBacklogOfDirectMessagesIsSeen(t *testing.T) {
 	t.Parallel()
 	system, tokens := local(t), make(chan struct{})
 	slow := mustSpawn(t, system, "slow", func(*Context, any) error { <-tokens; return nil })
-	for i := 0; i < 5000; i++ {
+	for range 5000 {
 		tell(t, within(t), slow, number{})
 	}
 	eventually(t, "the backlog is seen, and handlers are timed", func() bool {

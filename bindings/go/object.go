@@ -62,7 +62,7 @@ func (o *object) Receive(ctx *Context, message any) error {
 	if o.class.isTasks() {
 		arguments[1] = reflect.ValueOf(ctx.beginAttempt())
 	}
-	if m.parameters != typeFor[nothing]() {
+	if m.parameters != reflect.TypeFor[nothing]() {
 		arguments = append(arguments, reflect.ValueOf(message).Field(0))
 	}
 	if m.send != nil {
@@ -115,7 +115,7 @@ func (c *Context) asBug(err error) error {
 	if err == nil || c.isExcused(err) || refusalIn(err) != nil {
 		return err
 	}
-	if ours := (*Error)(nil); !errors.As(err, &ours) || ours.Code == CodeFailed {
+	if ours, ok := errors.AsType[*Error](err); !ok || ours.Code == CodeFailed {
 		return err
 	}
 	return &Error{Code: CodeFailed, Message: err.Error()}

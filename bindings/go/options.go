@@ -2,8 +2,10 @@ package motet
 
 import "reflect"
 
-// Ptr returns a pointer to a value, for options that can be set to zero: SupervisionOptions{MaxRetries: motet.Ptr(0)}.
-func Ptr[T any](value T) *T { return &value }
+// Ptr returns new(value). Options that can be set to zero are pointers: SupervisionOptions{MaxRetries: new(0)}.
+//
+//go:fix inline
+func Ptr[T any](value T) *T { return new(value) }
 
 // sumOf adds up structs of options. Lists are joined with each item once, and any other field has the last value that is not zero.
 func sumOf[Options any](all []Options) Options {
@@ -13,7 +15,7 @@ func sumOf[Options any](all []Options) Options {
 	case 1:
 		return all[0]
 	}
-	sum := reflect.New(typeFor[Options]()).Elem()
+	sum := reflect.New(reflect.TypeFor[Options]()).Elem()
 	for _, each := range all {
 		for i, options := 0, reflect.ValueOf(each); i < sum.NumField(); i++ {
 			if field := options.Field(i); field.Kind() == reflect.Slice {
@@ -28,7 +30,7 @@ func sumOf[Options any](all []Options) Options {
 
 // joined appends the items that a list lacks.
 func joined(list, items reflect.Value) reflect.Value {
-	for i := 0; i < items.Len(); i++ {
+	for i := range items.Len() {
 		isNew := true
 		for j := 0; isNew && j < list.Len(); j++ {
 			isNew = !reflect.DeepEqual(list.Index(j).Interface(), items.Index(i).Interface())

@@ -11,7 +11,7 @@ import (
 
 func TestOptionsSetOnlyTheirProperties(t *testing.T) {
 	plain := Props{Type: "test.Worker"}
-	props := plain.Supervised(SupervisionOptions{On: map[Code]Directive{CodeTimeout: DirectiveResume}, MaxRetries: Ptr(0)}).
+	props := plain.Supervised(SupervisionOptions{On: map[Code]Directive{CodeTimeout: DirectiveResume}, MaxRetries: new(0)}).
 		WithBackoff(time.Millisecond, BackoffOptions{Random: 0.25}).
 		WithMailbox(MailboxOptions{Overflow: OverflowDropOldest})
 	props = Partitions(Pool(props, routing.Random{}, routing.Instances(2)), 5, PartitionOptions{Preferred: []int{1, 2}})

@@ -52,10 +52,7 @@ func newPoller(runner *actorRunner) (*poller, error) {
 	if failed != 0 {
 		return nil, &Error{Code: CodeIO, Message: "the descriptor of the dispatcher cannot be duplicated: " + failed.Error()}
 	}
-	waiters := runtime.GOMAXPROCS(0) - 1 // A goroutine in C keeps its processor for a while.
-	if waiters > maxWaiters {
-		waiters = maxWaiters
-	}
+	waiters := min(runtime.GOMAXPROCS(0)-1, maxWaiters) // A goroutine in C keeps its processor for a while.
 	p := &poller{runner: runner, file: os.NewFile(duplicate, "motet dispatcher"), waiters: make(chan struct{}, waiters)}
 	p.connection, _ = p.file.SyscallConn() // It fails only for a nil file.
 	return p, nil
@@ -85,7 +82,7 @@ func (p *poller) loop() {
 		}
 	}
 	_ = p.file.Close()
-	for i := 0; i < cap(p.waiters); i++ { // From now on, no ask takes a batch.
+	for range cap(p.waiters) { // From now on, no ask takes a batch.
 		p.waiters <- struct{}{}
 	}
 	p.runner.finish()

@@ -37,7 +37,6 @@ func TestPollingContinuesDuringADetour(t *testing.T) {
 		"that ends its goroutine": func(*Context) { runtime.Goexit() },
 		"with endless messages":   func(ctx *Context) { _ = ctx.Self().Tell(ctx, number{}) },
 	} {
-		call := call
 		t.Run(name, func(t *testing.T) {
 			system := local(t)
 			echo := mustSpawn(t, system, "", func(ctx *Context, message any) error { return ctx.Reply(message) })

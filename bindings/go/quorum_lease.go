@@ -21,7 +21,7 @@ func (c Cluster) QuorumLease() (*QuorumLease, error) {
 	if err := takeError(raw.Quorum_lease_open(c.system.handle, &l.handle)); err != nil {
 		return nil, err
 	}
-	runtime.SetFinalizer(l, func(l *QuorumLease) { raw.Quorum_lease_free(l.handle) })
+	runtime.AddCleanup(l, raw.Quorum_lease_free, l.handle)
 	return l, nil
 }
 

@@ -37,7 +37,7 @@ type Ref struct {
 // newRef takes the ownership of a reference of the C interface.
 func newRef(system *System, handle uintptr) *Ref {
 	r := &Ref{system: system, handle: handle}
-	runtime.SetFinalizer(r, (*Ref).free)
+	runtime.SetFinalizer(r, (*Ref).free) // Close could stop a cleanup only with a field, which each cell and direct ask would have too.
 	return r
 }
 

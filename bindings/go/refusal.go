@@ -3,6 +3,7 @@ package motet
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -13,7 +14,7 @@ import (
 //
 //	return 0, fmt.Errorf("%w: only %d left", ErrNoFunds, a.Balance)
 //
-// The caller gets an *Error with CodeRefusal. errors.Is(err, ErrNoFunds) compares the names, and errors.As with a *Refusal gives
+// The caller gets an *Error with CodeRefusal. errors.Is(err, ErrNoFunds) compares the names, and errors.AsType[*Refusal] gives
 // the name and the text, also of a refusal that the caller has not declared.
 type Refusal struct {
 	// Name is the same in every language.
@@ -48,7 +49,7 @@ func (r *Refusal) Is(target error) bool {
 
 func (r *Refusal) asError() *Error { return &Error{Code: CodeRefusal, Message: r.Error()} }
 
-// As lets errors.As find the Refusal of an error with CodeRefusal.
+// As lets errors.AsType find the Refusal of an error with CodeRefusal.
 func (e *Error) As(target any) bool {
 	refusal, ok := target.(**Refusal)
 	if ok = ok && e.Code == CodeRefusal; ok {
@@ -68,19 +69,14 @@ func (e *Error) refusal() *Refusal {
 
 // refusalIn returns the refusal that an error wraps, or nil. The words of the wrappers are the text of a refusal that has none.
 func refusalIn(err error) *Refusal {
-	var found *Refusal
-	var received *Error
-	if !errors.As(err, &found) {
+	found, ok := errors.AsType[*Refusal](err)
+	if !ok {
 		return nil
 	}
-	if found.Text != "" || errors.As(err, &received) && received.Code == CodeRefusal {
+	if received, ok := errors.AsType[*Error](err); found.Text != "" || ok && received.Code == CodeRefusal {
 		return found
 	}
-	var words []string
-	for _, part := range strings.Split(strings.ToValidUTF8(err.Error(), "?"), ": ") {
-		if part != found.Name {
-			words = append(words, part)
-		}
-	}
+	words := strings.Split(strings.ToValidUTF8(err.Error(), "?"), ": ")
+	words = slices.DeleteFunc(words, func(part string) bool { return part == found.Name })
 	return &Refusal{found.Name, strings.Join(words, ": ")}
 }

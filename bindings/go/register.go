@@ -73,15 +73,13 @@ type TypeOptions struct {
 // are mistakes in the program. The text names the cure.
 func Register[T any](name string, options ...TypeOptions) {
 	all := sumOf(options)
-	wanted := registration{name: name, goType: typeFor[T](), was: all.Was, receiveOnly: all.ReceiveOnly}
+	wanted := registration{name: name, goType: reflect.TypeFor[T](), was: all.Was, receiveOnly: all.ReceiveOnly}
 	registry.Lock()
 	defer registry.Unlock()
 	if err := addType(&messageType{registration: wanted}); err != nil {
 		panic(fmt.Sprintf("motet.Register: %s cannot be %q: %v", wanted.goType, name, err))
 	}
 }
-
-func typeFor[T any]() reflect.Type { return reflect.TypeOf((*T)(nil)).Elem() }
 
 func withoutPointer(goType reflect.Type) reflect.Type {
 	if goType.Kind() == reflect.Pointer {
@@ -140,7 +138,7 @@ func (s *System) declare(entry *messageType) error {
 // checkCodec returns why the type cannot be read from messages with this name.
 func (t *messageType) checkCodec(name string) error {
 	switch codec, kind := codecOf(name), t.content.Kind(); {
-	case kind == reflect.Interface || kind == reflect.Pointer || t.goType == typeFor[*Ref]():
+	case kind == reflect.Interface || kind == reflect.Pointer || t.goType == reflect.TypeFor[*Ref]():
 		return fmt.Errorf("a message needs a type of its own: put the %s into a struct", t.goType)
 	case codec == "utf8" && kind != reflect.String:
 		return fmt.Errorf("the codec of %q needs a kind of string", name)
@@ -288,13 +286,13 @@ func RegisterUnion[T any](members ...T) Union[T] {
 
 // Tag sets the tag of a member. It panics if the type of the value is not a member.
 func (u Union[T]) Tag(member T, tag string) Union[T] {
-	mustRegister("Union.Tag", value.SetTag(typeFor[T](), reflect.TypeOf(member), tag))
+	mustRegister("Union.Tag", value.SetTag(reflect.TypeFor[T](), reflect.TypeOf(member), tag))
 	return u
 }
 
 // Fallback makes this member arrive in place of those that only the sender knows. It must have no required field. Fallback panics
 // if the type of the value is not a member.
 func (u Union[T]) Fallback(member T) Union[T] {
-	mustRegister("Union.Fallback", value.SetUnionFallback(typeFor[T](), reflect.TypeOf(member)))
+	mustRegister("Union.Fallback", value.SetUnionFallback(reflect.TypeFor[T](), reflect.TypeOf(member)))
 	return u
 }

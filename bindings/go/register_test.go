@@ -34,7 +34,7 @@ type (
 	sum        struct{ Left, Right expression }
 	literal    struct{ Value int }
 	jsonAudit  audit
-	strict     interface{}
+	strict     any
 
 	// guarded is like a message of protobuf: it must not be copied.
 	guarded struct {
@@ -110,7 +110,7 @@ func (sendOnly) MarshalText() ([]byte, error) { return nil, nil }
 func TestRegisterRejectsWithTheCure(t *testing.T) {
 	type late string
 	type spelled string
-	type holding interface{}
+	type holding any
 	type other struct{}
 	for text, call := range map[string]func(){
 		"Content: a fmt.Stringer cannot be part of a message: declare its members with motet.RegisterUnion": registering[holder[fmt.Stringer]](),
@@ -169,7 +169,7 @@ func TestMissingFieldsHaveTheirDefaults(t *testing.T) {
 	echo := echoOf(t, local(t))
 	want := settings{Name: "none", Color: "green", Level: 5, Tags: []string{"new"}, Since: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
 		Labels: map[string]int{}}
-	for i := 0; i < 2; i++ {
+	for range 2 {
 		got, err := Ask[settings](within(t), echo, Message{Type: "test.Settings"})
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Fatalf("%+v, %v", got, err)
@@ -308,7 +308,7 @@ func TestMessagesArriveAsRegistered(t *testing.T) {
 	tell(t, within(t), target, *sent)
 	sent.Counts[0] = 2
 	release()
-	for i := 0; i < 2; i++ {
+	for range 2 {
 		if got := next(t, received); !reflect.DeepEqual(got, &counter{[]int{1}}) {
 			t.Errorf("%#v", got)
 		}

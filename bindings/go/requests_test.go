@@ -52,7 +52,7 @@ func TestNodesFindEachOther(t *testing.T) {
 	t.Parallel()
 	var nodes []*System
 	known := &register{}
-	for i := 0; i < 3; i++ {
+	for range 3 {
 		node := startFast(t, map[string]string{
 			"cluster.discovery.method": "custom", "cluster.discovery.interval": "50ms"})
 		nodes = append(nodes, node)
@@ -64,7 +64,6 @@ func TestNodesFindEachOther(t *testing.T) {
 		}
 	}
 	for _, node := range nodes {
-		node := node
 		await(t, "one cluster", func() bool { return membersOf(node) == 3 })
 	}
 }

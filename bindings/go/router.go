@@ -1,6 +1,7 @@
 package motet
 
 import (
+	"maps"
 	"strings"
 
 	"motet.dev/motet/routing"
@@ -29,12 +30,10 @@ func Group(logic routing.Logic, paths ...string) Props {
 }
 
 // merged returns all settings in a new map. Later ones override earlier ones.
-func merged(maps ...map[string]string) map[string]string {
+func merged(layers ...map[string]string) map[string]string {
 	all := map[string]string{}
-	for _, settings := range maps {
-		for key, value := range settings {
-			all[key] = value
-		}
+	for _, settings := range layers {
+		maps.Copy(all, settings)
 	}
 	return all
 }

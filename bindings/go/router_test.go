@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -45,9 +46,7 @@ func (w *workers) stops() map[int64]int {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	stopped := map[int64]int{}
-	for instance, times := range w.stopped {
-		stopped[instance] = times
-	}
+	maps.Copy(stopped, w.stopped)
 	return stopped
 }
 
@@ -97,7 +96,7 @@ func spawnRouter(t *testing.T, system *System, props Props, name string) *Ref {
 func askEach(t *testing.T, router *Ref, jobs int) []int64 {
 	t.Helper()
 	var instances []int64
-	for i := 0; i < jobs; i++ {
+	for i := range jobs {
 		reply, err := Ask[done](within(t), router, job{fmt.Sprint("job ", i)})
 		if err != nil {
 			t.Fatal(err)
@@ -206,7 +205,7 @@ func TestRouteesOfABalancingPoolShareOneMailbox(t *testing.T) {
 		}
 		pool := spawnRouter(t, system, Pool(props, routing.Balancing{}, routing.Instances(3)), "")
 		waiting := make(chan error, 2)
-		for i := 0; i < cap(waiting); i++ {
+		for range cap(waiting) {
 			go func() {
 				_, err := Ask[done](within(t), pool, job{"wait"})
 				waiting <- err
@@ -219,7 +218,7 @@ func TestRouteesOfABalancingPoolShareOneMailbox(t *testing.T) {
 		askToFail(t, pool)
 		wantInstances(t, askEach(t, pool, 1), 4)
 		close(all.latch)
-		for i := 0; i < cap(waiting); i++ {
+		for range cap(waiting) {
 			if err := <-waiting; err != nil {
 				t.Fatal(err)
 			}

@@ -135,7 +135,7 @@ type collection[ID int64 | string, V any] struct{ table *table }
 func (c *collection[ID, V]) bind(t *table) { c.table = t }
 
 func (*collection[ID, V]) describe() (bool, reflect.Type) {
-	return typeFor[ID]().Kind() == reflect.Int64, typeFor[V]()
+	return reflect.TypeFor[ID]().Kind() == reflect.Int64, reflect.TypeFor[V]()
 }
 
 // boxed is the payload of a row, and with a slice of rows that of a page.

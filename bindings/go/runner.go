@@ -1,9 +1,11 @@
 package motet
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"sort"
+	"maps"
+	"slices"
 	"sync/atomic"
 	"unsafe"
 
@@ -159,12 +161,7 @@ func (p *actorRunner) free() {
 func (s *System) allCells() []*cell {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	all := make([]*cell, 0, len(s.cells))
-	for _, c := range s.cells {
-		all = append(all, c)
-	}
-	sort.Slice(all, func(i, j int) bool { return all[i].number < all[j].number })
-	return all
+	return slices.SortedFunc(maps.Values(s.cells), func(a, b *cell) int { return cmp.Compare(a.number, b.number) })
 }
 
 // dispatch passes the deliveries of a batch to their actors, and replies to their asks. If the batch has only

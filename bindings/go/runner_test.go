@@ -8,11 +8,11 @@ import (
 func TestBlockedHandlersDelayNoReadyActor(t *testing.T) {
 	const actors = 10 * maxParked
 	system, ctx := local(t), within(t)
-	for round := 0; round < 3; round++ { // Later rounds begin with parked goroutines.
+	for range 3 { // Later rounds begin with parked goroutines.
 		var begun sync.WaitGroup
 		begun.Add(actors)
 		ended := make(chan any, actors)
-		for i := 0; i < actors; i++ {
+		for range actors {
 			tell(t, ctx, mustSpawn(t, system, "", func(*Context, any) error {
 				begun.Done()
 				begun.Wait()
@@ -20,7 +20,7 @@ func TestBlockedHandlersDelayNoReadyActor(t *testing.T) {
 				return nil
 			}), number{})
 		}
-		for i := 0; i < actors; i++ {
+		for range actors {
 			next(t, ended)
 		}
 	}

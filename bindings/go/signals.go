@@ -55,11 +55,11 @@ func namesSender(number int) bool {
 // eventName returns the engine's name for its events of a type; "" if the type is not an event of the engine.
 func (s *System) eventName(goType reflect.Type) string {
 	switch goType {
-	case reflect.TypeOf((*ClusterEvent)(nil)).Elem():
+	case reflect.TypeFor[ClusterEvent]():
 		return "cluster"
-	case reflect.TypeOf((*MemberEvent)(nil)).Elem():
+	case reflect.TypeFor[MemberEvent]():
 		return "members"
-	case reflect.TypeOf((*RemotingEvent)(nil)).Elem():
+	case reflect.TypeFor[RemotingEvent]():
 		return "remoting"
 	}
 	for number, known := range received {

@@ -17,7 +17,7 @@ func describeSignal(value reflect.Value) string {
 		return "'" + value.String() + "'"
 	case reflect.Slice:
 		items := []string{}
-		for i := 0; i < value.Len(); i++ {
+		for i := range value.Len() {
 			items = append(items, describeSignal(value.Index(i)))
 		}
 		return "[" + strings.Join(items, ", ") + "]"
@@ -29,7 +29,7 @@ func describeSignal(value reflect.Value) string {
 		return "{" + strings.Join(items, ", ") + "}"
 	case reflect.Struct:
 		fields := []string{}
-		for i := 0; i < value.NumField(); i++ {
+		for i := range value.NumField() {
 			if value.Type().Field(i).Anonymous {
 				return describeSignal(value.Field(i))
 			}
@@ -50,7 +50,7 @@ func TestAllSignalsAreDecoded(t *testing.T) {
 		t.Fatal(err)
 	}
 	count := 0
-	for _, line := range strings.Split(strings.TrimSpace(string(file)), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(string(file)), "\n") {
 		columns := strings.Split(line, "\t")
 		if strings.HasPrefix(line, "#") || strings.HasSuffix(columns[1], "Restart") { // methods of an actor
 			continue

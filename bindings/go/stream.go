@@ -1,6 +1,7 @@
 package motet
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -57,8 +58,8 @@ func streamOf[Item any](
 		return nil, err
 	}
 	items := &Items[Item]{reader: opened, read: read}
-	if target.system.world == nil { // A finalizer would run outside of the turns of a test kit.
-		runtime.SetFinalizer(items, (*Items[Item]).Close)
+	if target.system.world == nil { // A cleanup would run outside of the turns of a test kit.
+		runtime.AddCleanup(items, func(r *reader) { r.leave(CodeCanceled) }, opened)
 	}
 	return items, nil
 }
@@ -121,10 +122,7 @@ func (r *Ref) openStream(ctx context.Context, message any, options StreamOptions
 		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf(
 			"stream options %+v: use a Window of 0 to %d, and a Silence of 0 or more", options, raw.STREAM_MAX_WINDOW)}
 	}
-	window, silence := int64(options.Window), int64(0)
-	if window == 0 {
-		window = int64(raw.STREAM_WINDOW)
-	}
+	window, silence := int64(cmp.Or(options.Window, raw.STREAM_WINDOW)), int64(0)
 	if options.Silence > 0 {
 		silence = milliseconds(options.Silence)
 	}

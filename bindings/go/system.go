@@ -133,10 +133,7 @@ func (s *System) pollUntil(ctx context.Context, holds func() bool) {
 	actorOf(ctx).beforeBlocking()
 	defer beginWait(ctx).end()
 	s.world.Wait(holds, s.world.Left(ctx, simulation.Forever))
-	for pause := shortestPause; s.world == nil && !holds(); pause += pause / 4 {
-		if pause > longestPause {
-			pause = longestPause
-		}
+	for pause := shortestPause; s.world == nil && !holds(); pause = min(pause+pause/4, longestPause) {
 		select {
 		case <-ctx.Done():
 			return

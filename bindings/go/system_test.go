@@ -124,7 +124,7 @@ func TestManySystemsLeaveNothing(t *testing.T) {
 	}
 	cycle()
 	before := runtime.NumGoroutine()
-	for i := 0; i < 20; i++ {
+	for range 20 {
 		cycle()
 	}
 	for deadline := time.Now().Add(patience); runtime.NumGoroutine() > before+2; {
@@ -148,7 +148,7 @@ func TestIdentifyAndSelections(t *testing.T) {
 	if err := workers.TellAs(ctx, self, Identify{Correlation: "who"}); err != nil {
 		t.Fatal(err)
 	}
-	for i := 0; i < 2; i++ {
+	for range 2 {
 		found := expect[ActorIdentity](t, received)
 		if found.Correlation != "who" || !strings.Contains(found.Ref.String(), "/user/worker-") {
 			t.Errorf("%+v", found)
@@ -241,7 +241,7 @@ func TestStartAndStopBelongToTheirTrace(t *testing.T) {
 
 func TestAnActorThatNeverBeganIsForgotten(t *testing.T) {
 	system := local(t)
-	for i := 0; i < 200; i++ {
+	for range 200 {
 		ref := mustSpawn(t, system, "", func(*Context, any) error { return nil })
 		if err := ref.Stop(); err != nil {
 			t.Fatal(err)
@@ -261,7 +261,7 @@ func TestAnActorThatNeverBeganIsForgotten(t *testing.T) {
 }
 
 func TestClosingHeedsNoCancellation(t *testing.T) {
-	for i := 0; i < 10; i++ {
+	for range 10 {
 		ctx, cancel := context.WithCancel(context.Background())
 		system, err := Start(ctx, Config{Settings: map[string]string{"remote.enabled": "off", "log.level": "off"}})
 		if err != nil {

@@ -31,7 +31,7 @@ type TaskClassOptions struct {
 // are those of a plain Actor.
 func NewTasks[T any](name string, options ...TaskClassOptions) *Tasks[T] {
 	all := sumOf(options)
-	return &Tasks[T]{mustDeclare("NewTasks", name, typeFor[T](), typeFor[*Attempt](), ClassOptions{Retired: all.Retired})}
+	return &Tasks[T]{mustDeclare("NewTasks", name, reflect.TypeFor[T](), reflect.TypeFor[*Attempt](), ClassOptions{Retired: all.Retired})}
 }
 
 // isTasks returns whether NewTasks has declared a name.

@@ -46,7 +46,7 @@ func TestAllTasksOfTheLimitBlockAtOnceWhileEntitiesAnswer(t *testing.T) {
 	succeeds(nil, dorms.Host(system, nil))
 	succeeds(nappers.Serve(system, func() *napper { return shared }, limit))
 	succeeds(nil, DoWith(dorms.Get(system, "a"), (*dorm).Fill, beds{limit}).Ask(ctx))
-	for i := 0; i < limit; i++ {
+	for i := range limit {
 		select {
 		case <-shared.begun:
 		case <-ctx.Done():

@@ -3,6 +3,7 @@ package motet
 import (
 	"context"
 	"errors"
+	"maps"
 	"testing"
 	"time"
 )
@@ -45,9 +46,7 @@ func start(t *testing.T, settings map[string]string) *System {
 	t.Helper()
 	// Some tests leave asks unanswered on purpose, for which each close would wait.
 	values := map[string]string{"log.level": "off", "actor.grace-period": "0s"}
-	for key, value := range settings {
-		values[key] = value
-	}
+	maps.Copy(values, settings)
 	system, err := Start(context.Background(), Config{Settings: values})
 	if err != nil {
 		t.Fatal(err)

@@ -18,7 +18,6 @@ func messageMemory(system *System) int {
 func TestSmallMessagesAreBoundedInTheWholeProcess(t *testing.T) {
 	small := parcel{Data: make([]byte, 500)}
 	for _, end := range []string{"handle", "restart", "stop", "close"} {
-		end := end
 		t.Run(end, func(t *testing.T) {
 			observer, ctx := local(t), within(t)
 			before := messageMemory(observer)

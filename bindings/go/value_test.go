@@ -90,7 +90,7 @@ func TestWaitingMessagesKeepOnlyTheirOwnBytes(t *testing.T) {
 	}
 	target, _ := held(t, local(t), nil, func(*Context, any) error { return nil })
 	before := heap()
-	for i := 0; i < 50; i++ {
+	for range 50 {
 		tell(t, within(t), target, parcel{Data: make([]byte, 1<<20)[:100], Mark: strings.Repeat("x", 1<<20)[:100]})
 		tell(t, within(t), target, text{strings.Repeat("x", 1<<20)[:100]})
 	}

@@ -121,7 +121,7 @@ func describe(value reflect.Value) string {
 			return "x" + hex.EncodeToString(bytes)
 		}
 		var items []string
-		for i := 0; i < value.Len(); i++ {
+		for i := range value.Len() {
 			items = append(items, describe(value.Index(i)))
 		}
 		return "[" + strings.Join(items, ", ") + "]"
@@ -133,7 +133,7 @@ func describe(value reflect.Value) string {
 		return "{" + strings.Join(items, ", ") + "}"
 	case reflect.Struct:
 		var items []string
-		for i := 0; i < value.NumField(); i++ {
+		for i := range value.NumField() {
 			name := value.Type().Field(i).Tag.Get("msgpack")
 			items = append(items, "'"+name+"': "+describe(value.Field(i)))
 		}
@@ -150,7 +150,7 @@ func TestVectors(t *testing.T) {
 	}
 	system := start(t, map[string]string{"remote.enabled": "off", "system.name": "vectors"})
 	count := 0
-	for _, line := range strings.Split(strings.TrimSpace(string(file)), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(string(file)), "\n") {
 		if strings.HasPrefix(line, "#") {
 			continue
 		}

@@ -1,9 +1,11 @@
 package motet
 
 import (
+	"maps"
 	"regexp"
 	"runtime/metrics"
 	"runtime/pprof"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -105,11 +107,7 @@ func (w *handlerWatcher) tick() {
 func (all *meters) all() []*meter {
 	all.mutex.Lock()
 	defer all.mutex.Unlock()
-	open := make([]*meter, 0, len(all.open))
-	for m := range all.open {
-		open = append(open, m)
-	}
-	return open
+	return slices.Collect(maps.Keys(all.open))
 }
 
 // slowActor returns the actor whose handler has run since the last call; 0 if there is none.
@@ -152,7 +150,7 @@ func executorStacks() map[string]string {
 	var profile strings.Builder
 	_ = pprof.Lookup("goroutine").WriteTo(&profile, 1) // A Builder does not fail.
 	stacks := map[string]string{}
-	for _, record := range strings.Split(profile.String(), "\n\n") {
+	for record := range strings.SplitSeq(profile.String(), "\n\n") {
 		label := profileLabel.FindStringSubmatch(record)
 		if label == nil {
 			continue

@@ -111,12 +111,12 @@ def source(messages, structs):
     number = {type_name(message): f"raw.TYPE_{message.constant.upper()}" for message in messages}
     messages = [replace(message, name=type_name(message)) for message in messages]
     received = mapping(
-        (number[message.name], f"reflect.TypeOf({message.name}{{}})")
+        (number[message.name], f"reflect.TypeFor[{message.name}]()")
         for message in messages
         if message.group not in ("command", "request")
     )
     sent = mapping(
-        (f"reflect.TypeOf({message.name}{{}})", number[message.name]) for message in messages if message.is_sent
+        (f"reflect.TypeFor[{message.name}]()", number[message.name]) for message in messages if message.is_sent
     )
     markers = aligned(
         [(f"func ({message.name}) clusterEvent()", "{}") for message in messages if message.module == "cluster"]
@@ -132,6 +132,7 @@ package motet
 
 import (
 	"reflect"
+	"slices"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -146,14 +147,7 @@ func (s *System) openWrapper(message any) (number int, fields map[string]any, er
 }}
 
 // HasRole returns whether the member has a role.
-func (m Member) HasRole(role string) bool {{
-	for _, own := range m.Roles {{
-		if own == role {{
-			return true
-		}}
-	}}
-	return false
-}}
+func (m Member) HasRole(role string) bool {{ return slices.Contains(m.Roles, role) }}
 
 // ClusterEvent is an event for subscribers of "cluster". They first receive a ClusterState, then a value for each
 // change.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"sort"
+	"slices"
 	"sync"
 	"time"
 
@@ -84,7 +84,7 @@ func askMicroseconds(target *motet.Ref) scenario {
 			must(motet.Ask[question](context.Background(), target, message))
 			times = append(times, time.Since(asked).Seconds())
 		}
-		sort.Float64s(times)
+		slices.Sort(times)
 		return times[len(times)/2] * 1e6
 	}
 }

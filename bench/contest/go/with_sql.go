@@ -4,9 +4,9 @@ package main
 import (
 	"context"
 	"log/slog"
-	"math/rand"
+	"math/rand/v2"
 	"os"
-	"sort"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -42,12 +42,12 @@ var ctx = context.Background()
 func newID() string { return strconv.FormatUint(rand.Uint64(), 10) }
 
 func medianMicroseconds(times []time.Duration) float64 {
-	sort.Slice(times, func(a, b int) bool { return times[a] < times[b] })
+	slices.Sort(times)
 	return times[len(times)/2].Seconds() * 1e6
 }
 
 func call(pool *pgxpool.Pool, scenario string) {
-	key := strconv.Itoa(rand.Intn(keys))
+	key := strconv.Itoa(rand.IntN(keys))
 	switch scenario {
 	case "calls":
 		must(pool.Exec(ctx, add, key))
@@ -56,7 +56,7 @@ func call(pool *pgxpool.Pool, scenario string) {
 	case "busy":
 		must(pool.Exec(ctx, addOnce, "0", newID()))
 	case "change":
-		must(pool.Exec(ctx, add, strconv.Itoa(rand.Intn(items))))
+		must(pool.Exec(ctx, add, strconv.Itoa(rand.IntN(items))))
 	case "pages":
 		rows := must(pool.Query(ctx, `SELECT value FROM lines WHERE key = $1 ORDER BY id DESC LIMIT 20`, key))
 		if len(must(pgx.CollectRows(rows, pgx.RowTo[string]))) != page {
@@ -70,13 +70,11 @@ func rate(pool *pgxpool.Pool, scenario string, end time.Time) float64 {
 	var calls atomic.Int64
 	var all sync.WaitGroup
 	for caller := 0; caller < callers; caller++ {
-		all.Add(1)
-		go func() {
-			defer all.Done()
+		all.Go(func() {
 			for ; time.Now().Before(end); calls.Add(1) {
 				call(pool, scenario)
 			}
-		}()
+		})
 	}
 	all.Wait()
 	return float64(calls.Load()) / time.Since(began).Seconds()
@@ -172,21 +170,14 @@ func (q *queue) wait(turn time.Duration) float64 {
 func main() {
 	pool := must(pgxpool.New(ctx, os.Args[2]+"?pool_max_conns="+os.Args[1]))
 	must(pool.Exec(ctx, tables))
-	var own *queue // the other scenarios run without River
-	tasks := func() *queue {
-		if own == nil {
-			own = newQueue(pool)
-		}
-		return own
-	}
+	tasks := sync.OnceValue(func() *queue { return newQueue(pool) }) // the other scenarios run without River
 	scenarios := map[string]scenario{
 		"first":  func(turn time.Duration) float64 { return first(pool, time.Now().Add(turn)) },
 		"steady": func(turn time.Duration) float64 { return steady(pool, time.Now().Add(turn)) },
 		"tasks":  func(turn time.Duration) float64 { return tasks().microsecondsEach(time.Now().Add(turn)) },
 		"wait":   func(turn time.Duration) float64 { return tasks().wait(turn) },
 	}
-	for _, each := range []string{"calls", "keyed", "busy", "change", "pages"} {
-		name := each
+	for _, name := range []string{"calls", "keyed", "busy", "change", "pages"} {
 		scenarios[name] = func(turn time.Duration) float64 { return rate(pool, name, time.Now().Add(turn)) }
 	}
 	answer(scenarios)

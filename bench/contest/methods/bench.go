@@ -56,15 +56,14 @@ func main() {
 	var calls atomic.Int64
 	var ended atomic.Bool
 	var running sync.WaitGroup
-	for key := 0; key < callers; key++ {
-		running.Add(1)
-		go func(counter motet.EntityRef[*Counter]) {
-			defer running.Done()
+	for key := range callers {
+		counter := counters.Get(system, strconv.Itoa(key))
+		running.Go(func() {
 			for !ended.Load() {
 				add(counter)
 				calls.Add(1)
 			}
-		}(counters.Get(system, strconv.Itoa(key)))
+		})
 	}
 	time.Sleep(duration / 2)
 	before, began := calls.Load(), time.Now()

@@ -42,7 +42,7 @@ func (Bridge) Current(ctx context.Context) (traceparent, tracestate, header stri
 // rejects.
 func (Bridge) Enter(ctx context.Context, traceparent, tracestate, header string, annotate func(kind, text string, time int64, attributes map[string]any) bool) context.Context {
 	var all baggage.Baggage
-	for _, text := range strings.Split(header, ",") {
+	for text := range strings.SplitSeq(header, ",") {
 		text, _, _ = strings.Cut(text, ";")
 		key, value, _ := strings.Cut(text, "=")
 		if member, err := baggage.NewMember(key, value); err == nil {

@@ -21,9 +21,9 @@ func TestSeedChoosesAmongDirectMessages(t *testing.T) {
 					return nil
 				}))
 			}
-			for round := 0; round < 2; round++ { // After the first, Go has the turns.
+			for range 2 { // After the first, Go has the turns.
 				story = ""
-				for i := 0; i < 9; i++ {
+				for i := range 9 {
 					if err := actors[i%3].Tell(ctx, order{}); err != nil {
 						t.Fatal(err)
 					}
@@ -54,7 +54,7 @@ func TestDirectMessagesWaitForTheQuorumLease(t *testing.T) {
 	const count = 100
 	Run(t, 1, func(ctx context.Context, kit *Kit) {
 		var members []*motet.System
-		for i := 0; i < 3; i++ {
+		for range 3 {
 			members = append(members, node(t, ctx, map[string]string{
 				"system.name": "Kit", "cluster.seed-nodes": "motet.tcp://Kit@10.0.0.1:2551", "cluster.downing.stable-after": "10m",
 			}))
@@ -74,7 +74,7 @@ func TestDirectMessagesWaitForTheQuorumLease(t *testing.T) {
 			return nil
 		}), motet.SingletonOptions{}))
 		kit.Advance(time.Minute)
-		for i := 0; i < count; i++ {
+		for i := range count {
 			if err := one.Tell(ctx, deposit{Number: i}); err != nil {
 				t.Fatal(err)
 			}

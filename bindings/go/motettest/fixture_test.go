@@ -13,7 +13,7 @@ import (
 
 var (
 	errNoFunds = motet.NewRefusal("NoFunds")
-	inMemory   = motet.ClassOptions{Durable: motet.Ptr(false)}
+	inMemory   = motet.ClassOptions{Durable: new(false)}
 )
 
 type (

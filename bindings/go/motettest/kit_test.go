@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime"
 	"strings"
 	"testing"
@@ -16,9 +17,7 @@ func node(t testing.TB, ctx context.Context, settings map[string]string) *motet.
 	t.Helper()
 	// Some tests leave asks unanswered on purpose, for which each close would wait.
 	values := map[string]string{"log.level": "off", "actor.grace-period": "0s"}
-	for key, value := range settings {
-		values[key] = value
-	}
+	maps.Copy(values, settings)
 	system, err := motet.Start(ctx, motet.Config{Settings: values})
 	if err != nil {
 		t.Fatal(err)
@@ -85,7 +84,7 @@ func TestHandlersThatWaitForEachOther(t *testing.T) {
 		system := node(t, ctx, map[string]string{"remote.enabled": "off"})
 		// Each actor asks the previous one, so that all wait at once. They end in the opposite order.
 		next := spawn(t, system, "", func(ctx *motet.Context, message any) error { return ctx.Reply(served{""}) })
-		for i := 0; i < 20; i++ {
+		for range 20 {
 			before := next
 			next = spawn(t, system, "", func(ctx *motet.Context, message any) error {
 				answer, err := motet.Ask[served](ctx, before, message)
@@ -107,19 +106,19 @@ func TestASeedIsAnOrder(t *testing.T) {
 		Run(t, seed, func(ctx context.Context, kit *Kit) {
 			system := node(t, ctx, map[string]string{"remote.enabled": "off"})
 			guest := NewProbe(t, system, "")
-			for i := 0; i < 5; i++ {
+			for i := range 5 {
 				guest.Tell(spawn(t, system, "", func(ctx *motet.Context, message any) error {
 					return ctx.Reply(served{message.(order).Drink})
 				}), order{fmt.Sprint(i)})
 			}
-			for i := 0; i < 5; i++ {
+			for range 5 {
 				told += Expect[served](guest).Drink
 			}
 		})
 		return told
 	}
 	orders := map[string]bool{}
-	for seed := uint64(0); seed < 20; seed++ {
+	for seed := range uint64(20) {
 		told := run(seed)
 		if again := run(seed); again != told {
 			t.Errorf("seed %d gave %s, then %s", seed, told, again)
@@ -206,7 +205,7 @@ func TestWrongNodes(t *testing.T) {
 
 func TestAllComesToAnEnd(t *testing.T) {
 	goroutines := runtime.NumGoroutine()
-	for i := 0; i < 10; i++ {
+	for range 10 {
 		Run(t, 1, func(ctx context.Context, kit *Kit) {
 			local := map[string]string{"remote.enabled": "off"}
 			left, closed := node(t, ctx, local), node(t, ctx, local)
@@ -220,7 +219,6 @@ func TestAllComesToAnEnd(t *testing.T) {
 			}
 			told := ""
 			for _, phase := range []string{"actor-system-terminate", "service-stop"} {
-				phase := phase
 				if _, err := closed.AddShutdownTask(phase, "tell", func(context.Context) error {
 					told += phase + " "
 					return nil

@@ -25,7 +25,7 @@ func TestHandlesOfAMapWorkInAKit(t *testing.T) {
 		check(err, failure)
 		visits, err := here.Counter("visits").Changes(ctx)
 		check(err, second.Cluster().WaitUp(ctx), there.PutEphemeral(ctx, "till", location{}))
-		for i := 0; i < 100; i++ {
+		for range 100 {
 			check(there.Counter("visits").Add(ctx, 1, motet.ConsistencyAll))
 		}
 		kit.Advance(time.Second)

@@ -91,7 +91,7 @@ func (*chef) Recite(_ *motet.Attempt, send func(course) error) error {
 
 // eachWord calls act with the parts of each word before and after its colon.
 func eachWord(words string, act func(action, how string) error) error {
-	for _, word := range strings.Fields(words) {
+	for word := range strings.FieldsSeq(words) {
 		action, how, _ := strings.Cut(word, ":")
 		if err := act(action, how); err != nil {
 			return err
@@ -295,10 +295,9 @@ func (t *secondTill) Plan(ctx *motet.EntityContext, m money) error {
 }
 
 func nameOfResult(err error) string {
-	var ours *motet.Error
 	if errors.Is(err, errNoFunds) {
 		return "NoFunds"
-	} else if errors.As(err, &ours) {
+	} else if ours, ok := errors.AsType[*motet.Error](err); ok {
 		return ours.Code.String()
 	}
 	return "ok"

@@ -117,7 +117,7 @@ func TestOnlyExportedFieldsAreStoredAndTheOrderOfAMapIsNotAChange(t *testing.T) 
 		b.host(nil)
 		b.shows("10 50 [other] 0")
 		b.kit.StoreAway(true) // A reply now proves that its step has written nothing.
-		for i := 0; i < 5; i++ {
+		for range 5 {
 			b.shows("10 50 [other] 0")
 		}
 	})
@@ -391,7 +391,7 @@ func TestMessagesFindTheirStepInTheContext(t *testing.T) {
 		probe.ExpectMessage(remark{"unknown method"})
 		probe.ExpectNone(5 * time.Second)
 		b.kit.StoreAway(false)
-		for _, text := range strings.Fields("entity actor derived anonymous event topic") {
+		for text := range strings.FieldsSeq("entity actor derived anonymous event topic") {
 			probe.ExpectMessage(remark{text})
 		}
 	})

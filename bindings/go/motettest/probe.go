@@ -214,4 +214,4 @@ func place(ref *motet.Ref) string {
 	return path
 }
 
-func nameOf[T any]() string { return reflect.TypeOf((*T)(nil)).Elem().String() }
+func nameOf[T any]() string { return reflect.TypeFor[T]().String() }

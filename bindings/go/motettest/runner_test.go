@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"sort"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -44,8 +44,7 @@ func init() {
 }
 
 func (w word) isDirect() bool {
-	address := func(text string) uintptr { return *(*uintptr)(unsafe.Pointer(&text)) }
-	return address(w.Mark) == address(marks[0]) || address(w.Mark) == address(marks[1])
+	return unsafe.StringData(w.Mark) == unsafe.StringData(marks[0]) || unsafe.StringData(w.Mark) == unsafe.StringData(marks[1])
 }
 
 // list is a list of texts that any goroutine can use.
@@ -64,7 +63,7 @@ func (l *list) add(text string) error {
 func (l *list) all() []string {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	return append([]string(nil), l.texts...)
+	return slices.Clone(l.texts)
 }
 
 type subject struct {
@@ -322,7 +321,7 @@ func (s *scenario) startNode() *motet.Ref {
 	if s.kind != "entities" {
 		return spawnWith(s.t, system, "subject", props)
 	}
-	options := motet.HostOptions{PassivateAfter: motet.Ptr(millis(s.options["passivate"]))}
+	options := motet.HostOptions{PassivateAfter: new(millis(s.options["passivate"]))}
 	if _, err := system.Host("subject", motet.Entities(props, motet.EntityOptions{Partitions: 1}), options); err != nil {
 		s.t.Fatal(err)
 	}
@@ -468,7 +467,7 @@ func (s *scenario) play(script, notes, results, lost string) {
 		s.must(s.target.Tell(s.ctx, word{Key: "k"}))
 	}
 	s.until("the start", func() bool { return s.isWarm.Load() && len(s.notes.all()) > 0 })
-	for _, step := range strings.Fields(script) {
+	for step := range strings.FieldsSeq(script) {
 		if name, argument, _ := strings.Cut(step[1:], ":"); step[0] == '!' {
 			s.command(name, argument)
 		} else {
@@ -493,7 +492,7 @@ func (s *scenario) play(script, notes, results, lost string) {
 		s.t.Errorf("%s, not %s", got, results)
 	}
 	causes := s.lost.all()
-	if sort.Strings(causes); strings.Join(causes, " ") != lost {
+	if slices.Sort(causes); strings.Join(causes, " ") != lost {
 		s.t.Errorf("the dead letters are %v, not %s", causes, lost)
 	}
 }
@@ -509,13 +508,13 @@ func TestActorRunnerScenarios(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, line := range strings.Split(strings.TrimSpace(string(file)), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(string(file)), "\n") {
 		if strings.HasPrefix(line, "#") {
 			continue
 		}
 		columns := strings.Split(strings.ReplaceAll(line, "\t-", "\t")+"\t\t", "\t")
 		kinds, options, paths := []string{}, map[string]string{}, []string{"direct", "engine", "mixed"}
-		for _, each := range strings.Fields(columns[1]) {
+		for each := range strings.FieldsSeq(columns[1]) {
 			if key, value, ok := strings.Cut(each, "="); ok {
 				options[key] = value
 			} else if each == "unmixed" {

@@ -33,7 +33,7 @@ func (p *poet) Hum(_ *motet.Attempt, send func(int) error) error { return send(7
 
 // Recite waits for the end of its task at the word "wait".
 func (p *poet) Recite(attempt *motet.Attempt, text action, send func(string) error) error {
-	for _, word := range strings.Fields(text.Name) {
+	for word := range strings.FieldsSeq(text.Name) {
 		if word == "wait" {
 			p.Kit.Await(func() bool { return attempt.Err() != nil }, time.Hour)
 			_ = p.note(attempt.TaskID() + " " + attempt.Err().Error())

@@ -42,7 +42,7 @@ func spawnWith(t testing.TB, system *motet.System, name string, props motet.Prop
 
 // handledBy sends 100 requests with different keys. It returns how many of them the member has handled.
 func handledBy(member *motet.System, sender *Probe, target *motet.Ref) (handled int) {
-	for key := 0; key < 100; key++ {
+	for key := range 100 {
 		sender.Tell(target, locate{key})
 		if Expect[location](sender).Address == member.Address() {
 			handled++

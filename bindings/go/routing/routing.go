@@ -1,7 +1,7 @@
 // Package routing has logics, which choose the routee for a message, and sizes of pools. Use them with motet.Pool
 // and motet.Group.
 //
-// Fields with the zero value have their defaults. Fields that can be set to zero are pointers: see motet.Ptr.
+// Fields with the zero value have their defaults. Fields that can be set to zero are pointers, such as new(0).
 // docs/routers.md describes all properties. Set others by their keys in motet.Props.Settings.
 package routing
 

@@ -6,8 +6,6 @@ import (
 	"time"
 )
 
-func to[T any](value T) *T { return &value }
-
 func TestSettingsHaveWhatIsSet(t *testing.T) {
 	for _, test := range []struct {
 		of   interface{ Settings() map[string]string }
@@ -17,7 +15,7 @@ func TestSettingsHaveWhatIsSet(t *testing.T) {
 		{ScatterGather{}, map[string]string{}},
 		{TailChopping{Interval: time.Millisecond}, map[string]string{"router.interval": "1000000ns"}},
 		{ConsistentHashing{HashKey: "name", VirtualNodesFactor: 5}, map[string]string{"router.hash-key": "name", "router.virtual-nodes-factor": "5"}},
-		{Pressure{PressureThreshold: to(0), BackoffRate: to(0.0), BackoffThreshold: to(0.25)}, map[string]string{
+		{Pressure{PressureThreshold: new(0), BackoffRate: new(0.0), BackoffThreshold: new(0.25)}, map[string]string{
 			"router.resizer": "pressure", "router.resizer.pressure-threshold": "0", "router.resizer.backoff-rate": "0",
 			"router.resizer.backoff-threshold": "0.25",
 		}},

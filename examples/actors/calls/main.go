@@ -16,7 +16,7 @@ type Word struct{ Text string }
 
 func split(ctx *motet.Context, line any) error {
 	return ctx.ReplyStream(func(_ context.Context, send func(any) error) error {
-		for _, text := range strings.Fields(line.(Line).Text) {
+		for text := range strings.FieldsSeq(line.(Line).Text) {
 			if err := send(Word{text}); err != nil {
 				return err
 			}

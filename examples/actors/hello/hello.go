@@ -8,7 +8,7 @@ import (
 	"motet.dev/motet"
 )
 
-var Greeters = motet.NewEntity[*Greeter]("greeter", motet.ClassOptions{Durable: motet.Ptr(false)})
+var Greeters = motet.NewEntity[*Greeter]("greeter", motet.ClassOptions{Durable: new(false)})
 
 type Greeter struct{}
 type Person struct{ Name string }

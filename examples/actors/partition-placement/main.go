@@ -36,7 +36,7 @@ func main() {
 
 	_, err = motet.Ask[motet.PartitionShare](ctx, here, motet.SetPartitionShare{Weight: 0})
 	check(err)
-	for key := int64(0); key < 20; key++ {
+	for key := range int64(20) {
 		for {
 			location, err := motet.Ask[Location](ctx, here, Locate{key})
 			check(err)

@@ -34,12 +34,11 @@ func main() {
 	defer func() { check(system.Close(ctx)) }()
 
 	props := motet.Props{New: func() motet.Actor { return &Till{} }}
-	till, err := system.Spawn(props.Supervised(motet.SupervisionOptions{MaxRetries: motet.Ptr(3)}), "till")
+	till, err := system.Spawn(props.Supervised(motet.SupervisionOptions{MaxRetries: new(3)}), "till")
 	check(err)
 	for _, count := range []int64{2, 3, 0, 1} {
 		total, err := motet.Ask[Total](ctx, till, Order{count})
-		var failure *motet.Error
-		if errors.As(err, &failure) {
+		if failure, ok := errors.AsType[*motet.Error](err); ok {
 			fmt.Println(failure.Code)
 			continue
 		}

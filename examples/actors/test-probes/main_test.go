@@ -38,7 +38,7 @@ func start(t *testing.T, ctx context.Context) *motet.System {
 }
 
 func TestCoffeeTakesFiveMinutes(t *testing.T) {
-	for seed := uint64(0); seed < 10; seed++ {
+	for seed := range uint64(10) {
 		motettest.Run(t, seed, func(ctx context.Context, kit *motettest.Kit) {
 			bar, street := start(t, ctx), start(t, ctx)
 			spawned, err := bar.Spawn(motet.Props{New: func() motet.Actor { return &Barkeeper{} }}, "barkeeper")

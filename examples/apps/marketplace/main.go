@@ -159,7 +159,7 @@ func command[T, P any](system *motet.System, entity *motet.Entity[T], method fun
 			return
 		}
 		call := motet.DoWith(entity.Get(system, r.FormValue("key")), method, parameters)
-		if err := call.WithIdempotencyKey(r.Header.Get("Idempotency-Key")).Ask(r.Context()); errors.As(err, new(*motet.Refusal)) {
+		if err := call.WithIdempotencyKey(r.Header.Get("Idempotency-Key")).Ask(r.Context()); errors.Is(err, motet.ErrRefusal) {
 			http.Error(w, err.Error(), http.StatusConflict)
 		} else if err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
@@ -216,8 +216,8 @@ func main() {
 	must(Payments.Serve(system, nil, 10))
 
 	driver, source := "postgres", url+"&search_path=motet" // The URL must have a query, such as ?sslmode=disable.
-	if strings.HasPrefix(url, "sqlite:") {
-		driver, source = "sqlite3", strings.TrimPrefix(url, "sqlite:")
+	if file, ok := strings.CutPrefix(url, "sqlite:"); ok {
+		driver, source = "sqlite3", file
 	}
 	db := must(sql.Open(driver, source))
 	check(system.Cluster().WaitUp(context.Background())) // The tables exist now.

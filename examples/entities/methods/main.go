@@ -38,11 +38,11 @@ func main() {
 	ada := Accounts.Get(system, "ada")
 	fmt.Println("Ada has", must(motet.CallWith(ada, (*Account).Deposit, Sum{100}).Ask(ctx)))
 
-	var refusal *motet.Refusal
-	if _, err := motet.CallWith(ada, (*Account).Withdraw, Sum{500}).Ask(ctx); errors.As(err, &refusal) {
+	_, err := motet.CallWith(ada, (*Account).Withdraw, Sum{500}).Ask(ctx)
+	if refusal, ok := errors.AsType[*motet.Refusal](err); ok {
 		fmt.Println("refused:", refusal.Text)
 	}
-	for i := 0; i < 2; i++ { // A retry with the same key counts once.
+	for range 2 { // A retry with the same key counts once.
 		fmt.Println("Ada has", must(motet.CallWith(ada, (*Account).Withdraw, Sum{30}).WithIdempotencyKey("rent").Ask(ctx)))
 	}
 }

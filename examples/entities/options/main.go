@@ -27,7 +27,7 @@ func main() {
 	ctx := context.Background()
 	system := must(motet.Start(ctx, motet.Config{Settings: map[string]string{"log.level": "error"}}))
 	defer system.Close(ctx)
-	check(Accounts.Host(system, nil, motet.HostOptions{PassivateAfter: motet.Ptr(time.Minute)}))
+	check(Accounts.Host(system, nil, motet.HostOptions{PassivateAfter: new(time.Minute)}))
 	for _, key := range []string{"acme/ada", "acme/bob", "other/eve"} {
 		check(motet.DoWith(Accounts.Get(system, key), (*Account).Deposit, Sum{10}).Ask(ctx))
 	}

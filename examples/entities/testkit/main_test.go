@@ -29,7 +29,7 @@ func (s *Seat) IsHeld(*motet.EntityContext) (bool, error) { return s.Held, nil }
 
 func TestAHoldEndsAfterACrash(t *testing.T) {
 	config := motet.Config{Settings: map[string]string{"cluster.url": "sqlite:test.db", "log.level": "off"}}
-	for seed := uint64(0); seed < 10; seed++ {
+	for seed := range uint64(10) {
 		motettest.Run(t, seed, func(ctx context.Context, kit *motettest.Kit) {
 			first, second := must(motet.Start(ctx, config)), must(motet.Start(ctx, config))
 			check(Seats.Host(first, nil))

@@ -21,7 +21,7 @@ func startBank(t *testing.T, ctx context.Context) {
 }
 
 func TestDepositsSurviveACrash(t *testing.T) {
-	for seed := uint64(0); seed < 10; seed++ {
+	for seed := range uint64(10) {
 		t.Log("seed", seed)
 		motettest.Run(t, seed, func(ctx context.Context, kit *motettest.Kit) {
 			startBank(t, ctx)                          // node 1

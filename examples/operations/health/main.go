@@ -10,8 +10,7 @@ import (
 )
 
 func showReadiness(system *motet.System) {
-	var problem *motet.Error
-	if errors.As(system.CheckReady(), &problem) {
+	if problem, ok := errors.AsType[*motet.Error](system.CheckReady()); ok {
 		fmt.Println("not ready:", problem.Message)
 	} else {
 		fmt.Println("ready")

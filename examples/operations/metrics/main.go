@@ -17,7 +17,7 @@ func main() {
 	defer func() { check(system.Close(ctx)) }()
 	check(system.Cluster().WaitUp(ctx))
 
-	for _, line := range strings.Split(system.Metrics(), "\n") {
+	for line := range strings.SplitSeq(system.Metrics(), "\n") {
 		if strings.HasPrefix(line, `motet_cluster_members{status="up"}`) {
 			fmt.Println(line)
 		}

@@ -37,8 +37,8 @@ func main() {
 	defer client.Close(ctx)
 	ada := Accounts.Get(client, "ada")
 	fmt.Println("Ada has", must(motet.Call(ada, (*Account).GetBalance).Ask(ctx)))
-	var failure *motet.Error
-	if err := motet.DoWith(ada, (*Account).Deposit, Sum{1000}).Ask(ctx); errors.As(err, &failure) {
+	err := motet.DoWith(ada, (*Account).Deposit, Sum{1000}).Ask(ctx)
+	if failure, ok := errors.AsType[*motet.Error](err); ok {
 		fmt.Println("deposit:", failure.Code)
 	}
 }

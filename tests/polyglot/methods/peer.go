@@ -92,8 +92,8 @@ func (w *Wallet) Pulled(_ *motet.EntityContext, p Pulled) error {
 }
 
 func (w *Wallet) NotPulled(_ *motet.EntityContext, p NotPulled) error {
-	var refusal *motet.Refusal
-	if !errors.As(p.Outcome.Err(), &refusal) {
+	refusal, ok := errors.AsType[*motet.Refusal](p.Outcome.Err())
+	if !ok {
 		return fmt.Errorf("the outcome is not a refusal: %v", p.Outcome)
 	}
 	w.Notes = append(w.Notes, fmt.Sprintf("not pulled %d: %s: %s", p.Amount, refusal.Name, refusal.Text))

@@ -194,9 +194,7 @@ func (w *World) work() bool {
 func (w *World) skip() bool {
 	most := Forever
 	for _, each := range w.waiting {
-		if each.end < most {
-			most = each.end
-		}
+		most = min(most, each.end)
 	}
 	if most == Forever {
 		most = w.Now() + longestSkip

@@ -123,7 +123,7 @@ func (t *Form) encodeArray(to []byte, value reflect.Value, at level) ([]byte, er
 		return nil, err
 	}
 	if at.depth+1 >= MaxDepth {
-		return nil, refuse(errTooDeep)
+		return nil, errTooDeep
 	}
 	entries, isLarge := 4, len(a.data) >= largeArray
 	if isLarge {
@@ -163,10 +163,10 @@ func (r *reader) array(h head, dtype *dtype, rank, depth int) (a array, err erro
 		return a, refuse("an array is expected, not %s", h)
 	}
 	if depth+1 >= MaxDepth {
-		return a, refuse(errTooDeep)
+		return a, errTooDeep
 	}
 	seen := make(map[string]bool, 4)
-	for left := h.number; left > 0; left-- {
+	for range h.number {
 		name, _, err := r.key(depth + 1)
 		if err == nil {
 			h, err = r.next()

@@ -48,7 +48,7 @@ func textAt(address unsafe.Pointer, offset uintptr) *string {
 var literalsBegin, literalsEnd = reflect.ValueOf(leftIf).Pointer(), uintptr(unsafe.Pointer(&host))
 
 func mayBorrow(text string) bool {
-	address := *(*uintptr)(unsafe.Pointer(&text))
+	address := uintptr(unsafe.Pointer(unsafe.StringData(text)))
 	return address != 0 && (address < literalsBegin || address >= literalsEnd)
 }
 
@@ -106,7 +106,7 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 		}
 	case ruleSlice:
 		if value.Len() == 0 {
-			value.Set(reflect.Zero(value.Type()))
+			value.SetZero()
 		} else if value.Type().Elem().Kind() == reflect.Uint8 { // MakeSlice would allocate the header of the slice too.
 			value.SetBytes(append(make([]byte, 0, value.Len()), value.Bytes()...))
 		} else {

@@ -37,7 +37,7 @@ func (r *reader) readAny(h head, depth int) (any, error) {
 		return nil, refuse("%s is not known", h)
 	case kindList, kindMap:
 		if depth == MaxDepth {
-			return nil, refuse(errTooDeep)
+			return nil, errTooDeep
 		}
 		if h.kind == kindMap {
 			return r.readAnyMap(h, depth+1)
@@ -67,7 +67,7 @@ func (r *reader) readAnyMap(h head, depth int) (any, error) {
 	named := make(map[string]any, min(int(h.number), maxAhead))
 	var mixed map[any]any
 	begin := r.at
-	for left := h.number; left > 0; left-- {
+	for range h.number {
 		key, err := r.readNext(depth)
 		if err != nil {
 			return nil, within(" key", err)

@@ -4,7 +4,7 @@ import "reflect"
 
 func (t *Form) decodeOptional(r *reader, h head, into reflect.Value, depth int) error {
 	if h.kind == kindNil {
-		into.Set(reflect.Zero(t.goType))
+		into.SetZero()
 		return nil
 	}
 	if t.class == classPointer {
@@ -38,18 +38,18 @@ func decodeSlice(item *Form) decoder {
 			return err
 		}
 		if h.kind == kindList && h.number == 0 {
-			into.Set(reflect.Zero(goType))
+			into.SetZero()
 			return nil
 		}
 		if h.kind != kindList {
 			return wrong(goType, h)
 		}
 		if depth == MaxDepth {
-			return refuse(errTooDeep)
+			return errTooDeep
 		}
 		size := int(h.number)
 		items := reflect.MakeSlice(goType, min(size, maxAhead), min(size, maxAhead))
-		for i := 0; i < size; i++ {
+		for i := range size {
 			if i == items.Len() {
 				more := reflect.MakeSlice(goType, min(size, 4*i), min(size, 4*i))
 				reflect.Copy(more, items)
@@ -97,16 +97,15 @@ func decodeMap(keyForm, item *Form) decoder {
 			return errArray
 		}
 		if depth == MaxDepth {
-			return refuse(errTooDeep)
+			return errTooDeep
 		}
 		items := reflect.MakeMapWithSize(goType, min(int(h.number), maxAhead))
 		texts, isOfTexts := textMap(items)
 		key, value := newEntry(goType)
-		noKey, noValue := reflect.Zero(key.Type()), reflect.Zero(value.Type())
-		for left := h.number; left > 0; left-- {
+		for range h.number {
 			if !isOfTexts { // A decoder can leave a part of its target as it is.
-				key.Set(noKey)
-				value.Set(noValue)
+				key.SetZero()
+				value.SetZero()
 			}
 			if err := r.read(keyForm, key, depth+1); err != nil {
 				return within(" key", err)
@@ -126,13 +125,6 @@ func decodeMap(keyForm, item *Form) decoder {
 		into.Set(items)
 		return eachOnce(uint64(items.Len()), h)
 	}
-}
-
-func min(a, b int) int {
-	if a < b {
-		return a
-	}
-	return b
 }
 
 func eachOnce(kept uint64, h head) error {

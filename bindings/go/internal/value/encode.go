@@ -204,11 +204,11 @@ func encodeBytes(to []byte, value reflect.Value, _ level) ([]byte, error) {
 func encodeList(item *Form) encoder {
 	return func(to []byte, value reflect.Value, at level) ([]byte, error) {
 		if at.depth == MaxDepth {
-			return nil, refuse(errTooDeep)
+			return nil, errTooDeep
 		}
 		size := value.Len()
 		to = appendLength(to, array16, size)
-		for i := 0; i < size; i++ {
+		for i := range size {
 			var err error
 			if to, err = item.encode(to, value.Index(i), at.inner()); err != nil {
 				return nil, withinItem(i, err)
@@ -223,7 +223,7 @@ func encodeMap(key, item *Form) encoder {
 	distinct := key.class >= classBool && key.class <= classText || key.class == classEnum
 	return func(to []byte, value reflect.Value, at level) ([]byte, error) {
 		if at.depth == MaxDepth {
-			return nil, refuse(errTooDeep)
+			return nil, errTooDeep
 		}
 		to = appendLength(to, map16, value.Len())
 		if texts, ok := textMap(value); ok && !at.sorted {

@@ -3,10 +3,10 @@ package value
 import (
 	"bytes"
 	"reflect"
-	"sort"
+	"slices"
 )
 
-var textMapType = reflect.TypeOf(map[string]string(nil))
+var textMapType = reflect.TypeFor[map[string]string]()
 
 // textMap returns the value if it is a map of strings, as headers, tags and labels are. Without reflection, such a map
 // is copied and encoded in less than half the time.
@@ -32,11 +32,11 @@ func sortEntries(data []byte, entries []span) {
 		return
 	}
 	first := entries[0].begin
-	unsorted := append([]byte(nil), data[first:]...)
-	of := func(i int) []byte { return unsorted[entries[i].begin-first : entries[i].end-first] }
-	sort.Slice(entries, func(i, j int) bool { return bytes.Compare(of(i), of(j)) < 0 })
+	unsorted := bytes.Clone(data[first:])
+	of := func(entry span) []byte { return unsorted[entry.begin-first : entry.end-first] }
+	slices.SortFunc(entries, func(a, b span) int { return bytes.Compare(of(a), of(b)) })
 	data = data[first:]
-	for i := range entries {
-		data = data[copy(data, of(i)):]
+	for _, entry := range entries {
+		data = data[copy(data, of(entry)):]
 	}
 }

@@ -31,9 +31,8 @@ func TestCopyOfTextsHasItsOwnEntriesAndStrings(t *testing.T) {
 	if !reflect.DeepEqual(copied.Tags, map[string]string{"xx": "xx", "a": "b"}) {
 		t.Errorf("the copy is %v", copied)
 	}
-	start := func(text string) uintptr { return *(*uintptr)(unsafe.Pointer(&text)) }
 	for key, item := range copied.Tags {
-		if start(key) == start(part) || start(item) == start(part) {
+		if unsafe.StringData(key) == unsafe.StringData(part) || unsafe.StringData(item) == unsafe.StringData(part) {
 			t.Error("the copy keeps the string of which the sender had a part")
 		}
 	}

@@ -48,7 +48,7 @@ func DeclareEnum(members reflect.Value) error {
 		return err
 	}
 	made := &enum{byText: map[string]int{}, byNumber: map[head]int{}, fallback: -1}
-	for i := 0; i < members.Len(); i++ {
+	for i := range members.Len() {
 		member := reflect.New(goType).Elem()
 		member.Set(members.Index(i))
 		if err := made.add(member); err != nil {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -83,7 +84,7 @@ func tagsOf(member reflect.StructField) (tags, error) {
 		tag = other
 	}
 	found := tags{name: name, skipped: tag == "-", flat: member.Anonymous && name == ""}
-	for _, option := range strings.Split(options, ",") {
+	for option := range strings.SplitSeq(options, ",") {
 		switch option {
 		case "":
 		case "omitempty":
@@ -123,8 +124,8 @@ func (b *builder) addFields(to *record, goType reflect.Type, path []int, offset 
 	if len(path) > MaxDepth {
 		return refuse("%s is embedded in itself: give the field a name", goType)
 	}
-	for i := 0; i < goType.NumField(); i++ {
-		member, index := goType.Field(i), append(path[:len(path):len(path)], i)
+	for i := range goType.NumField() {
+		member, index := goType.Field(i), append(slices.Clip(path), i)
 		tags, err := tagsOf(member)
 		if err != nil {
 			return within("."+member.Name, err)

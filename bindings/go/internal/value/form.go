@@ -143,9 +143,9 @@ func variant(t Form) *Form {
 }
 
 var (
-	timeType     = reflect.TypeOf(time.Time{})
-	durationType = reflect.TypeOf(time.Duration(0))
-	bigType      = reflect.TypeOf(big.Int{})
+	timeType     = reflect.TypeFor[time.Time]()
+	durationType = reflect.TypeFor[time.Duration]()
+	bigType      = reflect.TypeFor[big.Int]()
 )
 
 func classOf(goType reflect.Type) class {
@@ -224,14 +224,12 @@ type methods struct {
 	schema string
 }
 
-func interfaceOf[T any]() reflect.Type { return reflect.TypeOf((*T)(nil)).Elem() }
-
 // allMethods are in the order of preference.
 var allMethods = []methods{
-	{interfaceOf[msgpack.CustomEncoder](), interfaceOf[msgpack.CustomDecoder](), "any"},
-	{interfaceOf[msgpack.Marshaler](), interfaceOf[msgpack.Unmarshaler](), "any"},
-	{interfaceOf[encoding.TextMarshaler](), interfaceOf[encoding.TextUnmarshaler](), "text"},
-	{interfaceOf[encoding.BinaryMarshaler](), interfaceOf[encoding.BinaryUnmarshaler](), "bytes"},
+	{reflect.TypeFor[msgpack.CustomEncoder](), reflect.TypeFor[msgpack.CustomDecoder](), "any"},
+	{reflect.TypeFor[msgpack.Marshaler](), reflect.TypeFor[msgpack.Unmarshaler](), "any"},
+	{reflect.TypeFor[encoding.TextMarshaler](), reflect.TypeFor[encoding.TextUnmarshaler](), "text"},
+	{reflect.TypeFor[encoding.BinaryMarshaler](), reflect.TypeFor[encoding.BinaryUnmarshaler](), "bytes"},
 }
 
 // methodsOf returns nil if a type does not encode itself.

@@ -12,7 +12,7 @@ import (
 // A json.RawMessage is sent as the value that it describes, and not as bytes. So a table has it as JSON, and other languages get
 // a plain value. Keys keep their order, but spaces and the spelling of numbers are lost.
 
-var jsonType = reflect.TypeOf(json.RawMessage{})
+var jsonType = reflect.TypeFor[json.RawMessage]()
 
 func encodeJSON(to []byte, value reflect.Value, at level) ([]byte, error) {
 	if value.Len() == 0 {
@@ -56,7 +56,7 @@ func appendNumber(to []byte, text string) ([]byte, error) {
 
 func appendItems(to []byte, tokens *json.Decoder, isObject bool, at level) (_ []byte, err error) {
 	if at.depth == MaxDepth {
-		return nil, refuse(errTooDeep)
+		return nil, errTooDeep
 	}
 	var items []byte
 	count, keys := 0, map[json.Token]bool{}
@@ -116,10 +116,10 @@ func (r *reader) appendJSON(to []byte, h head, depth int) ([]byte, error) {
 // appendJSONItems counts each key of a map as an item.
 func (r *reader) appendJSONItems(to []byte, brackets string, count uint64, depth int) ([]byte, error) {
 	if depth == MaxDepth {
-		return nil, refuse(errTooDeep)
+		return nil, errTooDeep
 	}
 	to = append(to, brackets[0])
-	for i := uint64(0); i < count; i++ {
+	for i := range count {
 		h, err := r.next()
 		if err != nil {
 			return nil, err

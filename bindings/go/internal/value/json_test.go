@@ -35,7 +35,7 @@ func TestRawJSONIsSentAsItsValue(t *testing.T) {
 func TestRawJSONRefusesWhatWouldChange(t *testing.T) {
 	for text, reason := range map[string]string{
 		`{"a": 1} x`: "is not JSON", `{"a": 1, "a": 2}`: "twice", `18446744073709551616`: "64 bits", `1e999`: "64 bits",
-		strings.Repeat("[", 200) + strings.Repeat("]", 200): errTooDeep,
+		strings.Repeat("[", 200) + strings.Repeat("]", 200): errTooDeep.Error(),
 	} {
 		if _, err := Append(nil, json.RawMessage(text)); err == nil || !strings.Contains(err.Error(), reason) {
 			t.Errorf("%.20s: %v", text, err)

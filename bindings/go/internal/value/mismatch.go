@@ -33,7 +33,7 @@ func refuse(format string, values ...any) error {
 	return &mismatch{why: fmt.Sprintf(format, values...)}
 }
 
-var errTooDeep = fmt.Sprintf("nested deeper than %d", MaxDepth)
+var errTooDeep = refuse("nested deeper than %d", MaxDepth)
 
 // within puts an outer place before that of an error.
 func within(place string, err error) error {

@@ -167,7 +167,7 @@ func (r *reader) skip(h head, depth int) (err error) {
 		_, err = r.take(h.number)
 	case kindList, kindMap:
 		if depth == MaxDepth {
-			return refuse(errTooDeep)
+			return errTooDeep
 		}
 		for left := h.number; left > 0 && err == nil; left-- {
 			if h.kind == kindMap {

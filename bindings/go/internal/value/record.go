@@ -9,7 +9,7 @@ import (
 // encodeRecord appends a struct. tag is the encoded first entry of a member of a union, or nil.
 func (t *Form) encodeRecord(to []byte, value reflect.Value, at level, tag []byte) ([]byte, error) {
 	if at.depth == MaxDepth {
-		return nil, refuse(errTooDeep)
+		return nil, errTooDeep
 	}
 	fields, begin := t.record.fields, len(to)
 	if tag == nil {
@@ -51,7 +51,7 @@ func (t *Form) decodeRecord(r *reader, h head, into reflect.Value, depth int) er
 		return wrong(t.goType, h)
 	}
 	if depth == MaxDepth {
-		return refuse(errTooDeep)
+		return errTooDeep
 	}
 	fields := t.record.fields
 	var few [64]bool
@@ -61,7 +61,7 @@ func (t *Form) decodeRecord(r *reader, h head, into reflect.Value, depth int) er
 	}
 	var former map[int]int // where the values with former names begin, by the index of their field
 	count := 0
-	for left := h.number; left > 0; left-- {
+	for range h.number {
 		begin := r.at
 		name, isText, err := r.key(depth + 1)
 		if err != nil {

@@ -262,10 +262,3 @@ func leftIf(condition bool, left int) int {
 	}
 	return 0
 }
-
-func max(a, b int) int {
-	if a > b {
-		return a
-	}
-	return b
-}

@@ -73,7 +73,7 @@ func TestLargeInvalidOrChangingValuesAreNotShared(t *testing.T) {
 	}
 	cycle, deep := &link{}, link{}
 	cycle.Next = cycle
-	for i := 0; i < sharedDepth; i++ {
+	for range sharedDepth {
 		inner := deep
 		deep = link{Next: &inner}
 	}

@@ -1,6 +1,7 @@
 package value
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 )
@@ -59,7 +60,7 @@ func DeclareUnion(members reflect.Value) error {
 		return err
 	}
 	made := &union{byType: map[reflect.Type]*unionMember{}}
-	for i := 0; i < members.Len(); i++ {
+	for i := range members.Len() {
 		inner := reflect.TypeOf(members.Index(i).Interface())
 		if inner == nil || classOf(withoutPointer(inner)) != classRecord {
 			return fmt.Errorf("%s: a member must be a struct that is sent by its fields, not %v: put it into one", goType, inner)
@@ -115,13 +116,8 @@ func SetName(goType reflect.Type, name string) error {
 func (b *builder) members(u *union) (err error) {
 	u.byTag = map[string]*unionMember{}
 	for _, member := range u.members {
-		member, inner := member, withoutPointer(member.goType)
-		if member.tag = member.ownTag; member.tag == "" {
-			member.tag = names[inner]
-		}
-		if member.tag == "" {
-			member.tag = inner.Name()
-		}
+		inner := withoutPointer(member.goType)
+		member.tag = cmp.Or(member.ownTag, names[inner], inner.Name())
 		if other := u.byTag[member.tag]; other != nil {
 			return refuse("%s and %s both have the tag %q: set another one with the method Tag of the union", other.goType, member.goType, member.tag)
 		}
@@ -170,7 +166,7 @@ func (u *union) decode(r *reader, h head, into reflect.Value, depth int) error {
 		return wrong(into.Type(), h)
 	}
 	if depth == MaxDepth {
-		return refuse(errTooDeep)
+		return errTooDeep
 	}
 	begin := r.at
 	member, err := u.findMember(r, h, depth+1)
@@ -191,7 +187,7 @@ func (u *union) decode(r *reader, h head, into reflect.Value, depth int) error {
 
 // findMember reads a map up to its tag, which is mostly its first entry.
 func (u *union) findMember(r *reader, h head, depth int) (*unionMember, error) {
-	for left := h.number; left > 0; left-- {
+	for range h.number {
 		name, _, err := r.key(depth)
 		if err == nil && string(name) == tagKey {
 			return u.readTag(r)

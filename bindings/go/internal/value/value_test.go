@@ -128,7 +128,7 @@ type twice struct {
 
 func TestWhatCannotBeSentIsNamed(t *testing.T) {
 	never, deep := any(nil), any(1)
-	for i := 0; i < MaxDepth+1; i++ {
+	for range MaxDepth + 1 {
 		deep = []any{deep}
 	}
 	endless := &loop{}
@@ -268,14 +268,14 @@ var usual = order{7, "Ada Lovelace", 12.5, []item{{"bread", 1}, {"cheese", 200}}
 
 func BenchmarkEncode(b *testing.B) {
 	var data []byte
-	for i := 0; i < b.N; i++ {
+	for b.Loop() {
 		data, _ = Append(data[:0], usual)
 	}
 }
 
 func BenchmarkDecode(b *testing.B) {
 	data, _ := Append(nil, usual)
-	for i := 0; i < b.N; i++ {
+	for b.Loop() {
 		var got order
 		_ = read(data, &got)
 	}

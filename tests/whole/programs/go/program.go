@@ -77,7 +77,7 @@ func main() {
 	}
 	var hosting motet.HostOptions
 	if options.PassivateAfter != 0 {
-		hosting.PassivateAfter = motet.Ptr(seconds(options.PassivateAfter))
+		hosting.PassivateAfter = new(seconds(options.PassivateAfter))
 	}
 	names := []string{"left", "right"}
 	for _, name := range names {
@@ -89,11 +89,10 @@ func main() {
 	defer stop()
 	system := must(motet.Start(ctx, motet.Config{Environment: true}))
 	for _, name := range names {
-		name := name
 		check(cells[name].Host(system, func() *Cell { return &Cell{class: name} }, hosting))
 	}
 	must(workers.Serve(system, nil, options.Limit, motet.ServeOptions{
-		AttemptTimeout: motet.Ptr(seconds(options.AttemptTimeout)),
+		AttemptTimeout: new(seconds(options.AttemptTimeout)),
 		ClusterLimit:   options.ClusterLimit,
 		GroupLimit:     options.GroupLimit,
 		Rate:           options.Rate,
