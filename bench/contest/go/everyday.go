@@ -136,7 +136,7 @@ func asks(target func(customer string) *motet.Ref, keys func(int64) int64, messa
 		ended := make(chan struct{})
 		began, first := time.Now(), last.Load()
 		time.AfterFunc(duration, func() { over.Store(true) })
-		for i := 0; i < asksInFlight; i++ {
+		for range asksInFlight {
 			go func() {
 				for !over.Load() {
 					number := last.Add(1)
@@ -148,7 +148,7 @@ func asks(target func(customer string) *motet.Ref, keys func(int64) int64, messa
 				ended <- struct{}{}
 			}()
 		}
-		for i := 0; i < asksInFlight; i++ {
+		for range asksInFlight {
 			<-ended
 		}
 		return float64(last.Load()-first) / time.Since(began).Seconds()

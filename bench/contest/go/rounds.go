@@ -45,10 +45,10 @@ type scenario func(duration time.Duration) float64
 func together(count int, start func(*round)) scenario {
 	return func(duration time.Duration) (sum float64) {
 		rates := make(chan float64, count)
-		for i := 0; i < count; i++ {
+		for range count {
 			start(&round{began: time.Now(), duration: duration, rates: rates})
 		}
-		for i := 0; i < count; i++ {
+		for range count {
 			sum += <-rates
 		}
 		return sum
@@ -64,7 +64,7 @@ func idleBytes(handled *sync.WaitGroup, spawn func()) scenario {
 				before = residentBytes()
 			}
 			handled.Add(batch)
-			for i := 0; i < batch; i++ {
+			for range batch {
 				spawn()
 			}
 			handled.Wait()
@@ -74,7 +74,7 @@ func idleBytes(handled *sync.WaitGroup, spawn func()) scenario {
 }
 
 func residentBytes() float64 {
-	for i := 0; i < 2; i++ { // Finalizers run after a collection, and the next one frees their objects.
+	for range 2 { // Finalizers run after a collection, and the next one frees their objects.
 		debug.FreeOSMemory()
 		time.Sleep(100 * time.Millisecond)
 	}

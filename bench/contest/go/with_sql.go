@@ -69,7 +69,7 @@ func rate(pool *pgxpool.Pool, scenario string, end time.Time) float64 {
 	began := time.Now()
 	var calls atomic.Int64
 	var all sync.WaitGroup
-	for caller := 0; caller < callers; caller++ {
+	for range callers {
 		all.Go(func() {
 			for ; time.Now().Before(end); calls.Add(1) {
 				call(pool, scenario)
@@ -145,10 +145,10 @@ func (q *queue) Work(_ context.Context, running *river.Job[job]) error {
 
 func (q *queue) microsecondsEach(end time.Time) float64 {
 	began, before := time.Now(), q.count.Load()
-	for started := 0; started < tasksUnderWay; started++ {
+	for range tasksUnderWay {
 		go q.start(end)
 	}
-	for ended := 0; ended < tasksUnderWay; ended++ {
+	for range tasksUnderWay {
 		<-q.waits
 	}
 	return time.Since(began).Seconds() * 1e6 / float64(q.count.Load()-before)

@@ -98,10 +98,8 @@ func main() {
 		seen   sync.Map
 		buyers sync.WaitGroup
 	)
-	for i := 0; i < 4; i++ {
-		buyers.Add(1)
-		go func() {
-			defer buyers.Done()
+	for range 4 {
+		buyers.Go(func() {
 			for ; !ended.Load(); count.Add(1) {
 				reply, err := motet.Ask[receipt](ctx, shops, order)
 				must(err)
@@ -109,7 +107,7 @@ func main() {
 					fmt.Println("receipt", reply.Text)
 				}
 			}
-		}()
+		})
 	}
 	_, _ = io.Copy(io.Discard, os.Stdin)
 	ended.Store(true)
