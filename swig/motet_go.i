@@ -62,14 +62,9 @@
 /* The codes are typed constants of the hand-written package, so this defines the include guard of their header. */
 #define MOTET_CODES_H
 
-/* Optional text: "" means none. */
-%typemap(in) const char *name, const char *address {
-  if ($input.n > 0) {
-    $1 = (char *)malloc($input.n + 1);
-    memcpy($1, $input.p, $input.n);
-    $1[$input.n] = '\0';
-  }
-}
-%typemap(freearg) const char *name, const char *address "free($1);"
+/* Input text: C gets a copy that ends with a NUL. A name and an address are optional, and "" means none. */
+%typemap(in) const char * %{ $1 = strndup($input.n > 0 ? $input.p : "", $input.n); %}
+%typemap(in) const char *name, const char *address %{ $1 = $input.n > 0 ? strndup($input.p, $input.n) : NULL; %}
+%typemap(freearg) const char * "free($1);"
 
 %include "motet.i"

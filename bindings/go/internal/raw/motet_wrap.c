@@ -375,29 +375,17 @@ motet_error_t *_wrap_config_set_raw(motet_config_t *_swig_go_0, _gostring_ _swig
   motet_config_t *arg1 = 0 ;
   char *arg2 = 0 ;
   char *arg3 = 0 ;
-  char *temp2 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_config_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   result = (motet_error_t *)motet_config_set(arg1,(char const *)arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
-  free((char *)arg3); 
+  free(arg2);
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -405,21 +393,15 @@ motet_error_t *_wrap_config_set_raw(motet_config_t *_swig_go_0, _gostring_ _swig
 _gostring_ _wrap_config_get_raw(motet_config_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_config_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   char *result = 0 ;
   _gostring_ _swig_go_result;
   
   arg1 = *(motet_config_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (char *)motet_config_get(arg1,(char const *)arg2);
   _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -427,21 +409,15 @@ _gostring_ _wrap_config_get_raw(motet_config_t *_swig_go_0, _gostring_ _swig_go_
 long long _wrap_config_duration_raw(motet_config_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_config_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   int64_t result;
   long long _swig_go_result;
   
   arg1 = *(motet_config_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (int64_t)motet_config_duration((struct motet_config const *)arg1,(char const *)arg2);
   _swig_go_result = result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -449,21 +425,15 @@ long long _wrap_config_duration_raw(motet_config_t *_swig_go_0, _gostring_ _swig
 motet_error_t *_wrap_config_load_file_raw(motet_config_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_config_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_config_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (motet_error_t *)motet_config_load_file(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -598,13 +568,7 @@ intgo _wrap_system_type_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
   intgo _swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   
   result = (motet_type_t)motet_system_type(arg1,(char const *)arg2);
   _swig_go_result = result; 
@@ -632,22 +596,16 @@ motet_error_t *_wrap_system_ref_raw(motet_system_t *_swig_go_0, _gostring_ _swig
   motet_system_t *arg1 = 0 ;
   char *arg2 = 0 ;
   motet_ref_t **arg3 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   arg3 = *(motet_ref_t ***)&_swig_go_2; 
   
   result = (motet_error_t *)motet_system_ref(arg1,(char const *)arg2,arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -655,21 +613,15 @@ motet_error_t *_wrap_system_ref_raw(motet_system_t *_swig_go_0, _gostring_ _swig
 long long _wrap_system_stall_time_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_system_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   int64_t result;
   long long _swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (int64_t)motet_system_stall_time(arg1,(char const *)arg2);
   _swig_go_result = result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -723,29 +675,17 @@ motet_error_t *_wrap_system_report_health_raw(motet_system_t *_swig_go_0, _gostr
   motet_system_t *arg1 = 0 ;
   char *arg2 = 0 ;
   char *arg3 = 0 ;
-  char *temp2 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   result = (motet_error_t *)motet_system_report_health(arg1,(char const *)arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
-  free((char *)arg3); 
+  free(arg2);
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -754,22 +694,16 @@ motet_error_t *_wrap_system_subscribe_raw(motet_system_t *_swig_go_0, motet_ref_
   motet_system_t *arg1 = 0 ;
   motet_ref_t *arg2 = 0 ;
   char *arg3 = 0 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
   arg2 = *(motet_ref_t **)&_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   result = (motet_error_t *)motet_system_subscribe(arg1,(struct motet_ref const *)arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -778,22 +712,16 @@ motet_error_t *_wrap_system_unsubscribe_raw(motet_system_t *_swig_go_0, motet_re
   motet_system_t *arg1 = 0 ;
   motet_ref_t *arg2 = 0 ;
   char *arg3 = 0 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
   arg2 = *(motet_ref_t **)&_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   result = (motet_error_t *)motet_system_unsubscribe(arg1,(struct motet_ref const *)arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -1232,20 +1160,14 @@ void _wrap_bytes_free_raw(motet_bytes_t *_swig_go_0) {
 
 motet_error_t *_wrap_schema_verify_raw(_gostring_ _swig_go_0) {
   char *arg1 = 0 ;
-  char *temp1 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
-  
-  temp1 = (char *)malloc(_swig_go_0.n + 1);
-  memcpy(temp1, _swig_go_0.p, _swig_go_0.n);
-  temp1[_swig_go_0.n] = '\0';
-  arg1 = (char *)temp1;
-  
+  arg1 = strndup(_swig_go_0.n > 0 ? _swig_go_0.p : "", _swig_go_0.n); 
   
   result = (motet_error_t *)motet_schema_verify((char const *)arg1);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg1); 
+  free(arg1);
   return _swig_go_result;
 }
 
@@ -1254,16 +1176,10 @@ motet_error_t *_wrap_schema_check_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_
   char *arg1 = 0 ;
   uint8_t *arg2 = 0 ;
   size_t arg3 ;
-  char *temp1 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
-  
-  temp1 = (char *)malloc(_swig_go_0.n + 1);
-  memcpy(temp1, _swig_go_0.p, _swig_go_0.n);
-  temp1[_swig_go_0.n] = '\0';
-  arg1 = (char *)temp1;
-  
+  arg1 = strndup(_swig_go_0.n > 0 ? _swig_go_0.p : "", _swig_go_0.n); 
   
   arg2 = (uint8_t *)_swig_go_1.array;
   arg3 = (size_t)_swig_go_1.len;
@@ -1271,7 +1187,7 @@ motet_error_t *_wrap_schema_check_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_
   
   result = (motet_error_t *)motet_schema_check((char const *)arg1,(unsigned char const *)arg2,arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg1); 
+  free(arg1);
   return _swig_go_result;
 }
 
@@ -1279,21 +1195,15 @@ motet_error_t *_wrap_schema_check_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_
 motet_error_t *_wrap_config_declare_raw(motet_config_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_config_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_config_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (motet_error_t *)motet_config_declare(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -1301,21 +1211,15 @@ motet_error_t *_wrap_config_declare_raw(motet_config_t *_swig_go_0, _gostring_ _
 motet_error_t *_wrap_system_declare_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_system_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (motet_error_t *)motet_system_declare(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -1452,16 +1356,10 @@ motet_props_t *_wrap_props_of_type_raw(_gostring_ _swig_go_0, _goslice_ _swig_go
   char *arg1 = 0 ;
   uint8_t *arg2 = 0 ;
   size_t arg3 ;
-  char *temp1 ;
   motet_props_t *result = 0 ;
   motet_props_t *_swig_go_result;
   
-  
-  temp1 = (char *)malloc(_swig_go_0.n + 1);
-  memcpy(temp1, _swig_go_0.p, _swig_go_0.n);
-  temp1[_swig_go_0.n] = '\0';
-  arg1 = (char *)temp1;
-  
+  arg1 = strndup(_swig_go_0.n > 0 ? _swig_go_0.p : "", _swig_go_0.n); 
   
   arg2 = (uint8_t *)_swig_go_1.array;
   arg3 = (size_t)_swig_go_1.len;
@@ -1469,7 +1367,7 @@ motet_props_t *_wrap_props_of_type_raw(_gostring_ _swig_go_0, _goslice_ _swig_go
   
   result = (motet_props_t *)motet_props_of_type((char const *)arg1,(unsigned char const *)arg2,arg3);
   *(motet_props_t **)&_swig_go_result = (motet_props_t *)result; 
-  free((char *)arg1); 
+  free(arg1);
   return _swig_go_result;
 }
 
@@ -1478,22 +1376,16 @@ motet_error_t *_wrap_system_register_actor_raw(motet_system_t *_swig_go_0, _gost
   motet_system_t *arg1 = 0 ;
   char *arg2 = 0 ;
   motet_props_t *arg3 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   arg3 = *(motet_props_t **)&_swig_go_2; 
   
   result = (motet_error_t *)motet_system_register_actor(arg1,(char const *)arg2,(struct motet_props const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -1502,29 +1394,17 @@ motet_error_t *_wrap_props_set_raw(motet_props_t *_swig_go_0, _gostring_ _swig_g
   motet_props_t *arg1 = 0 ;
   char *arg2 = 0 ;
   char *arg3 = 0 ;
-  char *temp2 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_props_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   result = (motet_error_t *)motet_props_set(arg1,(char const *)arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
-  free((char *)arg3); 
+  free(arg2);
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -1551,13 +1431,7 @@ motet_error_t *_wrap_system_spawn_raw(motet_system_t *_swig_go_0, motet_props_t 
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
   arg2 = *(motet_props_t **)&_swig_go_1; 
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
+  arg3 = _swig_go_2.n > 0 ? strndup(_swig_go_2.p, _swig_go_2.n) : NULL; 
   
   arg4 = (uint8_t *)_swig_go_3.array;
   arg5 = (size_t)_swig_go_3.len;
@@ -1583,13 +1457,7 @@ motet_error_t *_wrap_ref_spawn_raw(motet_ref_t *_swig_go_0, motet_props_t *_swig
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = *(motet_props_t **)&_swig_go_1; 
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
+  arg3 = _swig_go_2.n > 0 ? strndup(_swig_go_2.p, _swig_go_2.n) : NULL; 
   
   arg4 = (uint8_t *)_swig_go_3.array;
   arg5 = (size_t)_swig_go_3.len;
@@ -1611,13 +1479,7 @@ motet_error_t *_wrap_ref_child_raw(motet_ref_t *_swig_go_0, _gostring_ _swig_go_
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   arg3 = *(motet_ref_t ***)&_swig_go_2; 
   
   result = (motet_error_t *)motet_ref_child((struct motet_ref const *)arg1,(char const *)arg2,arg3);
@@ -1700,13 +1562,7 @@ motet_error_t *_wrap_system_host_raw(motet_system_t *_swig_go_0, _gostring_ _swi
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   arg3 = *(motet_props_t **)&_swig_go_2; 
   arg4 = *(motet_ref_t ***)&_swig_go_3; 
   
@@ -1727,13 +1583,7 @@ motet_error_t *_wrap_system_entity_raw(motet_system_t *_swig_go_0, _gostring_ _s
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   
   arg3 = (uint8_t *)_swig_go_2.array;
   arg4 = (size_t)_swig_go_2.len;
@@ -1826,22 +1676,16 @@ motet_error_t *_wrap_step_reject_state_raw(motet_ref_t *_swig_go_0, long long _s
   motet_ref_t *arg1 = 0 ;
   int64_t arg2 ;
   char *arg3 = 0 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   result = (motet_error_t *)motet_step_reject_state((struct motet_ref const *)arg1,arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -1939,25 +1783,13 @@ motet_error_t *_wrap_step_remind_raw(motet_ref_t *_swig_go_0, long long _swig_go
   motet_type_t arg5 ;
   uint8_t *arg6 = 0 ;
   size_t arg7 ;
-  char *temp4 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
+  arg3 = _swig_go_2.n > 0 ? strndup(_swig_go_2.p, _swig_go_2.n) : NULL; 
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
   arg5 = (motet_type_t)_swig_go_4; 
   
   arg6 = (uint8_t *)_swig_go_5.array;
@@ -1967,7 +1799,7 @@ motet_error_t *_wrap_step_remind_raw(motet_ref_t *_swig_go_0, long long _swig_go
   result = (motet_error_t *)motet_step_remind((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   free(arg3);
-  free((char *)arg4); 
+  free(arg4);
   return _swig_go_result;
 }
 
@@ -1981,13 +1813,7 @@ motet_error_t *_wrap_step_cancel_reminder_raw(motet_ref_t *_swig_go_0, long long
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
+  arg3 = _swig_go_2.n > 0 ? strndup(_swig_go_2.p, _swig_go_2.n) : NULL; 
   
   result = (motet_error_t *)motet_step_cancel_reminder((struct motet_ref const *)arg1,arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
@@ -2045,20 +1871,14 @@ void _wrap_step_abort_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostri
   motet_ref_t *arg1 = 0 ;
   int64_t arg2 ;
   char *arg3 = 0 ;
-  char *temp3 ;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   motet_step_abort((struct motet_ref const *)arg1,arg2,(char const *)arg3);
   
-  free((char *)arg3); 
+  free(arg3);
 }
 
 
@@ -2069,18 +1889,12 @@ motet_error_t *_wrap_step_append_row_raw(motet_ref_t *_swig_go_0, long long _swi
   motet_type_t arg4 ;
   uint8_t *arg5 = 0 ;
   size_t arg6 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   arg4 = (motet_type_t)_swig_go_3; 
   
   arg5 = (uint8_t *)_swig_go_4.array;
@@ -2089,7 +1903,7 @@ motet_error_t *_wrap_step_append_row_raw(motet_ref_t *_swig_go_0, long long _swi
   
   result = (motet_error_t *)motet_step_append_row((struct motet_ref const *)arg1,arg2,(char const *)arg3,arg4,(unsigned char const *)arg5,arg6);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -2098,22 +1912,16 @@ long long _wrap_step_last_row_raw(motet_ref_t *_swig_go_0, long long _swig_go_1,
   motet_ref_t *arg1 = 0 ;
   int64_t arg2 ;
   char *arg3 = 0 ;
-  char *temp3 ;
   int64_t result;
   long long _swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   result = (int64_t)motet_step_last_row((struct motet_ref const *)arg1,arg2,(char const *)arg3);
   _swig_go_result = result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -2126,25 +1934,13 @@ motet_error_t *_wrap_step_put_row_raw(motet_ref_t *_swig_go_0, long long _swig_g
   motet_type_t arg5 ;
   uint8_t *arg6 = 0 ;
   size_t arg7 ;
-  char *temp3 ;
-  char *temp4 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
   arg5 = (motet_type_t)_swig_go_4; 
   
   arg6 = (uint8_t *)_swig_go_5.array;
@@ -2153,8 +1949,8 @@ motet_error_t *_wrap_step_put_row_raw(motet_ref_t *_swig_go_0, long long _swig_g
   
   result = (motet_error_t *)motet_step_put_row((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
-  free((char *)arg4); 
+  free(arg3);
+  free(arg4);
   return _swig_go_result;
 }
 
@@ -2164,30 +1960,18 @@ motet_error_t *_wrap_step_delete_row_raw(motet_ref_t *_swig_go_0, long long _swi
   int64_t arg2 ;
   char *arg3 = 0 ;
   char *arg4 = 0 ;
-  char *temp3 ;
-  char *temp4 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
   
   result = (motet_error_t *)motet_step_delete_row((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
-  free((char *)arg4); 
+  free(arg3);
+  free(arg4);
   return _swig_go_result;
 }
 
@@ -2197,23 +1981,17 @@ motet_error_t *_wrap_step_clear_rows_raw(motet_ref_t *_swig_go_0, long long _swi
   int64_t arg2 ;
   char *arg3 = 0 ;
   int64_t arg4 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   arg4 = (int64_t)_swig_go_3; 
   
   result = (motet_error_t *)motet_step_clear_rows((struct motet_ref const *)arg1,arg2,(char const *)arg3,arg4);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -2224,31 +2002,19 @@ motet_error_t *_wrap_step_get_row_raw(motet_ref_t *_swig_go_0, long long _swig_g
   char *arg3 = 0 ;
   char *arg4 = 0 ;
   motet_ref_t **arg5 = 0 ;
-  char *temp3 ;
-  char *temp4 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
   arg5 = *(motet_ref_t ***)&_swig_go_4; 
   
   result = (motet_error_t *)motet_step_get_row((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,arg5);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
-  free((char *)arg4); 
+  free(arg3);
+  free(arg4);
   return _swig_go_result;
 }
 
@@ -2261,40 +2027,22 @@ motet_error_t *_wrap_step_read_rows_raw(motet_ref_t *_swig_go_0, long long _swig
   char *arg5 = 0 ;
   int32_t arg6 ;
   motet_ref_t **arg7 = 0 ;
-  char *temp3 ;
-  char *temp4 ;
-  char *temp5 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
-  
-  temp5 = (char *)malloc(_swig_go_4.n + 1);
-  memcpy(temp5, _swig_go_4.p, _swig_go_4.n);
-  temp5[_swig_go_4.n] = '\0';
-  arg5 = (char *)temp5;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
+  arg5 = strndup(_swig_go_4.n > 0 ? _swig_go_4.p : "", _swig_go_4.n); 
   arg6 = (int32_t)_swig_go_5; 
   arg7 = *(motet_ref_t ***)&_swig_go_6; 
   
   result = (motet_error_t *)motet_step_read_rows((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6,arg7);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
-  free((char *)arg4); 
-  free((char *)arg5); 
+  free(arg3);
+  free(arg4);
+  free(arg5);
   return _swig_go_result;
 }
 
@@ -2317,33 +2065,15 @@ motet_error_t *_wrap_step_start_task_raw(motet_ref_t *_swig_go_0, long long _swi
   size_t arg15 ;
   uint8_t *arg16 = 0 ;
   size_t arg17 ;
-  char *temp4 ;
-  char *temp6 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
+  arg3 = _swig_go_2.n > 0 ? strndup(_swig_go_2.p, _swig_go_2.n) : NULL; 
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
   arg5 = (int32_t)_swig_go_4; 
-  
-  temp6 = (char *)malloc(_swig_go_5.n + 1);
-  memcpy(temp6, _swig_go_5.p, _swig_go_5.n);
-  temp6[_swig_go_5.n] = '\0';
-  arg6 = (char *)temp6;
-  
+  arg6 = strndup(_swig_go_5.n > 0 ? _swig_go_5.p : "", _swig_go_5.n); 
   arg7 = (motet_type_t)_swig_go_6; 
   
   arg8 = (uint8_t *)_swig_go_7.array;
@@ -2367,8 +2097,8 @@ motet_error_t *_wrap_step_start_task_raw(motet_ref_t *_swig_go_0, long long _swi
   result = (motet_error_t *)motet_step_start_task((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,arg5,(char const *)arg6,arg7,(unsigned char const *)arg8,arg9,arg10,(unsigned char const *)arg11,arg12,arg13,(unsigned char const *)arg14,arg15,(unsigned char const *)arg16,arg17);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   free(arg3);
-  free((char *)arg4); 
-  free((char *)arg6); 
+  free(arg4);
+  free(arg6);
   return _swig_go_result;
 }
 
@@ -2382,13 +2112,7 @@ motet_error_t *_wrap_step_cancel_task_raw(motet_ref_t *_swig_go_0, long long _sw
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
+  arg3 = _swig_go_2.n > 0 ? strndup(_swig_go_2.p, _swig_go_2.n) : NULL; 
   
   result = (motet_error_t *)motet_step_cancel_task((struct motet_ref const *)arg1,arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
@@ -2406,13 +2130,7 @@ _gostring_ _wrap_step_task_id_raw(motet_ref_t *_swig_go_0, long long _swig_go_1,
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
+  arg3 = _swig_go_2.n > 0 ? strndup(_swig_go_2.p, _swig_go_2.n) : NULL; 
   
   result = (char *)motet_step_task_id((struct motet_ref const *)arg1,arg2,(char const *)arg3);
   _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
@@ -2431,13 +2149,7 @@ motet_error_t *_wrap_step_task_progress_raw(motet_ref_t *_swig_go_0, long long _
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
+  arg3 = _swig_go_2.n > 0 ? strndup(_swig_go_2.p, _swig_go_2.n) : NULL; 
   arg4 = *(motet_ref_t ***)&_swig_go_3; 
   
   result = (motet_error_t *)motet_step_task_progress((struct motet_ref const *)arg1,arg2,(char const *)arg3,arg4);
@@ -2568,13 +2280,7 @@ motet_error_t *_wrap_system_topic_raw(motet_system_t *_swig_go_0, _gostring_ _sw
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   arg3 = (int32_t)_swig_go_2; 
   arg4 = *(motet_ref_t ***)&_swig_go_3; 
   
@@ -2593,13 +2299,7 @@ motet_error_t *_wrap_system_service_raw(motet_system_t *_swig_go_0, _gostring_ _
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   arg3 = *(motet_ref_t ***)&_swig_go_2; 
   
   result = (motet_error_t *)motet_system_service(arg1,(char const *)arg2,arg3);
@@ -2682,7 +2382,6 @@ intgo _wrap_dispatcher_complete_raw(motet_dispatcher_t *_swig_go_0, long long _s
   int64_t arg3 ;
   int32_t arg4 ;
   char *arg5 = 0 ;
-  char *temp5 ;
   int32_t result;
   intgo _swig_go_result;
   
@@ -2690,16 +2389,11 @@ intgo _wrap_dispatcher_complete_raw(motet_dispatcher_t *_swig_go_0, long long _s
   arg2 = (uint64_t)_swig_go_1; 
   arg3 = (int64_t)_swig_go_2; 
   arg4 = (int32_t)_swig_go_3; 
-  
-  temp5 = (char *)malloc(_swig_go_4.n + 1);
-  memcpy(temp5, _swig_go_4.p, _swig_go_4.n);
-  temp5[_swig_go_4.n] = '\0';
-  arg5 = (char *)temp5;
-  
+  arg5 = strndup(_swig_go_4.n > 0 ? _swig_go_4.p : "", _swig_go_4.n); 
   
   result = (int32_t)motet_dispatcher_complete(arg1,arg2,arg3,arg4,(char const *)arg5);
   _swig_go_result = result; 
-  free((char *)arg5); 
+  free(arg5);
   return _swig_go_result;
 }
 
@@ -2988,23 +2682,17 @@ intgo _wrap_dispatcher_unhandled_raw(motet_dispatcher_t *_swig_go_0, long long _
   uint64_t arg2 ;
   int32_t arg3 ;
   char *arg4 = 0 ;
-  char *temp4 ;
   int32_t result;
   intgo _swig_go_result;
   
   arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
   arg2 = (uint64_t)_swig_go_1; 
   arg3 = (int32_t)_swig_go_2; 
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
   
   result = (int32_t)motet_dispatcher_unhandled(arg1,arg2,arg3,(char const *)arg4);
   _swig_go_result = result; 
-  free((char *)arg4); 
+  free(arg4);
   return _swig_go_result;
 }
 
@@ -3154,29 +2842,17 @@ motet_error_t *_wrap_shutdown_add_polled_raw(motet_dispatcher_t *_swig_go_0, _go
   char *arg2 = 0 ;
   char *arg3 = 0 ;
   uint64_t *arg4 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
+  arg3 = _swig_go_2.n > 0 ? strndup(_swig_go_2.p, _swig_go_2.n) : NULL; 
   arg4 = *(uint64_t **)&_swig_go_3; 
   
   result = (motet_error_t *)motet_shutdown_add_polled(arg1,(char const *)arg2,(char const *)arg3,arg4);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   free(arg3);
   return _swig_go_result;
 }
@@ -3200,23 +2876,17 @@ intgo _wrap_dispatcher_answer_raw(motet_dispatcher_t *_swig_go_0, long long _swi
   uint64_t arg2 ;
   int32_t arg3 ;
   char *arg4 = 0 ;
-  char *temp4 ;
   int32_t result;
   intgo _swig_go_result;
   
   arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
   arg2 = (uint64_t)_swig_go_1; 
   arg3 = (int32_t)_swig_go_2; 
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
   
   result = (int32_t)motet_dispatcher_answer(arg1,arg2,arg3,(char const *)arg4);
   _swig_go_result = result; 
-  free((char *)arg4); 
+  free(arg4);
   return _swig_go_result;
 }
 
@@ -3549,18 +3219,12 @@ intgo _wrap_direct_dead_letter_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _g
   size_t arg7 ;
   uint8_t *arg8 = 0 ;
   size_t arg9 ;
-  char *temp3 ;
   int32_t result;
   intgo _swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int32_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   arg4 = *(motet_ref_t **)&_swig_go_3; 
   arg5 = (motet_type_t)_swig_go_4; 
   
@@ -3574,7 +3238,7 @@ intgo _wrap_direct_dead_letter_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _g
   
   result = (int32_t)motet_direct_dead_letter((struct motet_ref const *)arg1,arg2,(char const *)arg3,(struct motet_ref const *)arg4,arg5,(unsigned char const *)arg6,arg7,(unsigned char const *)arg8,arg9);
   _swig_go_result = result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -3700,7 +3364,6 @@ intgo _wrap_direct_fail_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1
   size_t arg9 ;
   uint8_t *arg10 = 0 ;
   size_t arg11 ;
-  char *temp5 ;
   int32_t result;
   intgo _swig_go_result;
   
@@ -3708,12 +3371,7 @@ intgo _wrap_direct_fail_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1
   arg2 = (uint64_t)_swig_go_1; 
   arg3 = (int64_t)_swig_go_2; 
   arg4 = (int32_t)_swig_go_3; 
-  
-  temp5 = (char *)malloc(_swig_go_4.n + 1);
-  memcpy(temp5, _swig_go_4.p, _swig_go_4.n);
-  temp5[_swig_go_4.n] = '\0';
-  arg5 = (char *)temp5;
-  
+  arg5 = strndup(_swig_go_4.n > 0 ? _swig_go_4.p : "", _swig_go_4.n); 
   arg6 = *(motet_ref_t **)&_swig_go_5; 
   arg7 = (motet_type_t)_swig_go_6; 
   
@@ -3727,7 +3385,7 @@ intgo _wrap_direct_fail_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1
   
   result = (int32_t)motet_direct_fail(arg1,arg2,arg3,arg4,(char const *)arg5,(struct motet_ref const *)arg6,arg7,(unsigned char const *)arg8,arg9,(unsigned char const *)arg10,arg11);
   _swig_go_result = result; 
-  free((char *)arg5); 
+  free(arg5);
   return _swig_go_result;
 }
 
@@ -3786,20 +3444,14 @@ void _wrap_meter_describe_raw(long long _swig_go_0, long long _swig_go_1, _gostr
   uint64_t arg1 ;
   uint64_t arg2 ;
   char *arg3 = 0 ;
-  char *temp3 ;
   
   arg1 = (uint64_t)_swig_go_0; 
   arg2 = (uint64_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   motet_meter_describe(arg1,arg2,(char const *)arg3);
   
-  free((char *)arg3); 
+  free(arg3);
 }
 
 
@@ -3836,37 +3488,19 @@ void _wrap_log_add_raw(motet_log_t *_swig_go_0, intgo _swig_go_1, _gostring_ _sw
   char *arg4 = 0 ;
   char *arg5 = 0 ;
   int64_t arg6 ;
-  char *temp3 ;
-  char *temp4 ;
-  char *temp5 ;
   
   arg1 = *(motet_log_t **)&_swig_go_0; 
   arg2 = (int32_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
-  
-  temp5 = (char *)malloc(_swig_go_4.n + 1);
-  memcpy(temp5, _swig_go_4.p, _swig_go_4.n);
-  temp5[_swig_go_4.n] = '\0';
-  arg5 = (char *)temp5;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
+  arg5 = strndup(_swig_go_4.n > 0 ? _swig_go_4.p : "", _swig_go_4.n); 
   arg6 = (int64_t)_swig_go_5; 
   
   motet_log_add(arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6);
   
-  free((char *)arg3); 
-  free((char *)arg4); 
-  free((char *)arg5); 
+  free(arg3);
+  free(arg4);
+  free(arg5);
 }
 
 
@@ -3886,21 +3520,15 @@ long long _wrap_log_line_tag_raw(motet_log_line_t *_swig_go_0) {
 intgo _wrap_log_level_override_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_system_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   int32_t result;
   intgo _swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (int32_t)motet_log_level_override((struct motet_system const *)arg1,(char const *)arg2);
   _swig_go_result = result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -3908,21 +3536,15 @@ intgo _wrap_log_level_override_raw(motet_system_t *_swig_go_0, _gostring_ _swig_
 intgo _wrap_log_admit_stack_trace_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_system_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   int32_t result;
   intgo _swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (int32_t)motet_log_admit_stack_trace((struct motet_system const *)arg1,(char const *)arg2);
   _swig_go_result = result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -3977,16 +3599,10 @@ long long _wrap_public_path_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
   char *arg1 = 0 ;
   char *arg2 = 0 ;
   size_t arg3 ;
-  char *temp1 ;
   int64_t result;
   long long _swig_go_result;
   
-  
-  temp1 = (char *)malloc(_swig_go_0.n + 1);
-  memcpy(temp1, _swig_go_0.p, _swig_go_0.n);
-  temp1[_swig_go_0.n] = '\0';
-  arg1 = (char *)temp1;
-  
+  arg1 = strndup(_swig_go_0.n > 0 ? _swig_go_0.p : "", _swig_go_0.n); 
   
   arg2 = (char *)_swig_go_1.array;
   arg3 = (size_t)_swig_go_1.len;
@@ -3994,27 +3610,21 @@ long long _wrap_public_path_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
   
   result = (int64_t)motet_public_path((char const *)arg1,arg2,arg3);
   _swig_go_result = result; 
-  free((char *)arg1); 
+  free(arg1);
   return _swig_go_result;
 }
 
 
 _gostring_ _wrap_type_codec_raw(_gostring_ _swig_go_0) {
   char *arg1 = 0 ;
-  char *temp1 ;
   char *result = 0 ;
   _gostring_ _swig_go_result;
   
-  
-  temp1 = (char *)malloc(_swig_go_0.n + 1);
-  memcpy(temp1, _swig_go_0.p, _swig_go_0.n);
-  temp1[_swig_go_0.n] = '\0';
-  arg1 = (char *)temp1;
-  
+  arg1 = strndup(_swig_go_0.n > 0 ? _swig_go_0.p : "", _swig_go_0.n); 
   
   result = (char *)motet_type_codec((char const *)arg1);
   _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  free((char *)arg1); 
+  free(arg1);
   return _swig_go_result;
 }
 
@@ -4024,17 +3634,11 @@ long long _wrap_console_snapshot_raw(motet_system_t *_swig_go_0, _gostring_ _swi
   char *arg2 = 0 ;
   char *arg3 = 0 ;
   size_t arg4 ;
-  char *temp2 ;
   int64_t result;
   long long _swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   arg3 = (char *)_swig_go_2.array;
   arg4 = (size_t)_swig_go_2.len;
@@ -4042,7 +3646,7 @@ long long _wrap_console_snapshot_raw(motet_system_t *_swig_go_0, _gostring_ _swi
   
   result = (int64_t)motet_console_snapshot(arg1,(char const *)arg2,arg3,arg4);
   _swig_go_result = result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -4067,23 +3671,17 @@ motet_error_t *_wrap_shutdown_run_raw(motet_system_t *_swig_go_0, intgo _swig_go
   int32_t arg2 ;
   char *arg3 = 0 ;
   int64_t arg4 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
   arg2 = (int32_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   arg4 = (int64_t)_swig_go_3; 
   
   result = (motet_error_t *)motet_shutdown_run(arg1,arg2,(char const *)arg3,arg4);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -4093,23 +3691,17 @@ motet_error_t *_wrap_shutdown_begin_raw(motet_system_t *_swig_go_0, intgo _swig_
   int32_t arg2 ;
   char *arg3 = 0 ;
   int64_t arg4 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
   arg2 = (int32_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   arg4 = (int64_t)_swig_go_3; 
   
   result = (motet_error_t *)motet_shutdown_begin(arg1,arg2,(char const *)arg3,arg4);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -4134,13 +3726,7 @@ motet_error_t *_wrap_cluster_join_raw(motet_system_t *_swig_go_0, _gostring_ _sw
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   
   result = (motet_error_t *)motet_cluster_join(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
@@ -4152,21 +3738,15 @@ motet_error_t *_wrap_cluster_join_raw(motet_system_t *_swig_go_0, _gostring_ _sw
 motet_error_t *_wrap_cluster_join_seeds_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_system_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (motet_error_t *)motet_cluster_join_seeds(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -4178,13 +3758,7 @@ motet_error_t *_wrap_cluster_leave_raw(motet_system_t *_swig_go_0, _gostring_ _s
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   
   result = (motet_error_t *)motet_cluster_leave(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
@@ -4200,13 +3774,7 @@ motet_error_t *_wrap_cluster_down_raw(motet_system_t *_swig_go_0, _gostring_ _sw
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   
   result = (motet_error_t *)motet_cluster_down(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
@@ -4265,17 +3833,11 @@ motet_error_t *_wrap_cluster_set_data_raw(motet_system_t *_swig_go_0, _gostring_
   char *arg2 = 0 ;
   uint8_t *arg3 = 0 ;
   size_t arg4 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   arg3 = (uint8_t *)_swig_go_2.array;
   arg4 = (size_t)_swig_go_2.len;
@@ -4283,7 +3845,7 @@ motet_error_t *_wrap_cluster_set_data_raw(motet_system_t *_swig_go_0, _gostring_
   
   result = (motet_error_t *)motet_cluster_set_data(arg1,(char const *)arg2,(unsigned char const *)arg3,arg4);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -4291,21 +3853,15 @@ motet_error_t *_wrap_cluster_set_data_raw(motet_system_t *_swig_go_0, _gostring_
 motet_error_t *_wrap_cluster_remove_data_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_system_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (motet_error_t *)motet_cluster_remove_data(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -4410,20 +3966,14 @@ motet_error_t *_wrap_system_peers_raw(motet_system_t *_swig_go_0, motet_bytes_t 
 
 motet_error_t *_wrap_keys_create_raw(_gostring_ _swig_go_0) {
   char *arg1 = 0 ;
-  char *temp1 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
-  
-  temp1 = (char *)malloc(_swig_go_0.n + 1);
-  memcpy(temp1, _swig_go_0.p, _swig_go_0.n);
-  temp1[_swig_go_0.n] = '\0';
-  arg1 = (char *)temp1;
-  
+  arg1 = strndup(_swig_go_0.n > 0 ? _swig_go_0.p : "", _swig_go_0.n); 
   
   result = (motet_error_t *)motet_keys_create((char const *)arg1);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg1); 
+  free(arg1);
   return _swig_go_result;
 }
 
@@ -4451,13 +4001,7 @@ motet_error_t *_wrap_span_start_raw(motet_system_t *_swig_go_0, _gostring_ _swig
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
+  arg2 = _swig_go_1.n > 0 ? strndup(_swig_go_1.p, _swig_go_1.n) : NULL; 
   
   arg3 = (uint8_t *)_swig_go_2.array;
   arg4 = (size_t)_swig_go_2.len;
@@ -4488,27 +4032,15 @@ void _wrap_span_set_raw(motet_span_t *_swig_go_0, _gostring_ _swig_go_1, _gostri
   motet_span_t *arg1 = 0 ;
   char *arg2 = 0 ;
   char *arg3 = 0 ;
-  char *temp2 ;
-  char *temp3 ;
   
   arg1 = *(motet_span_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   motet_span_set(arg1,(char const *)arg2,(char const *)arg3);
   
-  free((char *)arg2); 
-  free((char *)arg3); 
+  free(arg2);
+  free(arg3);
 }
 
 
@@ -4516,20 +4048,14 @@ void _wrap_span_end_raw(motet_span_t *_swig_go_0, intgo _swig_go_1, _gostring_ _
   motet_span_t *arg1 = 0 ;
   int32_t arg2 ;
   char *arg3 = 0 ;
-  char *temp3 ;
   
   arg1 = *(motet_span_t **)&_swig_go_0; 
   arg2 = (int32_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   motet_span_end(arg1,arg2,(char const *)arg3);
   
-  free((char *)arg3); 
+  free(arg3);
 }
 
 
@@ -4537,29 +4063,17 @@ motet_error_t *_wrap_span_set_baggage_raw(motet_span_t *_swig_go_0, _gostring_ _
   motet_span_t *arg1 = 0 ;
   char *arg2 = 0 ;
   char *arg3 = 0 ;
-  char *temp2 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_span_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   result = (motet_error_t *)motet_span_set_baggage(arg1,(char const *)arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
-  free((char *)arg3); 
+  free(arg2);
+  free(arg3);
   return _swig_go_result;
 }
 
@@ -4567,21 +4081,15 @@ motet_error_t *_wrap_span_set_baggage_raw(motet_span_t *_swig_go_0, _gostring_ _
 motet_error_t *_wrap_span_add_baggage_raw(motet_span_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_span_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_span_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (motet_error_t *)motet_span_add_baggage(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -4592,7 +4100,6 @@ motet_error_t *_wrap_trace_baggage_raw(motet_system_t *_swig_go_0, _goslice_ _sw
   size_t arg3 ;
   char *arg4 = 0 ;
   motet_bytes_t **arg5 = 0 ;
-  char *temp4 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
@@ -4601,17 +4108,12 @@ motet_error_t *_wrap_trace_baggage_raw(motet_system_t *_swig_go_0, _goslice_ _sw
   arg2 = (uint8_t *)_swig_go_1.array;
   arg3 = (size_t)_swig_go_1.len;
   
-  
-  temp4 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp4, _swig_go_2.p, _swig_go_2.n);
-  temp4[_swig_go_2.n] = '\0';
-  arg4 = (char *)temp4;
-  
+  arg4 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   arg5 = *(motet_bytes_t ***)&_swig_go_3; 
   
   result = (motet_error_t *)motet_trace_baggage(arg1,(unsigned char const *)arg2,arg3,(char const *)arg4,arg5);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg4); 
+  free(arg4);
   return _swig_go_result;
 }
 
@@ -4679,16 +4181,10 @@ long long _wrap_trace_parse_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
   char *arg1 = 0 ;
   uint8_t *arg2 = 0 ;
   size_t arg3 ;
-  char *temp1 ;
   int64_t result;
   long long _swig_go_result;
   
-  
-  temp1 = (char *)malloc(_swig_go_0.n + 1);
-  memcpy(temp1, _swig_go_0.p, _swig_go_0.n);
-  temp1[_swig_go_0.n] = '\0';
-  arg1 = (char *)temp1;
-  
+  arg1 = strndup(_swig_go_0.n > 0 ? _swig_go_0.p : "", _swig_go_0.n); 
   
   arg2 = (uint8_t *)_swig_go_1.array;
   arg3 = (size_t)_swig_go_1.len;
@@ -4696,7 +4192,7 @@ long long _wrap_trace_parse_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
   
   result = (int64_t)motet_trace_parse((char const *)arg1,arg2,arg3);
   _swig_go_result = result; 
-  free((char *)arg1); 
+  free(arg1);
   return _swig_go_result;
 }
 
@@ -4728,38 +4224,20 @@ motet_error_t *_wrap_trace_import_raw(motet_system_t *_swig_go_0, _gostring_ _sw
   char *arg3 = 0 ;
   char *arg4 = 0 ;
   motet_bytes_t **arg5 = 0 ;
-  char *temp2 ;
-  char *temp3 ;
-  char *temp4 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
-  
-  temp4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(temp4, _swig_go_3.p, _swig_go_3.n);
-  temp4[_swig_go_3.n] = '\0';
-  arg4 = (char *)temp4;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
+  arg4 = strndup(_swig_go_3.n > 0 ? _swig_go_3.p : "", _swig_go_3.n); 
   arg5 = *(motet_bytes_t ***)&_swig_go_4; 
   
   result = (motet_error_t *)motet_trace_import(arg1,(char const *)arg2,(char const *)arg3,(char const *)arg4,arg5);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
-  free((char *)arg3); 
-  free((char *)arg4); 
+  free(arg2);
+  free(arg3);
+  free(arg4);
   return _swig_go_result;
 }
 
@@ -4805,21 +4283,15 @@ motet_error_t *_wrap_testkit_start_at_raw(motet_testkit_t *_swig_go_0, long long
 motet_error_t *_wrap_testkit_store_in_raw(motet_testkit_t *_swig_go_0, _gostring_ _swig_go_1) {
   motet_testkit_t *arg1 = 0 ;
   char *arg2 = 0 ;
-  char *temp2 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_testkit_t **)&_swig_go_0; 
-  
-  temp2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(temp2, _swig_go_1.p, _swig_go_1.n);
-  temp2[_swig_go_1.n] = '\0';
-  arg2 = (char *)temp2;
-  
+  arg2 = strndup(_swig_go_1.n > 0 ? _swig_go_1.p : "", _swig_go_1.n); 
   
   result = (motet_error_t *)motet_testkit_store_in(arg1,(char const *)arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg2); 
+  free(arg2);
   return _swig_go_result;
 }
 
@@ -5116,22 +4588,16 @@ motet_error_t *_wrap_process_kit_start_raw(motet_process_kit_t *_swig_go_0, intg
   motet_process_kit_t *arg1 = 0 ;
   int32_t arg2 ;
   char *arg3 = 0 ;
-  char *temp3 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_process_kit_t **)&_swig_go_0; 
   arg2 = (int32_t)_swig_go_1; 
-  
-  temp3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(temp3, _swig_go_2.p, _swig_go_2.n);
-  temp3[_swig_go_2.n] = '\0';
-  arg3 = (char *)temp3;
-  
+  arg3 = strndup(_swig_go_2.n > 0 ? _swig_go_2.p : "", _swig_go_2.n); 
   
   result = (motet_error_t *)motet_process_kit_start(arg1,arg2,(char const *)arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free((char *)arg3); 
+  free(arg3);
   return _swig_go_result;
 }
 
