@@ -79,7 +79,7 @@ def build_go(folder, source, requirements, *environment):
 def build_java(folder, source, jars):
     name, sources = source.stem, [*source.parent.glob("Rounds.java"), source]
     if outdated(folder / f"{name}.class", *sources, *jars.glob("*.jar")):
-        execute("javac", "--release", "17", "-parameters", "-cp", f"{jars}/*", "-d", folder, *sources)
+        execute("javac", "-parameters", "-cp", f"{jars}/*", "-d", folder, *sources)
     return ["java", "--enable-native-access=ALL-UNNAMED", "-cp", f"{jars}/*:{folder}", name]
 
 
@@ -116,8 +116,8 @@ def pekko(_, name="WithPekko", prefix=""):
     folder, pom = created(YARDSTICKS / f"{prefix}pekko"), SOURCES / f"java/{prefix}pom.xml"
     if outdated(folder / "lib", pom):
         shutil.rmtree(folder / "lib", ignore_errors=True)
-        goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
-        execute("mvn", "--quiet", "--batch-mode", "--file", pom, goal, f"-DoutputDirectory={folder}/lib")
+        goals = "validate", "dependency:copy-dependencies"
+        execute("mvn", "--quiet", "--batch-mode", "--file", pom, *goals, f"-DoutputDirectory={folder}/lib")
     return build_java(folder, SOURCES / f"java/{name}.java", folder / "lib")
 
 

@@ -2,11 +2,15 @@
 # hand into build/<preset>/java/lib, with the native library inside the jar. The script `package` makes the jar for users.
 find_program(SWIG_COMMAND swig REQUIRED)
 find_program(MAVEN_COMMAND mvn REQUIRED)
-find_package(Java 17 REQUIRED COMPONENTS Development)
-find_package(JNI QUIET) # Only the headers; the rest of it is not there in a headless JDK.
-if(NOT JAVA_INCLUDE_PATH)
-    message(FATAL_ERROR "jni.h was not found: install a JDK (default-jdk-headless) or set JAVA_HOME to one")
+
+# The headers, Maven and the programs all use the JDK of the javac in PATH. FindJNI would prefer the default JDK of the system.
+execute_process(COMMAND javac -J-XshowSettings:properties -version OUTPUT_QUIET ERROR_VARIABLE jdk_properties)
+string(REGEX MATCH "java\\.specification\\.version = ([0-9]+)" _ "${jdk_properties}")
+if(NOT CMAKE_MATCH_1 GREATER_EQUAL 25)
+    message(FATAL_ERROR "The Java binding needs the javac of JDK 25 or later in PATH. The version found is \"${CMAKE_MATCH_1}\".")
 endif()
+string(REGEX MATCH "java\\.home = ([^\n]+)" _ "${jdk_properties}")
+set(jdk ${CMAKE_MATCH_1})
 
 set(java_build ${PROJECT_BINARY_DIR}/java)
 set(package_dir ${java_build}/generated/dev/motet/internal/ffi)
@@ -25,7 +29,7 @@ add_custom_target(motet_java_generated DEPENDS ${glue})  # so that it does not w
 # The native library in the jar. It finds the engine where this build has it. It is never unloaded, as the engine has threads.
 add_library(motet_java MODULE ${glue})
 add_dependencies(motet_java motet_java_generated)
-target_include_directories(motet_java SYSTEM PRIVATE ${JAVA_INCLUDE_PATH} ${JAVA_INCLUDE_PATH2})
+target_include_directories(motet_java SYSTEM PRIVATE ${jdk}/include ${jdk}/include/linux)
 target_compile_options(motet_java PRIVATE -Wall -Wextra -Werror)
 target_link_libraries(motet_java PRIVATE motet)
 target_link_options(motet_java PRIVATE LINKER:-z,nodelete)
@@ -34,8 +38,8 @@ set_target_properties(motet_java PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${native_di
 # The jar. Maven runs too briefly to gain from the optimizing compiler, so .mvn/jvm.config turns it off. Tests have their own JVM.
 file(GLOB_RECURSE java_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/main/*.java
     ${CMAKE_CURRENT_SOURCE_DIR}/src/generated/*.java)
-set(maven ${MAVEN_COMMAND} --quiet --batch-mode --no-transfer-progress --file ${CMAKE_CURRENT_SOURCE_DIR}/pom.xml
-    -Dmotet.build=${java_build})
+set(maven ${CMAKE_COMMAND} -E env JAVA_HOME=${jdk} ${MAVEN_COMMAND} --quiet --batch-mode --no-transfer-progress
+    --file ${CMAKE_CURRENT_SOURCE_DIR}/pom.xml -Dmotet.build=${java_build})
 set(jar ${java_build}/lib/motet-${PROJECT_VERSION}.jar)
 add_custom_command(OUTPUT ${jar}
     COMMAND ${maven} -Dmaven.test.skip=true package
@@ -49,7 +53,7 @@ file(GLOB_RECURSE program_sources CONFIGURE_DEPENDS
     ${PROJECT_SOURCE_DIR}/tests/console/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/methods/*.java)
 add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${programs_dir}
-    COMMAND ${Java_JAVAC_EXECUTABLE} -encoding UTF-8 -parameters -Xlint:all,-serial -Werror --release 17 -cp "${java_build}/lib/*" -d ${programs_dir} ${program_sources}
+    COMMAND ${jdk}/bin/javac -parameters -Xlint:all,-serial -Werror --release 25 -cp "${java_build}/lib/*" -d ${programs_dir} ${program_sources}
     COMMAND ${CMAKE_COMMAND} -E touch ${programs_dir}/compiled
     DEPENDS motet_jar ${jar} ${program_sources} VERBATIM)
 add_custom_target(motet_java_programs ALL DEPENDS ${programs_dir}/compiled)
@@ -58,24 +62,20 @@ foreach(program Backend Incidents Peer methods.Peer Shop Sizes)
     string(REPLACE . - name ${name})
     file(CONFIGURE OUTPUT ${java_build}/bin/${name} @ONLY NEWLINE_STYLE UNIX CONTENT
 "#!/bin/sh
-exec @Java_JAVA_EXECUTABLE@ -cp '@java_build@/lib/*:@programs_dir@' @program@ \"$@\"
+exec '@jdk@/bin/java' --enable-native-access=ALL-UNNAMED -cp '@java_build@/lib/*:@programs_dir@' @program@ \"$@\"
 ")
     file(CHMOD ${java_build}/bin/${name} PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE
         WORLD_READ WORLD_EXECUTE)
 endforeach()
 
 if(MOTET_TESTS)
-    # The optimizing compiler of the JVM takes more time than it saves here. The suite jdk runs the same tests with it.
+    # The optimizing compiler of the JVM takes more time than it saves here.
     add_test(NAME java/unit COMMAND ${maven} test -Dmotet.jit=-XX:TieredStopAtLevel=1)
     add_test(NAME java/postgres COMMAND ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${maven} test -Dtest=SqlTest)
     set_tests_properties(java/postgres PROPERTIES LABELS postgres TIMEOUT 600 RESOURCE_LOCK maven)
-    foreach(version 21 25)
-        add_test(NAME java/jdk${version} COMMAND ${maven} test -Djvm=${PROJECT_SOURCE_DIR}/build/tools/jdk${version}/lib/jvm/bin/java)
-        set_tests_properties(java/jdk${version} PROPERTIES LABELS jdk)
-    endforeach()
     add_test(NAME java/kotlin COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kotlin/run ${jar})
-    set_tests_properties(java/kotlin PROPERTIES LABELS jdk TIMEOUT 600 RESOURCE_LOCK maven)
+    set_tests_properties(java/kotlin PROPERTIES LABELS services TIMEOUT 600 RESOURCE_LOCK maven)
     # -Xcheck:jni only prints what it finds. The JVM takes the encoding of file names from the locale.
-    set_tests_properties(java/unit java/jdk21 java/jdk25 PROPERTIES TIMEOUT 600 COST 200 FAIL_REGULAR_EXPRESSION "in native method"
+    set_tests_properties(java/unit PROPERTIES TIMEOUT 600 COST 200 FAIL_REGULAR_EXPRESSION "in native method"
         ENVIRONMENT "LC_ALL=C.UTF-8" RESOURCE_LOCK maven)
 endif()

@@ -2,9 +2,13 @@
 <!-- Pins the formatter of Java. `scripts/lib/setup test` copies it, with its libraries, to build/tools/java-format. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.motet</groupId>
+  <parent>
+    <groupId>dev.motet</groupId>
+    <artifactId>libraries</artifactId>
+    <version>0</version>
+    <relativePath>../lib/libraries-pom.xml</relativePath>
+  </parent>
   <artifactId>style</artifactId>
-  <version>0</version>
   <dependencies>
     <dependency>
       <groupId>com.palantir.javaformat</groupId>
@@ -12,12 +16,4 @@
       <version>2.103.0</version>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
-      </plugin>
-    </plugins>
-  </build>
 </project>

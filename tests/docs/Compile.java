@@ -17,8 +17,6 @@ public class Compile {
                             null,
                             null,
                             null,
-                            "--release",
-                            "17",
                             "-parameters",
                             "-Xlint:all,-serial,-try", // some programs close a node early on purpose
                             "-Werror",

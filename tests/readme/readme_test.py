@@ -178,18 +178,7 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("python3", "-W", "error", "hello.py"), "Hello, world!\n")
 
     def run_java(self, name):
-        self.run_program(
-            "javac",
-            "-encoding",
-            "UTF-8",
-            "--release",
-            "17",
-            "-Xlint:all",
-            "-Werror",
-            "-cp",
-            f"{sys.build}/java/lib/*",
-            f"{name}.java",
-        )
+        self.run_program("javac", "-Xlint:all", "-Werror", "-cp", f"{sys.build}/java/lib/*", f"{name}.java")
         return self.run_program("java", "-cp", f"{sys.build}/java/lib/*:.", name)
 
     def run_go(self):

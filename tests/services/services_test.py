@@ -39,7 +39,7 @@ COMMANDS = {
         "java",
         "-XX:TieredStopAtLevel=1",
         "-XX:+UseSerialGC",
-        "-Dfile.encoding=UTF-8",
+        "--enable-native-access=ALL-UNNAMED",
         "-cp",
         CLASS_PATH,
         "shop.Service",
@@ -58,13 +58,11 @@ def setUpModule():
     subprocess.run(["go", "build", "-o", MADE / "service", "."], cwd=HERE / "go", check=True)
     subprocess.run(["rm", "-rf", MADE / "lib"], check=True)
     subprocess.run(
-        ["mvn", "--quiet", "--batch-mode", f"-DoutputDirectory={MADE}/lib", "dependency:copy-dependencies"],
+        ["mvn", "--quiet", "--batch-mode", f"-DoutputDirectory={MADE}/lib", "validate", "dependency:copy-dependencies"],
         cwd=HERE / "java",
         check=True,
     )
-    subprocess.run(
-        ["javac", "-parameters", "-proc:none", "-cp", CLASS_PATH, "-d", MADE, *HERE.glob("java/*.java")], check=True
-    )
+    subprocess.run(["javac", "-parameters", "-cp", CLASS_PATH, "-d", MADE, *HERE.glob("java/*.java")], check=True)
 
 
 class Service:

@@ -2,10 +2,13 @@
 <!-- The yardstick for durable actors. In pom.xml, its jars would add extensions to the systems of the other yardsticks. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.motet</groupId>
+  <parent>
+    <groupId>dev.motet</groupId>
+    <artifactId>libraries</artifactId>
+    <version>0</version>
+    <relativePath>../../../scripts/lib/libraries-pom.xml</relativePath>
+  </parent>
   <artifactId>yardstick</artifactId>
-  <version>0</version>
-  <packaging>pom</packaging>
   <dependencies>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -25,12 +28,12 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <version>42.7.7</version>
+      <version>42.7.15</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
-      <version>2.0.17</version>
+      <version>2.0.20</version>
     </dependency>
   </dependencies>
 </project>

@@ -2,20 +2,23 @@
 <!-- The yardstick for Java. scripts/bench copies its jars into the build folder. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.motet</groupId>
+  <parent>
+    <groupId>dev.motet</groupId>
+    <artifactId>libraries</artifactId>
+    <version>0</version>
+    <relativePath>../../../scripts/lib/libraries-pom.xml</relativePath>
+  </parent>
   <artifactId>yardstick</artifactId>
-  <version>0</version>
-  <packaging>pom</packaging>
   <dependencies>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding_2.13</artifactId>
-      <version>1.7.0</version>
+      <version>1.7.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-serialization-jackson_2.13</artifactId>
-      <version>1.7.0</version>
+      <version>1.7.1</version>
     </dependency>
   </dependencies>
 </project>
