@@ -65,34 +65,23 @@ public final class Peer implements Actor {
 
     @Override
     public void receive(Context context, Object message) {
-        if (message instanceof Echo echo) {
-            if (step == Step.TELL && same(echo.value(), sample(context))) {
-                ask(context);
-            } else {
-                context.reply(echo);
-            }
-        } else if (message instanceof Fail) {
-            throw new IllegalStateException("boom-java");
-        } else if (message instanceof Stop) {
-            context.stop();
-        } else if (message instanceof Spawn) {
-            context.reply(new Spawned(context.spawn(Props.of(Peer::new))));
-        } else if (message instanceof Run run) {
-            run(context, run);
-        } else if (message instanceof Finish finish) {
-            context.system()
-                    .ref("/system/tickets")
-                    .tell(new FinishSpan(finish.ticket(), "", Map.of()), context.sender());
-        } else if (message instanceof Asked asked && step == Step.ASK) {
-            asked(context, asked);
-        } else if (message instanceof Spawned spawned && step == Step.SPAWN) {
-            watch(context, spawned.ref());
-        } else if (message instanceof Terminated terminated && terminated.ref().equals(child) && step == Step.WATCH) {
-            report(context, null);
-        } else if (message.equals("timeout")) {
-            report(context, "no answer in step " + step);
-        } else {
-            context.unhandled();
+        switch (message) {
+            case Echo echo when step == Step.TELL && same(echo.value(), sample(context)) -> ask(context);
+            case Echo echo -> context.reply(echo);
+            case Fail _ -> throw new IllegalStateException("boom-java");
+            case Stop _ -> context.stop();
+            case Spawn _ -> context.reply(new Spawned(context.spawn(Props.of(Peer::new))));
+            case Run run -> run(context, run);
+            case Finish finish ->
+                context.system()
+                        .ref("/system/tickets")
+                        .tell(new FinishSpan(finish.ticket(), "", Map.of()), context.sender());
+            case Asked asked when step == Step.ASK -> asked(context, asked);
+            case Spawned spawned when step == Step.SPAWN -> watch(context, spawned.ref());
+            case Terminated terminated
+            when terminated.ref().equals(child) && step == Step.WATCH -> report(context, null);
+            case String text when text.equals("timeout") -> report(context, "no answer in step " + step);
+            default -> context.unhandled();
         }
     }
 

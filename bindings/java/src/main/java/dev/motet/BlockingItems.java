@@ -73,7 +73,7 @@ final class BlockingItems extends Spliterators.AbstractSpliterator<Object> imple
                 awaited =
                         arrival = new Answer<>(source, source.system().runner().asks(), 0, null);
             }
-            Pool.asCaller(() -> Invocation.await(awaited));
+            Invocation.await(awaited);
         }
     }
 

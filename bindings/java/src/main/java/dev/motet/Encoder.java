@@ -89,26 +89,22 @@ final class Encoder {
         if (checksEachPart && (value instanceof Number || value instanceof byte[] || value instanceof Instant)) {
             checkJson(value);
         }
-        if (value == null) {
-            writeFormat(0xc0, 0, 0);
-        } else if (value instanceof String text) {
-            writeText(text);
-        } else if (value instanceof Number number) {
-            writeNumber(number);
-        } else if (value instanceof Boolean truth) {
-            writeFormat(truth ? 0xc3 : 0xc2, 0, 0);
-        } else if (value instanceof Record) {
-            Forms.of(value.getClass()).write(this, value, depth);
-        } else if (value instanceof Map<?, ?> map) {
-            writeMap(map, ScalarForm.ANY, ScalarForm.ANY, depth);
-        } else if (value instanceof Collection<?> collection) {
-            writeList(collection, ScalarForm.ANY, depth);
-        } else if (value instanceof byte[] bytes) {
-            writeBlock(0xc4, bytes);
-        } else if (value instanceof ActorRef ref) {
-            writeExtension(EXTENSION_REF, ref.path().getBytes(StandardCharsets.UTF_8));
-        } else {
-            writeOther(value, depth);
+        switch (value) {
+            case null -> writeFormat(0xc0, 0, 0);
+            case String text -> writeText(text);
+            case Number number -> writeNumber(number);
+            case Boolean truth -> writeFormat(truth ? 0xc3 : 0xc2, 0, 0);
+            case Record _ -> Forms.of(value.getClass()).write(this, value, depth);
+            case Map<?, ?> map -> writeMap(map, ScalarForm.ANY, ScalarForm.ANY, depth);
+            case Collection<?> collection -> writeList(collection, ScalarForm.ANY, depth);
+            case byte[] bytes -> writeBlock(0xc4, bytes);
+            case ActorRef ref -> writeExtension(EXTENSION_REF, ref.path().getBytes(StandardCharsets.UTF_8));
+            case Code code -> writeInteger(code.number());
+            case Enum<?> constant -> Forms.of(constant.getDeclaringClass()).write(this, value, depth);
+            case Instant moment -> writeTimestamp(moment);
+            case Duration duration -> writeInteger(nanoseconds(duration));
+            case Optional<?> optional -> write(contentOf(optional), depth);
+            default -> writeOther(value, depth);
         }
     }
 
@@ -121,17 +117,7 @@ final class Encoder {
     }
 
     private void writeOther(Object value, int depth) {
-        if (value instanceof Code code) {
-            writeInteger(code.number());
-        } else if (value instanceof Enum<?> constant) {
-            Forms.of(constant.getDeclaringClass()).write(this, value, depth);
-        } else if (value instanceof Instant moment) {
-            writeTimestamp(moment);
-        } else if (value instanceof Duration duration) {
-            writeInteger(nanoseconds(duration));
-        } else if (value instanceof Optional<?> optional) {
-            write(contentOf(optional), depth);
-        } else if (Stub.of(value) != null) {
+        if (Stub.of(value) != null) {
             write(Stub.of(value).target(), depth);
         } else if (value == ArrayForm.PAD) {
             int heads = 2 + 5 + 5; // Of the pad, the key "data" and its bytes.
@@ -201,20 +187,16 @@ final class Encoder {
     }
 
     private void writeNumber(Number number) {
-        if (number instanceof Long || number instanceof Integer || number instanceof Short || number instanceof Byte) {
-            writeInteger(number.longValue());
-        } else if (number instanceof Double || number instanceof Float) {
-            writeFormat(0xcb, 8, Double.doubleToRawLongBits(number.doubleValue()));
-        } else if (number instanceof BigInteger big && big.bitLength() < 64) {
-            writeInteger(big.longValue());
-        } else if (number instanceof BigInteger big && big.bitLength() == 64 && big.signum() > 0) {
-            writeFormat(0xcf, 8, big.longValue());
-        } else if (number instanceof BigDecimal) {
-            writeText(number.toString());
-        } else {
-            throw new TypeMismatch(
-                    "the number " + number + " of " + number.getClass().getName()
-                            + " cannot be part of a message: use whole numbers of 64 bits, float, double and BigDecimal");
+        switch (number) {
+            case Long _, Integer _, Short _, Byte _ -> writeInteger(number.longValue());
+            case Double _, Float _ -> writeFormat(0xcb, 8, Double.doubleToRawLongBits(number.doubleValue()));
+            case BigInteger big when big.bitLength() < 64 -> writeInteger(big.longValue());
+            case BigInteger big when big.bitLength() == 64 && big.signum() > 0 -> writeFormat(0xcf, 8, big.longValue());
+            case BigDecimal _ -> writeText(number.toString());
+            default ->
+                throw new TypeMismatch(
+                        "the number " + number + " of " + number.getClass().getName()
+                                + " cannot be part of a message: use whole numbers of 64 bits, float, double and BigDecimal");
         }
     }
 

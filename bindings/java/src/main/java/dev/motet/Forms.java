@@ -239,7 +239,7 @@ final class Forms {
                 throw mismatch.withinField(shape.parts[i].name());
             }
         }
-        unfinished.remove(unfinished.size() - 1);
+        unfinished.removeLast();
         return form;
     }
 
@@ -312,14 +312,13 @@ final class Forms {
     }
 
     static Class<?> erase(Type type) {
-        return type instanceof ParameterizedType generic
-                ? (Class<?>) generic.getRawType()
-                : type instanceof GenericArrayType array
-                        ? erase(array.getGenericComponentType()).arrayType()
-                        : type instanceof TypeVariable<?> variable
-                                ? erase(variable.getBounds()[0])
-                                : type instanceof WildcardType wildcard
-                                        ? erase(wildcard.getUpperBounds()[0])
-                                        : (Class<?>) type;
+        return switch (type) {
+            case ParameterizedType generic -> (Class<?>) generic.getRawType();
+            case GenericArrayType array ->
+                erase(array.getGenericComponentType()).arrayType();
+            case TypeVariable<?> variable -> erase(variable.getBounds()[0]);
+            case WildcardType wildcard -> erase(wildcard.getUpperBounds()[0]);
+            default -> (Class<?>) type;
+        };
     }
 }

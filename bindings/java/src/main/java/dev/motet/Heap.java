@@ -25,7 +25,7 @@ final class Heap {
                     used = Math.min(used, collected.getUsed());
                     limit = collected.getMax() > 0 ? collected.getMax() : limit;
                 }
-            } catch (OutOfMemoryError | LinkageError | SecurityException unavailable) {
+            } catch (OutOfMemoryError | LinkageError unavailable) {
                 // The heap is full, or this runtime lacks the module java.management. Then the garbage counts too.
             }
             Motet.meter_heap(dispatcher, used, limit);

@@ -100,7 +100,7 @@ public final class Invocation<R> {
     public R call() {
         refuseOwn();
         if (!method.isStream) {
-            return Pool.asCaller(() -> await(ask()));
+            return await(ask());
         }
         StreamOptions options = StreamOptions.of(timeoutOr(ActorRef.STREAM_TIMEOUT));
         Flow.Publisher<Object> items =

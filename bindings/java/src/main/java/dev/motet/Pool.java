@@ -13,9 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 
 /**
  * Runs tasks on as many threads as there are processors, and on more while tasks block, for example in a future, a lock
@@ -27,11 +25,8 @@ import java.util.function.Supplier;
  * <p>Virtual threads cannot replace this pool: those that start each other keep their carriers, and no other one runs.
  */
 final class Pool implements Executor {
-    /** The largest number of threads. If all of them block, further tasks get virtual threads, or are queued. */
+    /** The largest number of threads. If all of them block, further tasks get virtual threads. */
     static final int MOST = 256;
-
-    /** The largest number of threads that wait for the reply of a method, unless there are virtual threads. They are in addition. */
-    static final int MOST_CALLERS = 1024;
 
     private static final int LEAST = 2;
     private static final int KEEP_MILLIS = 60_000;
@@ -40,8 +35,6 @@ final class Pool implements Executor {
     private static final int OLDEST_EACH = 16;
     private static final int YIELDS = 20; // Before a thread without a task sleeps.
     private static final int PROBE_EACH = 8; // ticks, while a thread seems to wait in the same task
-    private static final int FIRST_VIRTUAL_JDK =
-            24; // Before, one that waits in a synchronized block keeps its carrier.
 
     /** The short rest of the work of a task, which must not run inside it. */
     interface Continuation extends Runnable {
@@ -56,13 +49,12 @@ final class Pool implements Executor {
     private final int processors = Math.max(LEAST, Runtime.getRuntime().availableProcessors());
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader(); // Any thread can start a worker.
     private final Thread monitor;
-    private final ThreadFactory virtual; // Null before FIRST_VIRTUAL_JDK.
+    private final ThreadFactory virtual;
     private volatile boolean monitored; // Written under this.
     private volatile boolean takesContinuations =
             true; // Written under this. If they block, threads must be left for tasks.
     private volatile boolean hasWork; // Written under this.
     private volatile int ticksWithQueue; // Counts the ticks of the monitor that have found queued tasks.
-    private final AtomicInteger callers = new AtomicInteger();
     private final Deque<Runnable> tasks = new ArrayDeque<>(); // Under this, as all below.
     private final Deque<Yielded> yielded = new ArrayDeque<>();
     private final Set<Worker> threads = new HashSet<>();
@@ -76,7 +68,7 @@ final class Pool implements Executor {
     /** The first part of the names of its threads. */
     Pool(String name) {
         this.name = name;
-        virtual = Runtime.version().feature() >= FIRST_VIRTUAL_JDK ? virtualThreads(name + "virtual-") : null;
+        virtual = Thread.ofVirtual().name(name + "virtual-", 1).factory();
         monitor = Threads.daemon(this::monitor, name + "watch");
         monitor.start();
     }
@@ -130,27 +122,6 @@ final class Pool implements Executor {
         if (Thread.currentThread() instanceof Worker worker) {
             worker.release();
             worker.pool.offerWhenIdle();
-        }
-    }
-
-    /**
-     * Runs work that waits for another actor. If such waits took all threads, that actor would get none, and each wait would time
-     * out. So the calling thread does not count towards {@link #MOST} meanwhile.
-     */
-    static <T> T asCaller(Supplier<T> work) {
-        if (!(Thread.currentThread() instanceof Worker worker) || worker.pool.virtual != null) {
-            return work.get();
-        }
-        try {
-            if (worker.pool.callers.incrementAndGet() > MOST_CALLERS) {
-                throw MotetException.of(
-                        Code.NO_THREAD,
-                        MOST_CALLERS + " handlers wait for the replies of methods already, and each needs a thread;"
-                                + " post the call instead, or use Java 24 or later");
-            }
-            return work.get();
-        } finally {
-            worker.pool.callers.decrementAndGet();
         }
     }
 
@@ -450,23 +421,11 @@ final class Pool implements Executor {
         }
         ticksWithQueue++;
         for (int missing = Math.max(processors - (threads.size() - waiting), stuck ? 1 : 0); missing > 0; missing--) {
-            if (threads.size() < MOST + callers.get()) {
+            if (threads.size() < MOST) {
                 start();
-            } else if (virtual != null && queued() > 0) {
+            } else if (queued() > 0) {
                 virtual.newThread(poll()).start();
             }
-        }
-    }
-
-    /** By reflection, as this is compiled for JDK 17. */
-    private static ThreadFactory virtualThreads(String name) {
-        try {
-            Class<?> builder = Class.forName("java.lang.Thread$Builder");
-            Object virtual = Thread.class.getMethod("ofVirtual").invoke(null);
-            Object named = builder.getMethod("name", String.class, long.class).invoke(virtual, name, 1L);
-            return (ThreadFactory) builder.getMethod("factory").invoke(named);
-        } catch (ReflectiveOperationException impossible) {
-            throw new IllegalStateException("this JDK has no virtual threads", impossible);
         }
     }
 }

@@ -22,19 +22,14 @@ final class PropertyText {
     private PropertyText() {}
 
     static String of(Object value) {
-        if (value instanceof Duration time) {
-            return TimeUnit.NANOSECONDS.convert(time) + "ns";
-        }
-        if (value instanceof Enum<?> word) {
-            return word.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-        if (value instanceof String[] items) {
-            return Arrays.stream(items).map(PropertyText::of).collect(Collectors.joining(","));
-        }
-        if (value instanceof int[] numbers) {
-            return Arrays.stream(numbers).sorted().mapToObj(Integer::toString).collect(Collectors.joining(","));
-        }
-        return Objects.requireNonNull(value, "the value of an option").toString();
+        return switch (Objects.requireNonNull(value, "the value of an option")) {
+            case Duration time -> TimeUnit.NANOSECONDS.convert(time) + "ns";
+            case Enum<?> word -> word.name().toLowerCase(Locale.ROOT).replace('_', '-');
+            case String[] items -> Arrays.stream(items).map(PropertyText::of).collect(Collectors.joining(","));
+            case int[] numbers ->
+                Arrays.stream(numbers).sorted().mapToObj(Integer::toString).collect(Collectors.joining(","));
+            default -> value.toString();
+        };
     }
 
     /** Returns a copy of properties with one more. */

@@ -243,15 +243,13 @@ class ScalarForm extends Form {
 
     /** Copies the values that a decoder returns as they are. */
     private static Object copyUntyped(Object value, Budget budget) {
-        if (value instanceof String text) {
-            return budget.shareText(text, text);
-        } else if (value instanceof byte[] block) {
-            return budget.spend((long) Budget.NUMBER + block.length) ? block.clone() : null;
-        } else if (value instanceof ActorRef ref) {
-            return budget.shareRef(ref, ref);
-        }
-        return value == null || value instanceof Long || value instanceof Double || value instanceof Boolean
-                ? budget.share(value, Budget.NUMBER)
-                : budget.refuse();
+        return switch (value) {
+            case null -> budget.share(null, Budget.NUMBER);
+            case Long _, Double _, Boolean _ -> budget.share(value, Budget.NUMBER);
+            case String text -> budget.shareText(text, text);
+            case byte[] block -> budget.spend((long) Budget.NUMBER + block.length) ? block.clone() : null;
+            case ActorRef ref -> budget.shareRef(ref, ref);
+            default -> budget.refuse();
+        };
     }
 }

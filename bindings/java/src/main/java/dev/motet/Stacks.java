@@ -19,8 +19,8 @@ final class Stacks {
         List<String> lines = new ArrayList<>(calls(thread.getStackTrace(), MOST_CALLS));
         try {
             lines.addAll(Locks.ownerFor(thread));
-        } catch (LinkageError | SecurityException unavailable) {
-            // This runtime lacks the module java.management, or forbids its use.
+        } catch (LinkageError unavailable) {
+            // This runtime lacks the module java.management.
         }
         return String.join("\n", lines).replace('\0', ' ');
     }
@@ -45,10 +45,9 @@ final class Stacks {
         private Locks() {}
 
         /** Java knows neither what a virtual thread waits for, nor which one owns a lock. */
-        @SuppressWarnings("deprecation") // JDK 17 has no threadId().
         static List<String> ownerFor(Thread thread) {
             ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-            ThreadInfo waiting = threads.getThreadInfo(thread.getId());
+            ThreadInfo waiting = threads.getThreadInfo(thread.threadId());
             ThreadInfo owner = waiting == null || waiting.getLockOwnerId() <= 0
                     ? null
                     : threads.getThreadInfo(waiting.getLockOwnerId(), MOST_CALLS_OF_OWNER);

@@ -57,8 +57,8 @@ final class Threads {
     }
 
     /**
-     * Creates a daemon that does not inherit the thread-local values of the caller, such as its request. Newer versions of Java
-     * then also withhold its context class loader, through which libraries find the classes and resources of the program.
+     * Creates a daemon that does not inherit the thread-local values of the caller, such as its request. Java then also
+     * withholds its context class loader, through which libraries find the classes and resources of the program.
      */
     static Thread daemon(Runnable work, String name) {
         Thread thread = new Thread(null, work, name, 0, false);

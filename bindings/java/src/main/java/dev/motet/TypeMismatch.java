@@ -26,17 +26,15 @@ final class TypeMismatch extends RuntimeException {
     }
 
     private static String describe(Object value) {
-        return value instanceof String text
-                ? String.format("\"%.40s\"", text)
-                : value == null
-                        ? "nil"
-                        : value instanceof Double
-                                ? "a float"
-                                : value instanceof byte[]
-                                        ? "bytes"
-                                        : value instanceof List
-                                                ? "a list"
-                                                : value instanceof Map ? "a map" : value.toString();
+        return switch (value) {
+            case null -> "nil";
+            case String text -> String.format("\"%.40s\"", text);
+            case Double _ -> "a float";
+            case byte[] _ -> "bytes";
+            case List<?> _ -> "a list";
+            case Map<?, ?> _ -> "a map";
+            default -> value.toString();
+        };
     }
 
     /** The same with an outer place before its own. */

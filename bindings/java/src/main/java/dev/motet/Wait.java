@@ -48,7 +48,7 @@ final class Wait {
             if (Thread.currentThread().isInterrupted()) {
                 throw interrupted();
             }
-            LockSupport.parkNanos(Math.max(SHORTEST_PAUSE, Math.min(LONGEST_PAUSE, passed / 4)));
+            LockSupport.parkNanos(Math.clamp(passed / 4, SHORTEST_PAUSE, LONGEST_PAUSE));
         }
         return true;
     }

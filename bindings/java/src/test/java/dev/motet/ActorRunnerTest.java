@@ -250,7 +250,7 @@ class ActorRunnerTest {
                     .filter(key -> key.contains("."))
                     .forEach(key -> config.set(key, options.get(key)));
             systems.add(ActorSystem.start(config));
-            return systems.get(systems.size() - 1);
+            return systems.getLast();
         }
 
         ActorRef startNode() {
@@ -341,7 +341,7 @@ class ActorRunnerTest {
                 case "stop" -> own.stop();
                 case "own" -> subject = own;
                 case "watch" -> observer.tell(new Word("watch", ""));
-                case "wait" -> until(results.get(results.size() - 1)::isDone, "the end of the ask");
+                case "wait" -> until(results.getLast()::isDone, "the end of the ask");
                 case "until" ->
                     until(
                             () -> notes.contains(parts[1])

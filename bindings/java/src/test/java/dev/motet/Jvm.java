@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +12,8 @@ import java.util.List;
 
 /** Runs a program of the tests in another JVM. */
 final class Jvm {
+    static final String DENY_NATIVE_ACCESS = "--illegal-native-access=deny";
+
     private Jvm() {}
 
     /** Returns the standard output and error. Checks whether the exit code was 0. */
@@ -25,7 +26,7 @@ final class Jvm {
                 .redirectOutput(output.toFile())
                 .start();
         int code = process.waitFor();
-        List<String> lines = Files.readAllLines(output, StandardCharsets.UTF_8);
+        List<String> lines = Files.readAllLines(output);
         assertEquals(well, code == 0, lines::toString);
         return lines;
     }
@@ -41,7 +42,10 @@ final class Jvm {
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.add("-XX:TieredStopAtLevel=1"); // These programs end before the optimizing compiler pays off.
         command.addAll(Arrays.asList(options));
-        command.addAll(List.of("-Xcheck:jni", "--enable-native-access=ALL-UNNAMED", "-cp", path, program.getName()));
+        if (!command.contains(DENY_NATIVE_ACCESS)) {
+            command.add("--enable-native-access=ALL-UNNAMED");
+        }
+        command.addAll(List.of("-Xcheck:jni", "-cp", path, program.getName()));
         return command;
     }
 

@@ -244,9 +244,7 @@ class LifeTest {
                     while (echo.tell(text("busy")) != Code.CLOSED && echo.tell(text("busy")) != Code.STOPPED) {
                         open.add(echo.ask(text("question"), LONG));
                         if (open.size() % 100 == 0) { // So the close has few messages to handle.
-                            open.get(open.size() - 1)
-                                    .handle((answer, error) -> null)
-                                    .join();
+                            open.getLast().handle((answer, error) -> null).join();
                         }
                         working.countDown();
                     }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -164,16 +163,11 @@ class MeterTest {
         }
     }
 
-    /** Its only thread is virtual if the JDK has these. */
     @Test
-    void theExecutorOfAProgramIsWatchedWhileItIsBlocked() throws Exception {
-        ExecutorService threads = Runtime.version().feature() < 21
-                ? Executors.newSingleThreadExecutor()
-                : (ExecutorService) Executors.class
-                        .getMethod("newVirtualThreadPerTaskExecutor")
-                        .invoke(null);
+    void theExecutorOfAProgramIsWatchedWhileItIsBlocked() {
         Semaphore permits = new Semaphore(0);
-        try (ActorSystem system = ActorSystem.start(impatient(), (Executor) threads)) {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                ActorSystem system = ActorSystem.start(impatient(), threads)) {
             try {
                 system.spawn(Props.of(() -> (context, message) -> permits.acquire()), "clerk")
                         .tell(new Note(""));
@@ -181,8 +175,6 @@ class MeterTest {
             } finally {
                 permits.release();
             }
-        } finally {
-            threads.shutdown();
         }
     }
 

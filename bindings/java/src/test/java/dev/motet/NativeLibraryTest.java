@@ -86,6 +86,7 @@ class NativeLibraryTest {
         assertRefuses("cannot be copied to /no/such/place", "-Dmotet.extract.path=/no/such/place");
         assertRefuses(
                 "the jar has none for mac os x-aarch64; build Motet there", "-Dos.name=Mac OS X", "-Dos.arch=aarch64");
+        assertRefuses("start it with --enable-native-access=ALL-UNNAMED", Jvm.DENY_NATIVE_ACCESS);
         Files.writeString(directory.resolve("libmotet_java.so"), "not a library");
         assertRefuses("it needs glibc 2.28 or later", "-Dmotet.library.path=" + directory);
     }

@@ -141,15 +141,13 @@ class RowsTest {
 
     @Test
     void aReadNeedsNoSecondThreadOfTheExecutor() {
-        ExecutorService one = Executors.newSingleThreadExecutor();
-        try (ActorSystem local = ActorSystem.start(ContractTest.local().set("store.url", "memory"), one)) {
+        try (ExecutorService one = Executors.newSingleThreadExecutor();
+                ActorSystem local = ActorSystem.start(ContractTest.local().set("store.url", "memory"), one)) {
             Props props = Props.of(Chat.class, ChatEntity::new);
             lobby = local.spawn(props, "lobby").as(Chat.class, LONG);
             String text = "x".repeat(1 << 20); // So the answer takes longer than a thread waits in the engine.
             lobby.say(text);
             assertEquals(List.of(line(1, text)), read(chat -> chat.lines.last(1)));
-        } finally {
-            one.shutdown();
         }
     }
 

@@ -20,27 +20,19 @@ class SignalsTest {
     private static final Path FILE = Path.of("../../tests/vectors/messages.tsv");
 
     private static String describe(Object value) {
-        if (value instanceof String text) {
-            return "'" + text + "'";
-        }
-        if (value instanceof Code code) {
-            return Integer.toString(code.number());
-        }
-        if (value instanceof Duration duration) {
-            return Long.toString(duration.toNanos());
-        }
-        if (value instanceof List<?> list) {
-            return list.stream().map(SignalsTest::describe).collect(Collectors.joining(", ", "[", "]"));
-        }
-        if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> describe(entry.getKey()) + ": " + describe(entry.getValue()))
-                    .collect(Collectors.joining(", ", "{", "}"));
-        }
-        if (value instanceof Record record) {
-            return describe(record, Shape.of(record.getClass()));
-        }
-        return value == null ? "nil" : value.toString();
+        return switch (value) {
+            case null -> "nil";
+            case String text -> "'" + text + "'";
+            case Code code -> Integer.toString(code.number());
+            case Duration duration -> Long.toString(duration.toNanos());
+            case List<?> list -> list.stream().map(SignalsTest::describe).collect(Collectors.joining(", ", "[", "]"));
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .map(entry -> describe(entry.getKey()) + ": " + describe(entry.getValue()))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            case Record record -> describe(record, Shape.of(record.getClass()));
+            default -> value.toString();
+        };
     }
 
     private static String describe(Record record, Shape shape) {

@@ -85,7 +85,7 @@ class StreamTest {
 
     private static MotetException last(Collector<Token> reader) {
         reader.subscription.request(Long.MAX_VALUE);
-        Soon.await(() -> !(reader.signals.get(reader.signals.size() - 1) instanceof Token), "the end");
+        Soon.await(() -> !(reader.signals.getLast() instanceof Token), "the end");
         return failureAt(reader, reader.signals.size() - 1);
     }
 

@@ -115,53 +115,37 @@ class VectorsTest {
     record ColorHolder(Color content) {}
 
     private static String describe(Object value) {
-        if (value == null || value instanceof Optional<?> none && none.isEmpty()) {
-            return "nil";
-        }
-        if (value instanceof Optional<?> maybe) {
-            return describe(maybe.get());
-        }
-        if (value instanceof Float || value instanceof Double) {
-            double number = ((Number) value).doubleValue();
-            return Double.isNaN(number)
-                    ? "nan"
-                    : Double.isInfinite(number)
-                            ? (number < 0 ? "-inf" : "inf")
-                            : String.format(Locale.ROOT, "%.4f", number);
-        }
-        if (value instanceof Instant moment) {
-            return String.format("@%d.%09d", moment.getEpochSecond(), moment.getNano());
-        }
-        if (value instanceof Duration duration) {
-            return duration.toNanos() + " ns";
-        }
-        if (value instanceof String || value instanceof UUID || value instanceof BigDecimal || value instanceof Color) {
-            return "'" + value + "'";
-        }
-        if (value instanceof byte[] bytes) {
-            return "x" + HexFormat.of().formatHex(bytes);
-        }
-        if (value instanceof ActorRef ref) {
-            return "<" + ref + ">";
-        }
-        if (value instanceof List<?> list) {
-            return list.stream().map(VectorsTest::describe).collect(Collectors.joining(", ", "[", "]"));
-        }
-        if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> describe(entry.getKey()) + ": " + describe(entry.getValue()))
-                    .collect(Collectors.joining(", ", "{", "}"));
-        }
-        if (value instanceof Record record) {
-            Shape shape = Shape.of(record.getClass());
-            List<String> fields = new ArrayList<>();
-            for (int i = 0; i < shape.keys.length; i++) {
-                Object field = shape.get(record, i);
-                fields.add("'" + shape.keys[i] + "': " + describe(field));
+        return switch (value) {
+            case null -> "nil";
+            case Optional<?> maybe -> describe(maybe.orElse(null));
+            case Float _, Double _ -> {
+                double number = ((Number) value).doubleValue();
+                yield Double.isNaN(number)
+                        ? "nan"
+                        : Double.isInfinite(number)
+                                ? (number < 0 ? "-inf" : "inf")
+                                : String.format(Locale.ROOT, "%.4f", number);
             }
-            return "{" + String.join(", ", fields) + "}";
-        }
-        return value.toString();
+            case Instant moment -> String.format("@%d.%09d", moment.getEpochSecond(), moment.getNano());
+            case Duration duration -> duration.toNanos() + " ns";
+            case String _, UUID _, BigDecimal _, Color _ -> "'" + value + "'";
+            case byte[] bytes -> "x" + HexFormat.of().formatHex(bytes);
+            case ActorRef ref -> "<" + ref + ">";
+            case List<?> list -> list.stream().map(VectorsTest::describe).collect(Collectors.joining(", ", "[", "]"));
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .map(entry -> describe(entry.getKey()) + ": " + describe(entry.getValue()))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            case Record record -> {
+                Shape shape = Shape.of(record.getClass());
+                List<String> fields = new ArrayList<>();
+                for (int i = 0; i < shape.keys.length; i++) {
+                    fields.add("'" + shape.keys[i] + "': " + describe(shape.get(record, i)));
+                }
+                yield "{" + String.join(", ", fields) + "}";
+            }
+            default -> value.toString();
+        };
     }
 
     @Test

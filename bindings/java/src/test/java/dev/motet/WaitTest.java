@@ -113,7 +113,6 @@ class WaitTest {
 
     @Test
     void aPoolHasABoundAndGoesOnWhenItsTasksHaveWaited() throws Exception {
-        int most = Runtime.version().feature() >= 24 ? 2 * Pool.MOST : Pool.MOST; // The others have virtual threads.
         Pool pool = new Pool("test-");
         CountDownLatch latch = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(2 * Pool.MOST);
@@ -129,7 +128,7 @@ class WaitTest {
                 ended.countDown();
             });
         }
-        Soon.await(() -> running.get() == most, "as many threads as there may be");
+        Soon.await(() -> running.get() == 2 * Pool.MOST, "a platform or virtual thread for each task");
         latch.countDown();
         assertTrue(ended.await(60, TimeUnit.SECONDS));
         pool.end();

@@ -119,7 +119,7 @@ public final class Simulation implements AutoCloseable, Executor {
                 return null;
             }
             Collections.swap(ready, order.nextInt(ready.size()), ready.size() - 1);
-            return ready.remove(ready.size() - 1);
+            return ready.removeLast();
         }
     }
 }

@@ -73,7 +73,7 @@ public final class Probe {
 
     /** Replies to the sender of the last message that was taken. */
     public Code reply(Object message) {
-        ActorRef sender = taken.isEmpty() ? null : taken.get(taken.size() - 1).sender();
+        ActorRef sender = taken.isEmpty() ? null : taken.getLast().sender();
         if (sender == null) {
             throw new AssertionError(place(ref) + " has no sender to reply to" + story());
         }

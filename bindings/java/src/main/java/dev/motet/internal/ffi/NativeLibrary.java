@@ -33,10 +33,15 @@ final class NativeLibrary {
     }
 
     /** False when another application in this JVM has the file: it is loaded for one class loader at a time. */
+    @SuppressWarnings("restricted") // Only the command that starts the JVM can grant native access.
     private static boolean tryToLoad(Path file) {
         try {
             System.load(file.toString());
             return true;
+        } catch (IllegalCallerException denied) {
+            Module motet = NativeLibrary.class.getModule();
+            throw refused("this JVM denies native access; start it with --enable-native-access="
+                    + (motet.isNamed() ? motet.getName() : "ALL-UNNAMED"));
         } catch (UnsatisfiedLinkError error) {
             if (String.valueOf(error.getMessage()).contains("already loaded in another classloader")) {
                 return false;
