@@ -1,49 +1,43 @@
 import dev.motet.*;
-import java.time.Duration;
-import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 
-public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @MessageType("text.Line")
-    record Line(String text) {}
+@MessageType("text.Line")
+record Line(String text) {}
 
-    @MessageType("text.Word")
-    record Word(String text) {}
+@MessageType("text.Word")
+record Word(String text) {}
 
-    static void split(Context context, Object line) {
-        context.replyStream(Arrays.stream(((Line) line).text().split(" ")).map(Word::new));
+void split(Context context, Object line) {
+    context.replyStream(Arrays.stream(((Line) line).text().split(" ")).map(Word::new));
+}
+
+static class Printer implements Flow.Subscriber<Word> {
+    final CompletableFuture<Void> done = new CompletableFuture<>();
+
+    public void onSubscribe(Flow.Subscription subscription) {
+        subscription.request(Long.MAX_VALUE);
     }
 
-    static class Printer implements Flow.Subscriber<Word> {
-        final CompletableFuture<Void> done = new CompletableFuture<>();
-
-        public void onSubscribe(Flow.Subscription subscription) {
-            subscription.request(Long.MAX_VALUE);
-        }
-
-        public void onNext(Word word) {
-            System.out.println(word.text());
-        }
-
-        public void onError(Throwable error) {
-            done.completeExceptionally(error);
-        }
-
-        public void onComplete() {
-            done.complete(null);
-        }
+    public void onNext(Word word) {
+        IO.println(word.text());
     }
 
-    public static void main(String[] arguments) {
-        Config config = new Config().set("log.level", "error").register(Line.class, Word.class);
-        try (var system = ActorSystem.start(config)) {
-            ActorRef splitter = system.spawn(Props.of(() -> Main::split), "splitter");
-            Printer printer = new Printer();
-            splitter.stream(new Line("one by one"), TIMEOUT, Word.class).subscribe(printer);
-            printer.done.join();
-        }
+    public void onError(Throwable error) {
+        done.completeExceptionally(error);
+    }
+
+    public void onComplete() {
+        done.complete(null);
+    }
+}
+
+void main() {
+    Config config = new Config().set("log.level", "error").register(Line.class, Word.class);
+    try (var system = ActorSystem.start(config)) {
+        ActorRef splitter = system.spawn(Props.of(() -> this::split), "splitter");
+        Printer printer = new Printer();
+        splitter.stream(new Line("one by one"), TIMEOUT, Word.class).subscribe(printer);
+        printer.done.join();
     }
 }

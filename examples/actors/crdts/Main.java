@@ -1,24 +1,21 @@
 import dev.motet.*;
 import dev.motet.map.Consistency;
 
-public class Main {
-    public static void main(String[] arguments) {
-        Config config = new Config().set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
-        try (var first = ActorSystem.start(config);
-                var second = ActorSystem.start(config)) {
-            first.cluster().waitUp();
-            second.cluster().waitUp();
+void main() {
+    Config config = new Config().set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
+    try (var first = ActorSystem.start(config);
+            var second = ActorSystem.start(config)) {
+        first.cluster().waitUp();
+        second.cluster().waitUp();
 
-            var here = first.replicatedMap("shop");
-            var there = second.replicatedMap("shop");
-            here.counter("cart/cents").add(250).join();
-            there.counter("cart/cents").add(110).join();
-            here.set("cart/items").add("bread").join();
-            there.set("cart/items").add("milk").join();
+        var here = first.replicatedMap("shop");
+        var there = second.replicatedMap("shop");
+        here.counter("cart/cents").add(250).join();
+        there.counter("cart/cents").add(110).join();
+        here.set("cart/items").add("bread").join();
+        there.set("cart/items").add("milk").join();
 
-            System.out.println(there.counter("cart/cents").get(Consistency.ALL).join() + " cents");
-            System.out.println(
-                    there.set("cart/items").get(Consistency.ALL).join().size() + " items");
-        }
+        IO.println(there.counter("cart/cents").get(Consistency.ALL).join() + " cents");
+        IO.println(there.set("cart/items").get(Consistency.ALL).join().size() + " items");
     }
 }

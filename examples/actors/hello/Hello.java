@@ -1,8 +1,4 @@
-import dev.motet.ActorSystem;
-import dev.motet.Entity;
-import dev.motet.EntityName;
-import dev.motet.EntityOptions;
-import dev.motet.Field;
+import dev.motet.*;
 
 public class Hello {
     @EntityName("greeter")
@@ -17,10 +13,10 @@ public class Hello {
         }
     }
 
-    public static void main(String[] arguments) {
+    void main() {
         try (ActorSystem system = ActorSystem.start()) {
             Greeter greeter = system.spawn(Greeter.class, FriendlyGreeter::new, "greeter");
-            System.out.println(greeter.greet("world"));
+            IO.println(greeter.greet("world"));
         }
     }
 }

@@ -1,29 +1,27 @@
 import dev.motet.*;
 
-public class Main {
-    @MessageType("shop.Price")
-    record Price(long cents) {}
+@MessageType("shop.Price")
+record Price(long cents) {}
 
-    public static void main(String[] arguments) {
-        Config config = new Config()
-                .set("cluster.url", "sqlite:cluster.db")
-                .set("log.level", "error")
-                .register(Price.class);
-        try (var first = ActorSystem.start(config);
-                var second = ActorSystem.start(config)) {
-            first.cluster().waitUp();
-            second.cluster().waitUp();
+void main() {
+    Config config = new Config()
+            .set("cluster.url", "sqlite:cluster.db")
+            .set("log.level", "error")
+            .register(Price.class);
+    try (var first = ActorSystem.start(config);
+            var second = ActorSystem.start(config)) {
+        first.cluster().waitUp();
+        second.cluster().waitUp();
 
-            var prices = first.replicatedMap("prices");
-            prices.put("bread", new Price(250)).join();
-            var copy = second.replicatedMap("prices");
-            System.out.println("bread "
-                    + copy.get("bread", Price.class).join().orElseThrow().cents());
+        var prices = first.replicatedMap("prices");
+        prices.put("bread", new Price(250)).join();
+        var copy = second.replicatedMap("prices");
+        IO.println("bread "
+                + copy.get("bread", Price.class).join().orElseThrow().cents());
 
-            prices.put("milk", new Price(110)).join();
-            first.close();
-            System.out.println(
-                    "milk " + copy.get("milk", Price.class).join().orElseThrow().cents());
-        }
+        prices.put("milk", new Price(110)).join();
+        first.close();
+        IO.println(
+                "milk " + copy.get("milk", Price.class).join().orElseThrow().cents());
     }
 }

@@ -1,35 +1,33 @@
 import dev.motet.*;
 
-public class Main {
-    @MessageType("shop.Order")
-    record Order(String what) {}
+@MessageType("shop.Order")
+record Order(String what) {}
 
-    @MessageType("shop.Receipt")
-    record Receipt(String text) {}
+@MessageType("shop.Receipt")
+record Receipt(String text) {}
 
-    static ActorRef openTill(ActorSystem system, String node) {
-        Actor sell = (context, order) ->
-                context.reply(new Receipt(((Order) order).what() + ", sold by the " + node + " node"));
-        return system.spawn(Props.singleton(Props.of(() -> sell), Singleton.of()), "till");
-    }
+ActorRef openTill(ActorSystem system, String node) {
+    Actor sell = (context, order) ->
+            context.reply(new Receipt(((Order) order).what() + ", sold by the " + node + " node"));
+    return system.spawn(Props.singleton(Props.of(() -> sell), Singleton.of()), "till");
+}
 
-    static void buy(ActorRef till, String what) {
-        System.out.println(till.ask(new Order(what), Receipt.class).join().text());
-    }
+void buy(ActorRef till, String what) {
+    IO.println(till.ask(new Order(what), Receipt.class).join().text());
+}
 
-    public static void main(String[] arguments) {
-        Config config = new Config()
-                .set("cluster.url", "sqlite:cluster.db")
-                .set("log.level", "error")
-                .register(Order.class, Receipt.class);
-        try (var first = ActorSystem.start(config)) {
-            buy(openTill(first, "first"), "tea");
-            try (var second = ActorSystem.start(config)) {
-                ActorRef there = openTill(second, "second");
-                buy(there, "bread");
-                first.close();
-                buy(there, "milk");
-            }
+void main() {
+    Config config = new Config()
+            .set("cluster.url", "sqlite:cluster.db")
+            .set("log.level", "error")
+            .register(Order.class, Receipt.class);
+    try (var first = ActorSystem.start(config)) {
+        buy(openTill(first, "first"), "tea");
+        try (var second = ActorSystem.start(config)) {
+            ActorRef there = openTill(second, "second");
+            buy(there, "bread");
+            first.close();
+            buy(there, "milk");
         }
     }
 }

@@ -13,7 +13,7 @@ PROGRAMS = {  # the command and the roles
     "Go-1": ("./till", "till"),
     "Go-2": ("./till", "till"),
     "C++": ("./cook", "cook"),
-    "Java": ("java Cook.java", "cook,printer"),
+    "Java": ("java --enable-native-access=ALL-UNNAMED Cook.java", "cook,printer"),
 }
 
 

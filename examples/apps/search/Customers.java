@@ -60,11 +60,11 @@ public class Customers extends Entity<Signatures.Customer> implements Signatures
         return vectors.range(after, 100).stream().map(Row::value).toList();
     }
 
-    public static void main(String[] arguments) {
+    static void main(String[] arguments) {
         try (var system =
                 ActorSystem.start(new Config().register(Customer.class, Index.class, Model.class, Query.class))) {
             if (List.of(arguments).contains("--types")) {
-                System.out.print(system.schemas());
+                IO.print(system.schemas());
                 return;
             }
             system.host(Customer.class, Customers::new);

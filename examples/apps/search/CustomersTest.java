@@ -6,16 +6,16 @@ import java.util.List;
 
 /** Runs the real customers with a fake model, in simulated time. */
 public class CustomersTest implements Signatures {
-    static void expect(Object expected, Object found) {
+    void expect(Object expected, Object found) {
         if (!expected.equals(found)) throw new AssertionError("expected " + expected + ", but found " + found);
     }
 
-    static ActorSystem startNode() {
+    ActorSystem startNode() {
         return ActorSystem.start(
                 new Config().set("cluster.url", "sqlite:test.db").set("log.level", "off"));
     }
 
-    static void anImportDoesNotHoldUpOthers(TestKit kit) {
+    void anImportDoesNotHoldUpOthers(TestKit kit) {
         try (var system = startNode()) {
             system.host(Customer.class, Customers::new);
             Customer ada = system.entity(Customer.class, "ada");
@@ -33,7 +33,7 @@ public class CustomersTest implements Signatures {
         }
     }
 
-    static void theBillSurvivesACrash(TestKit kit) {
+    void theBillSurvivesACrash(TestKit kit) {
         try (var first = startNode();
                 var second = startNode()) {
             first.host(Customer.class, Customers::new);
@@ -54,11 +54,11 @@ public class CustomersTest implements Signatures {
         }
     }
 
-    public static void main(String[] arguments) throws Exception {
+    void main() throws Exception {
         for (int seed = 0; seed < 3; seed++) {
-            TestKit.run(seed, CustomersTest::anImportDoesNotHoldUpOthers);
-            TestKit.run(seed, CustomersTest::theBillSurvivesACrash);
+            TestKit.run(seed, this::anImportDoesNotHoldUpOthers);
+            TestKit.run(seed, this::theBillSurvivesACrash);
         }
-        System.out.println("PASS");
+        IO.println("PASS");
     }
 }

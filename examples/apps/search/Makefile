@@ -15,12 +15,12 @@ Customers.class: Customers.java Signatures.java CustomersTest.java $(wildcard $(
 	javac -parameters -cp "$(MOTET)/java/lib/*" -d . $(filter %.java,$^)
 
 test: Customers.class
-	java -cp "$(MOTET)/java/lib/*:." CustomersTest
+	java --enable-native-access=ALL-UNNAMED -cp "$(MOTET)/java/lib/*:." CustomersTest
 
 # Writes Signatures.java in the other languages. TYPES is their folder.
 TYPES = $(VPATH)
 types: Customers.class
-	MOTET_REMOTE__ENABLED=off java -cp "$(MOTET)/java/lib/*:." Customers --types >types.json
+	MOTET_REMOTE__ENABLED=off java --enable-native-access=ALL-UNNAMED -cp "$(MOTET)/java/lib/*:." Customers --types >types.json
 	$(MOTET)/cli/motet types --generate cpp types.json --name search --tasks models >$(TYPES)/signatures.hpp
 	$(MOTET)/cli/motet types --generate go types.json --name main --tasks models >$(TYPES)/signatures.go
 	$(MOTET)/cli/motet types --generate python types.json --tasks models >$(TYPES)/signatures.py

@@ -1,46 +1,43 @@
 import dev.motet.*;
-import java.time.Duration;
 
-public class Main {
-    @EntityName("seats")
-    interface Seat {
-        String reserve();
+@EntityName("seats")
+interface Seat {
+    String reserve();
 
-        void release();
+    void release();
 
-        String getStatus();
+    String getStatus();
+}
+
+static class SeatEntity extends Entity<Seat> implements Seat {
+    String status = "free";
+
+    public String reserve() {
+        status = "reserved";
+        context().remind("expiry", Seat::release, Schedule.after(Duration.ofSeconds(1)));
+        return status;
     }
 
-    static class SeatEntity extends Entity<Seat> implements Seat {
-        String status = "free";
-
-        public String reserve() {
-            status = "reserved";
-            context().remind("expiry", Seat::release, Schedule.after(Duration.ofSeconds(1)));
-            return status;
-        }
-
-        public void release() {
-            status = "free";
-        }
-
-        public String getStatus() {
-            return status;
-        }
+    public void release() {
+        status = "free";
     }
 
-    public static void main(String[] arguments) throws InterruptedException {
-        Config config = new Config().set("log.level", "error");
-        try (var system = ActorSystem.start(config)) {
-            system.host(Seat.class, SeatEntity::new);
-            System.out.println("The seat is " + system.entity(Seat.class, "12A").reserve());
-        }
+    public String getStatus() {
+        return status;
+    }
+}
 
-        try (var restarted = ActorSystem.start(config)) {
-            restarted.host(Seat.class, SeatEntity::new);
-            Seat seat = restarted.entity(Seat.class, "12A");
-            while (seat.getStatus().equals("reserved")) Thread.sleep(100);
-            System.out.println("The seat is " + seat.getStatus());
-        }
+void main() throws InterruptedException {
+    Config config = new Config().set("log.level", "error");
+    try (var system = ActorSystem.start(config)) {
+        system.host(Seat.class, SeatEntity::new);
+        IO.println("The seat is " + system.entity(Seat.class, "12A").reserve());
+    }
+
+    try (var restarted = ActorSystem.start(config)) {
+        restarted.host(Seat.class, SeatEntity::new);
+        Seat seat = restarted.entity(Seat.class, "12A");
+        while (seat.getStatus().equals("reserved")) Thread.sleep(100);
+        IO.println("The seat is " + seat.getStatus());
     }
 }

@@ -1,55 +1,52 @@
 import dev.motet.*;
 import dev.motet.testkit.TestKit;
-import java.time.Duration;
 
-public class Main {
-    @EntityName("seats")
-    interface Seat {
-        void hold();
+@EntityName("seats")
+interface Seat {
+    void hold();
 
-        void release();
+    void release();
 
-        boolean isHeld();
+    boolean isHeld();
+}
+
+static class SeatEntity extends Entity<Seat> implements Seat {
+    boolean held;
+
+    public void hold() {
+        held = true;
+        context().remind("release", self -> self.release(), Schedule.after(Duration.ofMinutes(5)));
     }
 
-    static class SeatEntity extends Entity<Seat> implements Seat {
-        boolean held;
-
-        public void hold() {
-            held = true;
-            context().remind("release", self -> self.release(), Schedule.after(Duration.ofMinutes(5)));
-        }
-
-        public void release() {
-            held = false;
-        }
-
-        public boolean isHeld() {
-            return held;
-        }
+    public void release() {
+        held = false;
     }
 
-    static void aHoldEndsAfterACrash(TestKit kit) {
-        Config config = new Config().set("cluster.url", "sqlite:test.db").set("log.level", "off");
-        try (var first = ActorSystem.start(config);
-                var second = ActorSystem.start(config)) {
-            first.host(Seat.class, SeatEntity::new);
-            Seat seat = second.entity(Seat.class, "12a");
-            seat.hold();
-
-            kit.crash(1);
-            second.host(Seat.class, SeatEntity::new);
-            kit.advance(Duration.ofSeconds(290));
-            if (!seat.isHeld()) throw new AssertionError("the seat was released too early");
-            kit.advance(Duration.ofSeconds(20));
-            if (seat.isHeld()) throw new AssertionError("the seat is still held");
-        }
+    public boolean isHeld() {
+        return held;
     }
+}
 
-    public static void main(String[] arguments) throws Exception {
-        for (int seed = 0; seed < 10; seed++) {
-            TestKit.run(seed, Main::aHoldEndsAfterACrash);
-        }
-        System.out.println("10 seeds passed");
+void aHoldEndsAfterACrash(TestKit kit) {
+    Config config = new Config().set("cluster.url", "sqlite:test.db").set("log.level", "off");
+    try (var first = ActorSystem.start(config);
+            var second = ActorSystem.start(config)) {
+        first.host(Seat.class, SeatEntity::new);
+        Seat seat = second.entity(Seat.class, "12a");
+        seat.hold();
+
+        kit.crash(1);
+        second.host(Seat.class, SeatEntity::new);
+        kit.advance(Duration.ofSeconds(290));
+        if (!seat.isHeld()) throw new AssertionError("the seat was released too early");
+        kit.advance(Duration.ofSeconds(20));
+        if (seat.isHeld()) throw new AssertionError("the seat is still held");
     }
+}
+
+void main() throws Exception {
+    for (int seed = 0; seed < 10; seed++) {
+        TestKit.run(seed, this::aHoldEndsAfterACrash);
+    }
+    IO.println("10 seeds passed");
 }

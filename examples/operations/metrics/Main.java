@@ -1,15 +1,13 @@
 import dev.motet.*;
 
-public class Main {
-    public static void main(String[] arguments) {
-        Config config = new Config().set("log.level", "error").set("cluster.url", "memory");
-        try (var system = ActorSystem.start(config)) {
-            system.cluster().waitUp();
+void main() {
+    Config config = new Config().set("log.level", "error").set("cluster.url", "memory");
+    try (var system = ActorSystem.start(config)) {
+        system.cluster().waitUp();
 
-            system.metrics()
-                    .lines()
-                    .filter(line -> line.startsWith("motet_cluster_members{status=\"up\"}"))
-                    .forEach(System.out::println);
-        }
+        system.metrics()
+                .lines()
+                .filter(line -> line.startsWith("motet_cluster_members{status=\"up\"}"))
+                .forEach(IO::println);
     }
 }

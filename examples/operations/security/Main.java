@@ -1,38 +1,36 @@
 import dev.motet.*;
 
-public class Main {
-    @EntityName("accounts")
-    interface Account {
-        void deposit(long amount);
+@EntityName("accounts")
+interface Account {
+    void deposit(long amount);
 
-        long getBalance();
+    long getBalance();
+}
+
+@EntityOptions(openToClients = "getBalance")
+static class AccountEntity extends Entity<Account> implements Account {
+    long balance = 100;
+
+    public void deposit(long amount) {
+        balance += amount;
     }
 
-    @EntityOptions(openToClients = "getBalance")
-    static class AccountEntity extends Entity<Account> implements Account {
-        long balance = 100;
-
-        public void deposit(long amount) {
-            balance += amount;
-        }
-
-        public long getBalance() {
-            return balance;
-        }
+    public long getBalance() {
+        return balance;
     }
+}
 
-    public static void main(String[] arguments) {
-        Config config = new Config().set("log.level", "error").set("cluster.url", "sqlite:bank.db");
-        try (var member = ActorSystem.start(config)) {
-            member.host(Account.class, AccountEntity::new);
-            try (var client = ActorSystem.start(config.set("cluster.client.enabled", "on"))) {
-                Account ada = client.entity(Account.class, "ada");
-                System.out.println("Ada has " + ada.getBalance());
-                try {
-                    ada.deposit(1000);
-                } catch (MotetException error) {
-                    System.out.println("deposit: " + error.code());
-                }
+void main() {
+    Config config = new Config().set("log.level", "error").set("cluster.url", "sqlite:bank.db");
+    try (var member = ActorSystem.start(config)) {
+        member.host(Account.class, AccountEntity::new);
+        try (var client = ActorSystem.start(config.set("cluster.client.enabled", "on"))) {
+            Account ada = client.entity(Account.class, "ada");
+            IO.println("Ada has " + ada.getBalance());
+            try {
+                ada.deposit(1000);
+            } catch (MotetException error) {
+                IO.println("deposit: " + error.code());
             }
         }
     }

@@ -1,26 +1,24 @@
 import dev.motet.*;
 
-public class Main {
-    @EntityName("tills")
-    interface Till {
-        String sell(String what);
-    }
+@EntityName("tills")
+interface Till {
+    String sell(String what);
+}
 
-    static class TillEntity extends Entity<Till> implements Till {
-        public String sell(String what) {
-            return what + " for " + context().system().baggage("customer");
-        }
+static class TillEntity extends Entity<Till> implements Till {
+    public String sell(String what) {
+        return what + " for " + context().system().baggage("customer");
     }
+}
 
-    public static void main(String[] arguments) {
-        Config config = new Config().set("log.level", "error");
-        try (var shop = ActorSystem.start(config);
-                var office = ActorSystem.start(config)) {
-            shop.host(Till.class, TillEntity::new);
-            try (Span span = office.span("buy")) {
-                span.setBaggage("customer", "Ada");
-                System.out.println(office.entity(Till.class, "front").sell("bread"));
-            }
+void main() {
+    Config config = new Config().set("log.level", "error");
+    try (var shop = ActorSystem.start(config);
+            var office = ActorSystem.start(config)) {
+        shop.host(Till.class, TillEntity::new);
+        try (Span span = office.span("buy")) {
+            span.setBaggage("customer", "Ada");
+            IO.println(office.entity(Till.class, "front").sell("bread"));
         }
     }
 }

@@ -31,16 +31,14 @@ public final class Backend implements Actor {
 
     @Override
     public void receive(Context context, Object message) {
-        if (message instanceof Job job) {
-            context.reply(new Result(job.id(), job.text().toUpperCase(Locale.ROOT), "java"));
-        } else if (message instanceof MemberUp up) {
-            register(context, up.member());
-        } else if (message instanceof ClusterState state) {
-            state.members().stream()
-                    .filter(member -> member.status().equals("up"))
-                    .forEach(member -> register(context, member));
-        } else {
-            context.unhandled();
+        switch (message) {
+            case Job(long id, String text) -> context.reply(new Result(id, text.toUpperCase(Locale.ROOT), "java"));
+            case MemberUp up -> register(context, up.member());
+            case ClusterState state ->
+                state.members().stream()
+                        .filter(member -> member.status().equals("up"))
+                        .forEach(member -> register(context, member));
+            default -> context.unhandled();
         }
     }
 
@@ -50,12 +48,12 @@ public final class Backend implements Actor {
         }
     }
 
-    public static void main(String[] arguments) {
+    static void main(String[] arguments) {
         ActorSystem system =
                 ActorSystem.start(new Config().loadArguments(arguments).register(Job.class));
         system.spawn(Props.of(Backend::new), "backend");
         system.cluster().waitUp(Duration.ofSeconds(60));
-        System.out.println("ready " + system.address());
+        IO.println("ready " + system.address());
         system.waitClosed();
     }
 }
