@@ -71,11 +71,13 @@ endforeach()
 if(MOTET_TESTS)
     # The optimizing compiler of the JVM takes more time than it saves here.
     add_test(NAME java/unit COMMAND ${maven} test -Dmotet.jit=-XX:TieredStopAtLevel=1)
+    add_test(NAME java/optimized COMMAND ${maven} test)
+    set_tests_properties(java/optimized PROPERTIES LABELS extended)
     add_test(NAME java/postgres COMMAND ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${maven} test -Dtest=SqlTest)
     set_tests_properties(java/postgres PROPERTIES LABELS postgres TIMEOUT 600 RESOURCE_LOCK maven)
     add_test(NAME java/kotlin COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kotlin/run ${jar})
     set_tests_properties(java/kotlin PROPERTIES LABELS services TIMEOUT 600 RESOURCE_LOCK maven)
     # -Xcheck:jni only prints what it finds. The JVM takes the encoding of file names from the locale.
-    set_tests_properties(java/unit PROPERTIES TIMEOUT 600 COST 200 FAIL_REGULAR_EXPRESSION "in native method"
+    set_tests_properties(java/unit java/optimized PROPERTIES TIMEOUT 600 COST 200 FAIL_REGULAR_EXPRESSION "in native method"
         ENVIRONMENT "LC_ALL=C.UTF-8" RESOURCE_LOCK maven)
 endif()
