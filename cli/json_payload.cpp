@@ -55,7 +55,7 @@ const Json *find_field(const Json &fields, const std::string &key) {
 bool is_written_as_text(const Json &type) {
     const std::string kind = generate::kind_of(type);
     return kind == "optional" ? is_written_as_text(type[kind])
-           : kind == "enum"   ? type[kind][0].is_string()
+           : kind == "enum" ? type[kind][0].is_string()
                             : generate::has_word("text bytes time date localtime localdatetime uuid decimal ref", kind);
 }
 

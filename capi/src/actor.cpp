@@ -398,9 +398,8 @@ int32_t motet_context_unbecome(motet_context_t *context) {
 int32_t motet_context_fail(motet_context_t *context, int32_t code, const char *message) {
     const bool declines = code == MOTET_E_UNHANDLED || code == MOTET_E_TYPE_MISMATCH;
     if (context != nullptr && context->run != nullptr && (context->run->is_method() || !declines)) {
-        return guard_number([&] {
-            return to_number(context->run->note({static_cast<Code>(code), message ? message : ""}));
-        });
+        return guard_number(
+            [&] { return to_number(context->run->note({static_cast<Code>(code), message ? message : ""})); });
     }
     return in_handler(context, [&] {
         context->context.fail(static_cast<Code>(code), message == nullptr ? "" : message);

@@ -123,8 +123,7 @@ int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t 
         }
         const auto told = std::make_shared<std::promise<Code>>();
         std::future<Code> code = told->get_future();
-        remote->notify_writable(
-            size, [told](Code what) { told->set_value(what); }, told.get());
+        remote->notify_writable(size, [told](Code what) { told->set_value(what); }, told.get());
         const std::chrono::nanoseconds timeout(to_timeout(timeout_ns));
         if (timeout_ns >= 0 && code.wait_for(timeout) != std::future_status::ready && remote->withdraw(told.get())) {
             return MOTET_E_TIMEOUT;

@@ -106,9 +106,8 @@ motet_error_t *expect_letters(motet_dead_letter_watch_t *letters, int64_t time_n
 }  // namespace
 
 motet_testkit_t *motet_testkit_new(uint64_t seed) {
-    return guard_or(static_cast<motet_testkit_t *>(nullptr), [&] {
-        return new motet_testkit{{}, motet::Simulation(seed)};
-    });
+    return guard_or(static_cast<motet_testkit_t *>(nullptr),
+                    [&] { return new motet_testkit{{}, motet::Simulation(seed)}; });
 }
 
 void motet_testkit_free(motet_testkit_t *kit) {

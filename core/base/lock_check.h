@@ -86,8 +86,8 @@ template <typename Signature> class checked_function : public function<Signature
     using function<Signature>::function;
 };
 template <typename Result, typename... Arguments>
-requires(!is_same_v<Result, bool>) class checked_function<Result(Arguments...)>
-    : public function<Result(Arguments...)> {
+    requires(!is_same_v<Result, bool>)
+class checked_function<Result(Arguments...)> : public function<Result(Arguments...)> {
   public:
     using function<Result(Arguments...)>::function;
     Result operator()(Arguments... arguments) const MOTET_OUTWARD {

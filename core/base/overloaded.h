@@ -4,7 +4,9 @@
 
 namespace motet {
 
-template <typename... Functions> struct Overloaded : Functions... { using Functions::operator()...; };
+template <typename... Functions> struct Overloaded : Functions... {
+    using Functions::operator()...;
+};
 template <typename... Functions> Overloaded(Functions...) -> Overloaded<Functions...>;
 
 }  // namespace motet

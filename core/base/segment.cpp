@@ -304,7 +304,7 @@ Extent whole_pages(Extent extent) {
 std::optional<ForeignSegment> ForeignSegment::open(int process, const SegmentName &name, size_t size) {
     Descriptor file = open_segment_file(process, name.file);
     const int seals = fcntl(file.get(), F_GET_SEALS);
-    struct stat status {};
+    struct stat status{};
     uint64_t secret = 0;
     const bool valid = seals >= 0 && (seals & kSegmentSeals) == kSegmentSeals && fstat(file.get(), &status) == 0 &&
                        static_cast<size_t>(status.st_size) >= size + kSecretSize &&

@@ -186,7 +186,7 @@ class ErrorWriter final : public spdlog::sinks::base_sink<spdlog::details::null_
 }  // namespace
 
 void print_log_line(const LogLine &line) {
-    struct stat kind {};
+    struct stat kind{};
     if (fstat(STDERR_FILENO, &kind) == 0 && S_ISREG(kind.st_mode)) {
         write_whole_line(format_log_line(line));
     } else {

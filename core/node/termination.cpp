@@ -24,7 +24,7 @@ struct {
     std::atomic<int> descriptor{-1};  // an eventfd
     std::atomic<bool> wanted{false};  // a node wants to be notified
     std::atomic<pid_t> process{0};    // the process of these nodes, not a forked child
-    struct sigaction before {};
+    struct sigaction before{};
 } signalled;
 
 // Has the effect of the previous handler. SIG_DFL and SIG_IGN are not functions, also with SA_SIGINFO, which Go sets.
@@ -116,11 +116,11 @@ class Watch {
         thread_ = std::move(thread.value());
         signalled.process = getpid();
         signalled.wanted = true;
-        struct sigaction present {};
+        struct sigaction present{};
         sigaction(SIGTERM, nullptr, &present);
         if (!is_ours(present)) {  // it is ours if the program has restored it
             signalled.before = present;
-            struct sigaction action {};
+            struct sigaction action{};
             action.sa_sigaction = on_signal;
             action.sa_flags = SA_SIGINFO | SA_RESTART | SA_ONSTACK;
             sigaction(SIGTERM, &action, nullptr);
@@ -130,7 +130,7 @@ class Watch {
 
     void uninstall() {
         signalled.wanted = false;
-        struct sigaction present {};
+        struct sigaction present{};
         sigaction(SIGTERM, nullptr, &present);
         if (is_ours(present)) {
             sigaction(SIGTERM, &signalled.before, nullptr);

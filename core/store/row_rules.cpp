@@ -22,8 +22,7 @@ std::string table_name(std::string_view path, std::string_view collection) {
     path.remove_prefix(path.starts_with("/user/") ? 6 : path.starts_with('/') ? 1 : 0);
     std::string name =
         "rows_" + contract::snake_case(path) + (collection.empty() ? "" : "_") + contract::snake_case(collection);
-    std::ranges::replace_if(
-        name, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); }, '_');
+    std::ranges::replace_if(name, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); }, '_');
     return name;
 }
 

@@ -51,7 +51,7 @@ bool is_word(std::string_view text, size_t shortest, size_t longest) {
 
 // Returns the rights by token. The errors name neither the file nor its words, because every client gets them.
 Result<std::map<std::string, Rights>> read_tokens(const std::string &path) {
-    struct stat file {};
+    struct stat file{};
     std::ifstream in;
     if (stat(path.c_str(), &file) == 0 && S_ISREG(file.st_mode) && file.st_size <= kLargestFile) {
         in.open(path);

@@ -91,9 +91,9 @@ class Cluster::Daemon final : public Behavior {
 
 Cluster::Cluster(Ptr<System> system, ClusterSettings settings, std::optional<ClusterSettings> of_store,
                  ClusterHooks hooks)
-    : term(system->uid(), settings.has_table), system_(std::move(system)),
-      hooks_(std::move(hooks)), instance_{system_->address(), system_->uid()}, lookup_(make_counted<Lookup>(system_)),
-      packets_(system_), machine_(std::in_place, instance_, settings, Random::keyed(instance_.uid, 1)),
+    : term(system->uid(), settings.has_table), system_(std::move(system)), hooks_(std::move(hooks)),
+      instance_{system_->address(), system_->uid()}, lookup_(make_counted<Lookup>(system_)), packets_(system_),
+      machine_(std::in_place, instance_, settings, Random::keyed(instance_.uid, 1)),
       default_(std::move(settings), std::move(of_store)), readiness_(*machine_), timer_(system_, types::cluster_tick) {}
 
 Result<Ptr<Cluster>> Cluster::create(Ptr<System> system, ClusterHooks hooks) {

@@ -26,7 +26,7 @@ Status no_answer(const std::string &name, const std::string &why) {
 }
 
 Result<std::vector<ServiceTarget>> look_up_service(const std::string &name) {
-    struct __res_state resolver {};
+    struct __res_state resolver{};
     if (res_ninit(&resolver) != 0) {
         return no_answer(name, "the resolver cannot be set up");
     }

@@ -199,9 +199,12 @@ void TableActions::warn_the_silent(Now now) {
 }
 
 bool TableActions::may_be_removed(Now now) const {
-    return now.mono < warned_until_ || std::ranges::any_of(node_.state().members(), [&](const MemberRef &member) {
-               return member->status < MemberStatus::leaving && links_.is_silent(now.mono, member->uid());
-           });
+    return now.mono < warned_until_ ||
+           std::ranges::any_of(
+               node_.state().members(),
+               [&](const MemberRef &member) {
+                   return member->status < MemberStatus::leaving && links_.is_silent(now.mono, member->uid());
+               });
 }
 
 // The removal of a member has quarantined its instance. That must end before the instance can ask to join again.

@@ -607,8 +607,8 @@ bool Deliveries::deliver_unstored(const store::Message &message, const store::Re
 
 const store::Receipt *Deliveries::find_unstored(const std::string &key, const std::string &once) {
     if (const Busy *busy = find_busy(key)) {
-        const auto found = std::ranges::find(
-            busy->unstored, once, [](auto &each) -> auto & { return each.receipt.once; });
+        const auto found =
+            std::ranges::find(busy->unstored, once, [](auto &each) -> auto & { return each.receipt.once; });
         return found == busy->unstored.end() ? nullptr : &found->receipt;
     }
     return nullptr;

@@ -65,8 +65,7 @@ void Onlooker::survey(store::Store &store) {
     const bool is_own = found.ok() && found.value().system == system_.name();
     Jobs jobs;
     if (is_own) {
-        surveyor_.survey(
-            jobs, true, [](const PartitionId &) { return false; }, report);
+        surveyor_.survey(jobs, true, [](const PartitionId &) { return false; }, report);
     }
     const bool has_looked = is_own && jobs.run_all(store).ok();
     lock.lock();

@@ -56,7 +56,7 @@ int new_socket() { return socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONB
 
 // Removes the socket of a node that was killed.
 Status free_socket_path(const std::string &path, const sockaddr_un &place) {
-    struct stat found {};
+    struct stat found{};
     if (lstat(path.c_str(), &found) != 0) {
         return errno == ENOENT ? Status() : failed(path, "cannot be looked at", errno);
     }

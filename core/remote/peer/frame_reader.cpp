@@ -21,9 +21,8 @@ using wire::RecordKind;
 
 FrameReader::FrameReader(RemotingNode &node, const Address &address, const std::string &text,
                          const PeerSettings &settings, Sink &sink)
-    : node_(node), address_(address), text_(text), sink_(sink),
-      hop_(make_counted<Hop>(text)), lanes_{InboundLane(settings.names), InboundLane(settings.names),
-                                            InboundLane(settings.names)},
+    : node_(node), address_(address), text_(text), sink_(sink), hop_(make_counted<Hop>(text)),
+      lanes_{InboundLane(settings.names), InboundLane(settings.names), InboundLane(settings.names)},
       learned_types_(node.system.types()), large_(settings.large_in) {}
 
 InboundLane::Arrival FrameReader::arrive(const wire::FrameHeader &header) {

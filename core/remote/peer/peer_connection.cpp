@@ -12,10 +12,9 @@ using wire::Lane;
 
 PeerConnection::PeerConnection(Peer &peer, Association &association, SendQueue &queue, ReliableSender &system_messages,
                                const PeerSettings &settings)
-    : peer_(peer), node_(peer.node), association_(association), queue_(queue),
-      system_messages_(system_messages), lanes_{LaneSender(Lane::control, settings.sent),
-                                                LaneSender(Lane::ordinary, settings.sent),
-                                                LaneSender(Lane::large, settings.sent)} {}
+    : peer_(peer), node_(peer.node), association_(association), queue_(queue), system_messages_(system_messages),
+      lanes_{LaneSender(Lane::control, settings.sent), LaneSender(Lane::ordinary, settings.sent),
+             LaneSender(Lane::large, settings.sent)} {}
 
 // Frames.
 

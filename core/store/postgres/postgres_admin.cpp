@@ -73,12 +73,11 @@ class PostgresAdmin final : public StoreAdmin {
 
     Result<Erased> erase(const Erasure &erasure, const Change &by) override {
         const auto &[path, key] = erasure.actor;
-        return connection_.one(postgres_sql::erase,
-                               {path, key, pg_hash_of(key), sql_key(key), null_if_empty(erasure.anonymous),
-                                erasure.reply.type, erasure.reply.data, erasure.most, erasure.after, by.who, by.what},
-                               [](const PgRow &row) {
-                                   return Erased{row.number("changed"), row.flag("has_more"), row.bytes("reached")};
-                               });
+        return connection_.one(
+            postgres_sql::erase,
+            {path, key, pg_hash_of(key), sql_key(key), null_if_empty(erasure.anonymous), erasure.reply.type,
+             erasure.reply.data, erasure.most, erasure.after, by.who, by.what},
+            [](const PgRow &row) { return Erased{row.number("changed"), row.flag("has_more"), row.bytes("reached")}; });
     }
 
     Result<Unfinished> finish_edit(const ActorId &actor, Millis) override {
@@ -140,16 +139,13 @@ class PostgresAdmin final : public StoreAdmin {
 
     Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
         return connection_.all(postgres_sql::list_paths, {query.after, query.only_unhosted, query.most},
-                               [](const PgRow &row) {
-                                   return StoredPath{row.bytes("path"), row.bytes("host")};
-                               });
+                               [](const PgRow &row) { return StoredPath{row.bytes("path"), row.bytes("host")}; });
     }
 
     Result<Fork> fork(Millis, const Change &by) override {
-        return connection_.one(postgres_sql::fork, {store_id_of(random_number()), kPausedByFork, by.who, by.what},
-                               [](const PgRow &row) {
-                                   return Fork{row.bytes("host"), row.number("paused"), row.number("deleted")};
-                               });
+        return connection_.one(
+            postgres_sql::fork, {store_id_of(random_number()), kPausedByFork, by.who, by.what},
+            [](const PgRow &row) { return Fork{row.bytes("host"), row.number("paused"), row.number("deleted")}; });
     }
 
     Status record(const Change &change) override {

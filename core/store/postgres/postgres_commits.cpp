@@ -338,9 +338,8 @@ class PostgresCommits final : public StoreCommits {
     }
 
     Result<std::vector<Rival>> find_rivals(const RivalQuery &query) override {
-        return connection_.all(postgres_sql::find_rivals, {query.path, query.cluster}, [](const PgRow &row) {
-            return Rival{row.bytes("node"), row.number("time_left")};
-        });
+        return connection_.all(postgres_sql::find_rivals, {query.path, query.cluster},
+                               [](const PgRow &row) { return Rival{row.bytes("node"), row.number("time_left")}; });
     }
 
     Status change_cluster(std::span<const Claim> claims, int32_t cluster) override {

@@ -84,11 +84,9 @@ Status pg_inspect(PostgresConnection &connection, std::span<const std::string> p
     for (const std::string &path : paths) {
         wanted.add(path);
     }
-    return connection.run(postgres_sql::due_of_paths,
-                          {wanted, last_due(now), DueOfPath::kMaxCounted, DueOfPath::kMaxQueues},
-                          [&](const PgRow &row) {
-                              found.paths.push_back({row.number("count"), row.number("since"), row.bytes("key")});
-                          });
+    return connection.run(
+        postgres_sql::due_of_paths, {wanted, last_due(now), DueOfPath::kMaxCounted, DueOfPath::kMaxQueues},
+        [&](const PgRow &row) { found.paths.push_back({row.number("count"), row.number("since"), row.bytes("key")}); });
 }
 
 Status pg_find_blockers(PostgresConnection &connection, std::vector<Holder> &found) {

@@ -48,8 +48,8 @@ KeyRow pg_key_row(const PgRow &row) {
 class PostgresMembers final : public MemberTable {
   public:
     PostgresMembers(std::string name, const std::string &url, std::string cluster, Nanos timeout, std::string key)
-        : name_(std::move(name)), cluster_(std::move(cluster)),
-          timeout_ms_(std::to_string(timeout / kMillisecond)), keys_{std::move(key)}, connection_(url, timeout) {}
+        : name_(std::move(name)), cluster_(std::move(cluster)), timeout_ms_(std::to_string(timeout / kMillisecond)),
+          keys_{std::move(key)}, connection_(url, timeout) {}
 
     std::string name() const override { return name_; }
     std::vector<std::string> hosts() override { return connection_.hosts(); }
@@ -84,9 +84,8 @@ class PostgresMembers final : public MemberTable {
     }
 
     Status add_operator(const std::string &key, const std::string &member) override {
-        return as_operator([&] {
-            return connection_.run(postgres_sql::add_operator, {key, member, kClientRowLife / kMillisecond});
-        });
+        return as_operator(
+            [&] { return connection_.run(postgres_sql::add_operator, {key, member, kClientRowLife / kMillisecond}); });
     }
 
     void interrupt() override { connection_.interrupt(); }

@@ -382,15 +382,13 @@ class PostgresQueries final : public StoreQueries {
     }
 
     Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
-        return connection_.all(postgres_sql::list_tables, {path}, [&](const PgRow &row) {
-            return FormerTable{table_in(row, path), row.flag("exists")};
-        });
+        return connection_.all(postgres_sql::list_tables, {path},
+                               [&](const PgRow &row) { return FormerTable{table_in(row, path), row.flag("exists")}; });
     }
 
     Result<std::vector<Published>> list_published(const std::string &path) override {
-        return connection_.all(postgres_sql::list_published, {path}, [&](const PgRow &row) {
-            return Published{path, row.small("part"), row.bytes("form")};
-        });
+        return connection_.all(postgres_sql::list_published, {path},
+                               [&](const PgRow &row) { return Published{path, row.small("part"), row.bytes("form")}; });
     }
 
     Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
@@ -409,9 +407,7 @@ class PostgresQueries final : public StoreQueries {
         return connection_.all(
             postgres_sql::list_states,
             {null_if_empty(query.path), query.after.path, query.after.key, query.most, query.most_bytes},
-            [](const PgRow &row) {
-                return StoredState{{row.bytes("path"), row.bytes("key")}, state_in(row)};
-            });
+            [](const PgRow &row) { return StoredState{{row.bytes("path"), row.bytes("key")}, state_in(row)}; });
     }
 
     Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {

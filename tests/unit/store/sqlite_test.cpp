@@ -77,7 +77,8 @@ TEST_F(SqliteFaults, ReadersAndKillLoseNoCommit) {
         reopen();
         std::filesystem::copy_file(file, folder + "/copy");
         const bool has_read = run_sql("SELECT * FROM states") == SQLITE_OK;
-        shell("python3 -c \"import sqlite3; sqlite3.connect('" + file + "', timeout=0).execute('SELECT * FROM states')\"");
+        shell("python3 -c \"import sqlite3; sqlite3.connect('" + file +
+              "', timeout=0).execute('SELECT * FROM states')\"");
         commit({.saves = {save("a", "2")}});
         raise(has_read ? SIGKILL : SIGABRT);
     };

@@ -442,9 +442,8 @@ bool covers_all_partitions(std::span<const store::Published> marks, const std::s
 void TableUpkeep::go_on_with_fill(Round &round) {
     const std::string &path = filled_path();
     Fill &fill = fills_.at(path);
-    std::erase_if(fill.owners, [&](auto &each) {
-        return !find_claimed(round.partitions.all(), {path, each.first}, each.second);
-    });
+    std::erase_if(fill.owners,
+                  [&](auto &each) { return !find_claimed(round.partitions.all(), {path, each.first}, each.second); });
     if (fill.cursor.stage != Fill::Stage::marks && !fill.owners.empty()) {
         return read_page(round);
     }
