@@ -1,27 +1,40 @@
 #include "core/local/actor/lifecycle/watches.h"
 
 #include <algorithm>
+#include <iterator>
 #include <mutex>
 
 namespace motet {
 
 constinit Watches LazyWatches::closed_(true);
 
+// A ref that stands for any incarnation has the number 0, which would put all such refs into one bucket.
+static uint64_t key_of_path(const ActorRef &ref) { return std::hash<std::string>()(ref.path()); }
+static uint64_t key_of(const ActorRef &ref) { return ref.incarnation() != 0 ? ref.incarnation() : key_of_path(ref); }
+
+// Returns false if it is watched already, or if the actor has ended.
+bool Watches::add(const ActorRef &target, bool announced) {
+    if (closed_) {
+        return false;
+    }
+    if (!targets_) {
+        targets_ = std::make_unique<Targets>();
+    }
+    const uint64_t key = key_of(target);
+    const auto [first, last] = targets_->equal_range(key);
+    if (std::any_of(first, last, [&](const auto &known) { return ActorRef::same(*known.second.ref, target); })) {
+        return false;
+    }
+    targets_->emplace(key, Target{hold(&target), announced});
+    return true;
+}
+
 void Watches::watch(ActorRef &target, std::unique_ptr<SystemMessage> message) {
     {
         std::lock_guard lock(lock_);
-        if (closed_) {
+        if (!add(target, false)) {
             return;
         }
-        if (!targets_) {
-            targets_ = std::make_unique<Targets>();
-        }
-        const auto [first, last] = targets_->equal_range(target.incarnation());
-        const auto same = [&](const auto &known) { return ActorRef::same(*known.second.ref, target); };
-        if (std::any_of(first, last, same)) {
-            return;
-        }
-        targets_->emplace(target.incarnation(), Target{hold(&target)});
         changes_.push_back({hold(&target), std::move(message)});
     }
     send_changes();
@@ -70,18 +83,35 @@ bool Watches::forget(const ActorRef &target) {
     return removed != nullptr;
 }
 
-// A target that stands for any incarnation has the number 0.
-template <typename Visit> void Watches::each(const ActorRef &target, Visit visit) {
+void Watches::restore(const ActorRef &target) {
+    std::lock_guard lock(lock_);
+    (void)add(target, true);
+}
+
+void Watches::forget_if(const std::function<bool(ActorRef &)> &has_ended) {
+    std::vector<Ref> removed;  // freed after the lock is released
+    std::lock_guard lock(lock_);
     if (!targets_) {
         return;
     }
-    for (const uint64_t incarnation : {target.incarnation(), uint64_t{0}}) {
-        const auto [first, last] = targets_->equal_range(incarnation);
+    std::erase_if(*targets_, [&](const auto &known) {
+        return has_ended(*known.second.ref) && removed.emplace_back(known.second.ref) != nullptr;
+    });
+}
+
+// The entry of this incarnation comes first, and then that of any incarnation.
+template <typename Visit> void Watches::each(const ActorRef &target, Visit visit) {
+    const auto visit_all = [&](uint64_t key) MOTET_REQUIRES(lock_) {
+        const auto [first, last] = targets_->equal_range(key);
         for (auto known = first; known != last; ++known) {
             if (known->second.ref->means(target) && !visit(known)) {
-                return;
+                return false;
             }
         }
+        return true;
+    };
+    if (targets_ && (target.incarnation() == 0 || visit_all(target.incarnation()))) {
+        visit_all(key_of_path(target));
     }
 }
 
@@ -114,27 +144,61 @@ std::vector<Watches::Target> Watches::close() {
     }
     std::vector<Target> targets;
     if (left) {
-        for (auto &[incarnation, target] : *left) {
+        for (auto &[key, target] : *left) {
             targets.push_back(std::move(target));
         }
     }
     return targets;
 }
 
+// Returns the entry of a watcher in the table of places, or its end.
+static auto place_of(auto &places, const ActorRef &watcher) {
+    const auto [first, last] = places.equal_range(key_of(watcher));
+    const auto found =
+        std::find_if(first, last, [&](const auto &known) { return ActorRef::same(**known.second, watcher); });
+    return found == last ? places.end() : found;
+}
+
 void Watches::add_watcher(Ref watcher) {
-    for (const Ref &known : watchers_) {
-        if (ActorRef::same(*known, *watcher)) {
-            return;
-        }
+    if (!first_watcher_ && !later_watchers_) {
+        first_watcher_ = std::move(watcher);
+        return;
     }
-    watchers_.push_back(std::move(watcher));
+    if (first_watcher_ && ActorRef::same(*first_watcher_, *watcher)) {
+        return;
+    }
+    if (!later_watchers_) {
+        later_watchers_ = std::make_unique<Watchers>();
+    }
+    auto &[in_order, places] = *later_watchers_;
+    if (place_of(places, *watcher) == places.end()) {
+        const uint64_t key = key_of(*watcher);
+        places.emplace(key, in_order.insert(in_order.end(), std::move(watcher)));
+    }
 }
 
 void Watches::remove_watcher(const ActorRef &watcher) {
-    std::erase_if(watchers_, [&](const Ref &known) { return ActorRef::same(*known, watcher); });
+    if (first_watcher_ && ActorRef::same(*first_watcher_, watcher)) {
+        first_watcher_ = nullptr;
+    } else if (later_watchers_) {
+        auto &[in_order, places] = *later_watchers_;
+        if (const auto place = place_of(places, watcher); place != places.end()) {
+            in_order.erase(place->second);
+            places.erase(place);
+        }
+    }
 }
 
-std::vector<Ref> Watches::take_watchers() { return std::exchange(watchers_, {}); }
+std::vector<Ref> Watches::take_watchers() {
+    std::vector<Ref> all;
+    if (first_watcher_) {
+        all.push_back(std::exchange(first_watcher_, nullptr));
+    }
+    if (const std::unique_ptr<Watchers> later = std::move(later_watchers_)) {
+        std::ranges::move(later->in_order, std::back_inserter(all));
+    }
+    return all;
+}
 
 LazyWatches::~LazyWatches() {
     if (Watches *watches = watches_.load(); watches != &closed_) {
