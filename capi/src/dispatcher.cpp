@@ -184,9 +184,7 @@ int32_t motet_dispatcher_stash(motet_dispatcher_t *dispatcher, uint64_t actor, c
         if (type <= 0 || (data == nullptr && size > 0) || !is_trace(trace, trace_size)) {
             return MOTET_E_INVALID;
         }
-        return motet::is_signal(type) ? MOTET_E_INVALID_STATE
-                                      : to_number(found.stash(actor, to_ref(sender), type, to_bytes(data, size),
-                                                              to_trace(trace, trace_size)));
+        return to_number(found.stash(actor, to_ref(sender), type, to_bytes(data, size), to_trace(trace, trace_size)));
     });
 }
 

@@ -72,9 +72,10 @@ static void test_stash_is_bounded_and_survives_a_restart(void) {
     motet_ref_t *ref = NULL;
     CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
     motet_props_free(props);
-    /* The third message does not fit, so its handler fails. The next instance stashes the stashed messages again. */
-    const char *const told[] = {"a", "b", "c", "open"};
-    for (int i = 0; i < 4; ++i) {
+    /* The third message does not fit, and is lost. The instance after the failure stashes the stashed messages again.
+     */
+    const char *const told[] = {"a", "b", "c", "fail", "open"};
+    for (int i = 0; i < 5; ++i) {
         CHECK_CODE(MOTET_OK, tell(ref, MOTET_TYPE_FIRST_USER, told[i]));
     }
     const char *const expected[] = {"open", "a", "b"};

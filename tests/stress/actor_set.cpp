@@ -256,6 +256,10 @@ int32_t handle(motet_context_t *context, const motet_message_t *message, Instanc
     const motet_type_t type = motet_message_type(message);
     if (type <= MOTET_TYPE_POST_RESTART) {
         body.signal(type);
+        if (type == MOTET_TYPE_PRE_RESTART) {
+            const Cell &own = *capi::to_cell(motet_context_self(context));
+            body.unwatch_if([&own](const motet_ref_t *target) { return is_below(own, capi::to_cell(target)); });
+        }
         return MOTET_OK;
     }
     body.acts(actors.ledger.strikes(Mutant::left_handler) ? depth + 1 : depth);

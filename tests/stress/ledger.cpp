@@ -18,6 +18,9 @@ void Body::enter() {
 }
 
 void Body::begins() {
+    if (is_between.exchange(false) && ended.load()) {
+        ledger.violated("terminated", "actor " + std::to_string(actor.number) + " restarts after its end was told");
+    }
     ended.store(false);
     if (instances++ > 0) {
         ++ledger.restarts;
@@ -27,11 +30,7 @@ void Body::begins() {
     last_signal = 0;
 }
 
-void Body::ends() {
-    if (last_signal != MOTET_TYPE_PRE_RESTART) {
-        ended.store(true);
-    }
-}
+void Body::ends() { (last_signal == MOTET_TYPE_PRE_RESTART ? is_between : ended).store(true); }
 
 void Body::signal(int32_t type) {
     const bool first = type == (instances == 1 ? MOTET_TYPE_PRE_START : MOTET_TYPE_POST_RESTART);
@@ -98,6 +97,11 @@ void Body::unwatch(const motet_ref_t *target) {
     watched.erase(target);
 }
 
+void Body::unwatch_if(const std::function<bool(const motet_ref_t *)> &condition) {
+    std::lock_guard lock(mutex);
+    std::erase_if(watched, [&](const auto &each) { return condition(each.first); });
+}
+
 // stopped: whether the cell of the target has stopped.
 void Body::terminated(const motet_ref_t *target, bool stopped) {
     if (ledger.strikes(Mutant::terminated_never)) {
@@ -114,7 +118,7 @@ void Body::terminated(const motet_ref_t *target, bool stopped) {
     if (!who) {
         ledger.violated("terminated", "actor " + std::to_string(actor.number) +
                                           " was told of the end of one that it does not watch, or twice");
-    } else if (!stopped || who->lives()) {
+    } else if (!stopped || who->lives_after_terminated()) {
         ledger.violated("terminated", "actor " + std::to_string(who->number) + " lives, and its end was told");
     }
 }
@@ -130,8 +134,14 @@ Body &Actor::body(const motet_ref_t *self) {
     return *bodies_.back().second;
 }
 
-bool Actor::lives() {
+// An actor that is stopped in its backoff has no instance to tell of that.
+bool Actor::lives_after_terminated() {
     std::lock_guard lock(mutex_);
+    for (auto &[cell, body] : bodies_) {
+        if (body->is_between.load()) {
+            body->ended.store(true);
+        }
+    }
     return std::any_of(bodies_.begin(), bodies_.end(), [](const auto &each) { return !each.second->ended.load(); });
 }
 

@@ -16,6 +16,7 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -77,7 +78,8 @@ struct Body {
     Actor &actor;
     Sender sender;
     std::atomic<bool> running{false};
-    std::atomic<bool> ended{false};  // its last instance has ended
+    std::atomic<bool> ended{false};       // its last instance has ended
+    std::atomic<bool> is_between{false};  // a restart has ended one instance, and has not created the next one
     int instances = 0;
     int32_t last_signal = 0;
     int depth = 0;                                                     // of the behavior stack
@@ -92,7 +94,10 @@ struct Body {
     void leave() { running.store(false); }
     void begins();  // an instance was created
     void ends();    // an instance was destroyed
-    void fails_to_begin() { ended.store(true); }
+    void fails_to_begin() {
+        is_between.store(false);
+        ended.store(true);
+    }
     void signal(int32_t type);
     void arrives(const Work &work, int32_t priority);
     void stash(const Work &work) { stashed.push_back(work); }
@@ -102,6 +107,7 @@ struct Body {
 
     void watch(const motet_ref_t *target, Actor &who);
     void unwatch(const motet_ref_t *target);
+    void unwatch_if(const std::function<bool(const motet_ref_t *)> &condition);
     void terminated(const motet_ref_t *target, bool stopped);
 };
 
@@ -111,8 +117,8 @@ struct Actor {
         : ledger(owner), number(its_number), kind(its_kind), pool(is_pool) {}
 
     Body &body(const motet_ref_t *self);
-    bool lives();      // whether one of its bodies runs
-    bool has_ended();  // whether it has run and all its bodies have ended
+    bool lives_after_terminated();  // whether one of its bodies runs, although a watcher was told of its end
+    bool has_ended();               // whether it has run and all its bodies have ended
     std::string name() const { return std::to_string(number) + " (" + kind + ")"; }
     std::string missing();  // the watched actors that have stopped without a Terminated message
 

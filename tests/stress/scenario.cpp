@@ -26,7 +26,7 @@ int32_t observe(motet_context_t *, const motet_message_t *message, void *state) 
         Actor &actor = *found->second;
         actors.observed.erase(found);
         ++actor.announced;
-        if (actor.lives()) {
+        if (actor.lives_after_terminated()) {
             actors.ledger.violated("terminated",
                                    "actor " + std::to_string(actor.number) + " lives, and its end was told");
         }

@@ -66,7 +66,8 @@ typedef int32_t (*motet_receive_fn)(motet_context_t *context, const motet_messag
  * that of motet_props_state(). *state may be set to NULL. If it returns a negative code, the actor cannot start. */
 typedef int32_t (*motet_create_fn)(motet_context_t *context, void *argument, void **state);
 
-/* Frees the state of an instance: after MOTET_TYPE_POST_STOP, or at a restart after MOTET_TYPE_PRE_RESTART. */
+/* Frees the state of an instance: after MOTET_TYPE_POST_STOP, or at a restart after MOTET_TYPE_PRE_RESTART and
+ * before the backoff. An actor that is stopped in its backoff has no instance, so it gets no MOTET_TYPE_POST_STOP. */
 typedef void (*motet_destroy_fn)(void *state);
 
 /* Frees an argument that the program gave to the engine. For props, it is called once: when they are freed and the last
@@ -281,8 +282,9 @@ MOTET_API int64_t motet_ref_children(const motet_ref_t *parent, MOTET_GIVES MOTE
  * for an entity, which outlives all its instances), STOPPED (the watcher has stopped) or NO_MEMORY. Since 0.1. */
 MOTET_API int32_t motet_ref_watch(const motet_ref_t *watcher, const motet_ref_t *target);
 
-/* Ends a watch. If the handler of the watcher calls it, the actor receives no MOTET_TYPE_TERMINATED afterwards, even if
- * one was already in its mailbox. Returns MOTET_OK, INVALID or NO_MEMORY. Since 0.1. */
+/* Ends a watch. A restart ends the watches of the actor's own descendants, and keeps all others. If the handler of the
+ * watcher calls it, the actor receives no MOTET_TYPE_TERMINATED afterwards, even if one was already in its mailbox.
+ * Returns MOTET_OK, INVALID or NO_MEMORY. Since 0.1. */
 MOTET_API int32_t motet_ref_unwatch(const motet_ref_t *watcher, const motet_ref_t *target);
 
 /* Returns the arguments with which the actor was created (motet_props_of_type()); NULL and size 0 if there are none.
@@ -332,10 +334,12 @@ MOTET_API int64_t motet_context_publish(motet_context_t *context, motet_type_t t
                                         size_t size);
 
 /* Keeps the current message for later. The property stash-capacity limits the number of stashed messages. They survive
- * a restart, and become dead letters when the actor stops.
+ * a restart, and become dead letters when the actor stops. MOTET_TYPE_TERMINATED always fits, and its watch lasts until
+ * the actor takes it again.
  *
- * Returns MOTET_OK, INVALID_STATE (the message is a signal), NO_MEMORY, or MAILBOX_FULL if the stash is full. In this
- * case the message is not stashed. The handler can still handle it, or return that code to fail. Since 0.1.
+ * Returns MOTET_OK, INVALID_STATE (the message is one of the four hooks, such as MOTET_TYPE_PRE_START), NO_MEMORY, or
+ * MAILBOX_FULL if the stash is full. In this case the message is not stashed. The handler can still handle it, or
+ * return that code. The message is then a dead letter, and the actor continues without a failure. Since 0.1.
  */
 MOTET_API int32_t motet_context_stash(motet_context_t *context);
 
@@ -367,7 +371,7 @@ MOTET_API int32_t motet_context_unbecome(motet_context_t *context);
 MOTET_API int32_t motet_context_fail(motet_context_t *context, int32_t code, const char *message);
 
 /* Timers send messages to the actor itself. A timer has a key, a number of the program. A new timer with the same key
- * replaces the old one.
+ * replaces the old one. The message has the same effect as one that is sent, so MOTET_TYPE_POISON_PILL stops the actor.
  *
  *     motet_context_timer(context, 1, 5 * MOTET_SECOND, type, NULL, 0); // after 5 s
  *     motet_context_timer_repeat(context, 1, MOTET_MINUTE);             // and then every minute

@@ -100,8 +100,12 @@ Code PartitionProxy::receive(Context &context, const Envelope &envelope) {
     switch (envelope.type()) {
     case types::pre_start:
         subscribe(context);
+        follow(context);
+        return Code::OK;
+    case types::post_restart:  // the restart has stopped the actor, and no Terminated reports that
+        (void)partition_->take_offer(inherited_.list);
+        partition_->reset();
         [[fallthrough]];
-    case types::post_restart:
     case types::check:
         follow(context);
         return Code::OK;

@@ -211,7 +211,7 @@ bool DurableActor::is_ready() {
             lock.unlock();
             return end_overdue(), false;
         }
-        if (signal == Signal::pre_restart || lifecycle.state() == ActorLifecycle::State::fresh) {
+        if (signal == Signal::pre_restart || lifecycle.awaits_start()) {
             return open_.phase() != Phase::loading && open_.output.await_empty();  // a new instance comes next
         }
         if (signal != Signal::none) {

@@ -54,6 +54,14 @@ struct HandoverState {
     int64_t returned = 0;                    // messages, to its parent
 };
 
+// Of the last restart.
+struct RestartState {
+    Status reason;
+    Nanos pause = 0;
+    std::unique_ptr<Timer> timer;  // ends the pause
+    uint64_t last_order = 0;       // see Family::order_restart()
+};
+
 // What few actors need. A system can have millions of idle actors, so it is created at the first use.
 struct ColdState : Pooled {
     ColdState();
@@ -88,7 +96,7 @@ struct ColdState : Pooled {
     TraceContext cause;                  // of the last failure, restart or stop
     std::string explanation;             // of the failure that the running handler is about to return
     Envelope *failed_message = nullptr;  // until the actor is restarted or resumed
-    Status restart_reason;               // of the last restart
+    RestartState restart;
     FailureHistory failures;
     std::string end_reason;  // describes the failure that stopped the actor; constant once the mailbox is closed
 
@@ -102,7 +110,8 @@ struct ColdState : Pooled {
 
 class ActorState {
   public:
-    ActorState(const Props &props, bool is_entity) : lifecycle_(props.run_elsewhere()), is_entity_(is_entity) {}
+    ActorState(const Props &props, bool is_entity)
+        : lifecycle_(props.run_elsewhere() || props.outlasts_pause), is_entity_(is_entity) {}
 
     ActorLifecycle &lifecycle() { return lifecycle_; }
     const ActorLifecycle &lifecycle() const { return lifecycle_; }

@@ -3,6 +3,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/inner_message.h"
+#include "core/local/actor/lifecycle/catch_up.h"
 #include "core/local/actor/lifecycle/grace_period.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
@@ -28,6 +29,19 @@ void echo(Cell &cell, const Envelope &question, TypeId answer) {
     }
 }
 
+// The message of a timer does what it would do if it had been sent.
+Envelope *receive_tick(Cell &cell, Envelope *tick) {
+    Envelope *message = cell.timers().redeem(tick);
+    if (!message || !is_builtin(message->type())) {
+        return message;
+    }
+    message = receive_builtin(cell, message);
+    if (!message) {
+        cell.timers().handled();
+    }
+    return message;
+}
+
 }  // namespace
 
 Envelope *receive_builtin(Cell &cell, Envelope *message) {
@@ -41,7 +55,7 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
     }
     switch (type) {
     case types::timer_tick:
-        return cell.timers().redeem(message);
+        return receive_tick(cell, message);
     case types::terminated:  // the actor may have ended the watch since this was queued
         if (const ActorRef *ended = message->sender();
             ended && (is_ended_entity_of(cell, *ended) || cell.watches().get().forget(*ended))) {
@@ -49,8 +63,7 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
         }
         break;
     case types::kill:
-        cell.state().set_cause(message->trace());
-        LifecycleDriver(cell).fail(Code::FAILED, "killed", FailedAt::kill);
+        LifecycleDriver(cell).kill(message->trace());
         break;
     case types::stop_after_calls:
         if (delay_stop_for_calls(cell)) {
@@ -79,10 +92,8 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
     case types::flush:
         echo(cell, *message, types::flushed);
         break;
-    case types::catch_up_mark:  // unlike an echo, this answer must not be lost, because nothing asks again
-        if (message->sender()) {
-            hold(message->sender())->deliver(Envelope::certain(type, {}, &cell, {}));
-        }
+    case types::catch_up_mark:
+        return_mark(cell, *message);
         break;
     default:
         return message;

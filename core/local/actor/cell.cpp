@@ -254,6 +254,13 @@ std::string Cell::path() const { return system_.address().text() + tree_.local_p
 
 std::string Cell::lasting_path() const { return entity_group() ? entity_group()->name() + '/' + name() : ""; }
 
+bool is_below(const Cell &ancestor, const Cell *actor) {
+    while (actor && actor->parent() != &ancestor) {
+        actor = actor->parent();
+    }
+    return actor != nullptr;
+}
+
 std::string_view end_reason_of(const Cell &cell) {
     const ColdState *cold = cell.state().cold_if_any();
     return cold ? std::string_view(cold->end_reason) : std::string_view();

@@ -141,6 +141,9 @@ inline EntityGroup *entities_below(const Cell &cell) {
     return cell.inbox().is_diverted() ? cell.state().cold_if_any()->entities.get() : nullptr;
 }
 
+// Returns whether an actor is a descendant of another one. actor can be nullptr.
+bool is_below(const Cell &ancestor, const Cell *actor);
+
 // For the parent of an entity. Cell::deliver() sends the messages of a program through the lasting reference of the
 // entity, because this instance may be about to end. This puts a message into the mailbox of the instance.
 Code deliver_to_instance(Cell &instance, Envelope *envelope) MOTET_OUTWARD;

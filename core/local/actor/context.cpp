@@ -48,12 +48,10 @@ Code Context::forward(ActorRef &target) {
     return cell_.output_gate() ? cell_.output_gate()->send(&target, copy) : target.deliver(copy);
 }
 
-Code Context::stash() {
-    return envelope_ && !is_signal(envelope_->type()) ? cell_.stash().push(envelope_->copy()) : Code::INVALID_STATE;
-}
+Code Context::stash() { return envelope_ ? cell_.stash().push(envelope_->copy()) : Code::INVALID_STATE; }
 
 void Context::stash_or_drop() {
-    if (stash() == Code::MAILBOX_FULL) {
+    if (envelope_ && !is_signal(envelope_->type()) && stash() == Code::MAILBOX_FULL) {
         drop(Code::MAILBOX_FULL);
     }
 }

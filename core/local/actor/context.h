@@ -64,8 +64,11 @@ class Context {
 
     // Keep the present message for later; see Stash.
     Code stash();
-    void stash_or_drop();  // it becomes a dead letter if the stash is full
     int64_t unstash_all();
+
+    // For a proxy, which keeps messages for another actor, and so leaves out its own signals. The message becomes a
+    // dead letter if the stash is full.
+    void stash_or_drop();
 
     // Makes the present message a dead letter. why: for its log line, and for the error of an ask.
     void drop(Code cause, std::string_view why = {});

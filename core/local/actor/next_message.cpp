@@ -182,8 +182,13 @@ Envelope *take_next_message(Cell &cell) {
         if (inbox.has_system_messages()) {
             process_system_messages(cell, creation);
         }
+        if (lifecycle.state() == ActorLifecycle::State::pausing &&
+            (inbox.returns_messages() || cell.system().guardians().closing())) [[unlikely]] {
+            LifecycleDriver(cell).stop(cell.state().cause());  // no move or close waits for a pause
+            continue;
+        }
         const Passage passage = passage_of(gate);
-        if (passage != Passage::nothing && lifecycle.state() == ActorLifecycle::State::fresh) {
+        if (passage != Passage::nothing && lifecycle.awaits_start()) {
             LifecycleDriver(cell).start(gate ? cell.state().cause() : TraceContext());
             continue;
         }

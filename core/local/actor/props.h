@@ -106,6 +106,8 @@ struct PropsFields {
     Ptr<EntityGroup> entities;   // its children are the entities of this group; mostly nullptr
     // A parent stops it after its other children. While the system closes, it first handles their last messages.
     bool stops_last = false;
+    // Its instance stands for an actor on another node, and must stop that one. So it gets PostStop in a backoff too.
+    bool outlasts_pause = false;
     bool is_proxy = false;                 // see proxy.h
     bool is_from_program = false;          // see has_program_handlers()
     bool is_metered = false;               // by the monitor, as all with the handlers of a program are; see MonitorTag

@@ -1,7 +1,9 @@
 #include "core/local/actor/stash.h"
 
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/system.h"
@@ -28,14 +30,20 @@ Code Stash::push(Envelope *message) {
     if (!message) {
         return Code::NO_MEMORY;
     }
-    if (owner_.output_gate() && owner_.output_gate()->owns_message()) {
+    if (is_lifecycle_signal(message->type()) || (owner_.output_gate() && owner_.output_gate()->owns_message())) {
         message->destroy();
         return Code::INVALID_STATE;
+    }
+    if (message->type() == types::terminated && message->sender()) {
+        owner_.watches().get().restore(*message->sender());
+        keep(message);
+        return Code::OK;
     }
     const int64_t own_capacity = owner_.props().stash_capacity;
     if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
         !owner_.inbox().weigh(*message, stash_limit(owner_, *message, size_))) {
         message->destroy();
+        has_overflowed_ = true;
         return Code::MAILBOX_FULL;
     }
     hold_ask(*message);
@@ -98,7 +106,21 @@ int64_t Stash::unstash_all() {
     } else {
         owner_.inbox().push_front(messages_);
     }
+    has_overflowed_ = false;
     return std::exchange(size_, 0);
+}
+
+bool is_stash_overflow(Cell &cell, Code code) {
+    const ColdState *cold = cell.state().cold_if_any();
+    return cold && cold->stash && cold->stash->take_overflow() && code == Code::MAILBOX_FULL && !cell.output_gate();
+}
+
+// The handler has begun, so its caller must not get MAILBOX_FULL, which is retriable.
+void drop_overflow(Cell &cell, const Envelope &message) {
+    const std::string why =
+        "the stash is full, with " + std::to_string(cell.stash().size()) + " messages; see the property stash-capacity";
+    Ask::fail(message, Code::FAILED, cell.public_path() + ": " + why, &cell);
+    cell.system().dead_letters().take(message.certain_copy(), Code::MAILBOX_FULL, cell, 0, why);
 }
 
 }  // namespace motet

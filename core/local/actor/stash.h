@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <utility>
 #include <vector>
 
 #include "core/base/status.h"
@@ -19,8 +20,12 @@ class Stash {
 
     int64_t size() const { return size_; }
 
-    // Appends a message, and always takes it. Errors: MAILBOX_FULL, NO_MEMORY (message is nullptr).
+    // Appends a message, and always takes it. A Terminated always fits, and its watch lasts until it is taken again.
+    // Errors: MAILBOX_FULL, INVALID_STATE (it is a lifecycle signal), NO_MEMORY (message is nullptr).
     Code push(Envelope *message);
+
+    // Returns whether push() has refused a message for lack of room, since the last call or unstash.
+    bool take_overflow() { return std::exchange(has_overflowed_, false); }
 
     // Appends a message that has waited in the mailbox, also beyond the limits.
     void keep(Envelope *message);
@@ -44,6 +49,15 @@ class Stash {
     Cell &owner_;
     EnvelopeList messages_;
     int64_t size_ = 0;
+    bool has_overflowed_ = false;
 };
+
+// Called when a handler has ended with this code. Returns whether it has only passed on the error of the full stash.
+// That is no failure of the actor, which continues after drop_overflow(). An actor with an output gate fails all the
+// same, because it must forget what the dropped step has changed.
+bool is_stash_overflow(Cell &cell, Code code);
+
+// Makes a dead letter of the message that has not fitted.
+void drop_overflow(Cell &cell, const Envelope &message);
 
 }  // namespace motet

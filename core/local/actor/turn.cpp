@@ -11,6 +11,7 @@
 #include "core/local/actor/monitor/metered.h"
 #include "core/local/actor/next_message.h"
 #include "core/local/actor/run_span.h"
+#include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -33,6 +34,10 @@ inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext
     if (ColdState *cold = cell.state().cold_if_any()) [[unlikely]] {
         if (cold->timers) {
             cold->timers->handled();
+        }
+        if (cold->stash && is_stash_overflow(cell, code)) {
+            drop_overflow(cell, message);
+            code = Code::OK;
         }
         if (code == Code::OK) {
             cold->explanation.clear();
@@ -98,7 +103,7 @@ void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_vie
     }
     cold.drop_failed_message();
     cold.failed_message = message;
-    LifecycleDriver(cell).fail(code, text, FailedAt::work);
+    LifecycleDriver(cell).fail(code, text);
 }
 
 // Tells the output gate that a handler has ended, unless it still waits for a future. Returns the outcome for the

@@ -24,6 +24,8 @@ enum class SystemKind : uint8_t {
     suspend,           // to a child of a failed actor
     resume,            // to a failed actor: continue with the same instance
     restart,           // to a failed actor: continue with a new instance
+    pause_ended,       // to an actor: its backoff is over
+    return_marks,      // to an actor in its backoff: no close or move may wait for you; see CatchUp
     child_terminated,  // to a supervisor: subject has terminated
     watch,             // to an actor: notify subject when you have terminated
     unwatch,           // to an actor: do not notify subject
@@ -63,7 +65,8 @@ struct SystemMessage {
     bool address_terminated = false;  // terminated: its whole node was lost
     bool is_logged = false;           // failed: its restart needs no further line
     FailedAt at = FailedAt::work;     // failed
-    int64_t delay = 0;                // failed: nanoseconds to wait before a restart
+    int64_t delay = 0;                // failed, restart: nanoseconds between the old instance and the new one
+    uint64_t order = 0;               // restart: see Family::order_restart(). failed: the last one that subject has got
     Ptr<const RefCounted> props;      // failed: the props of subject
     Ptr<ActorRef> origin;             // failed: the first actor that failed, if the failure was escalated to subject
     TypeId type = 0;                  // failed: the type of the message that origin could not handle; 0: none

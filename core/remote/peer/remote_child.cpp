@@ -95,6 +95,7 @@ Ptr<const Props> proxy_props(Ptr<RemoteChild> child, const Supervision &supervis
         return std::unique_ptr<Behavior>(std::make_unique<ChildProxy>(child));
     };
     props->supervision = supervision;
+    props->outlasts_pause = true;
     props->stash_capacity = 100'000;  // messages that arrive before the child is created
     return props;
 }

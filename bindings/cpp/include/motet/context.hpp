@@ -119,8 +119,9 @@ class Context {
         return static_cast<Code>(motet_context_forward(context_, target.get()));
     }
 
-    // Keeps the current message for later. Returns Code::mailbox_full if the stash is full. Throws
-    // Code::invalid_state in a class with methods, as become() does.
+    // Keeps the current message for later. Returns Code::mailbox_full if the stash is full. If the handler throws
+    // an Error with that code, the message is a dead letter, and the actor continues. Throws Code::invalid_state in a
+    // class with methods, as become() does.
     Code stash() {
         refuse_in_method("stash()");
         if (!class_.empty()) {

@@ -81,8 +81,9 @@ MOTET_API int32_t motet_dispatcher_late_reply(motet_dispatcher_t *dispatcher, MO
  * that delivered a message for the actor and its completion.
  *
  * motet_dispatcher_stash() keeps a message for later, usually the one that is being handled. Pass its sender, type,
- * payload and trace. Returns MOTET_OK, MAILBOX_FULL (the stash is full), INVALID_STATE (the message is a signal),
- * NO_MEMORY, INVALID, or NOT_FOUND (no delivery of the actor is being handled).
+ * payload and trace. Returns MOTET_OK, MAILBOX_FULL (the stash is full), INVALID_STATE (the message is a hook),
+ * NO_MEMORY, INVALID, or NOT_FOUND (no delivery of the actor is being handled). If the handler then fails with
+ * MAILBOX_FULL, complete the actor as after any failure: the engine makes a dead letter, and the actor continues.
  *
  * motet_dispatcher_unstash_all() puts all stashed messages back behind the present delivery. Complete the actor with
  * that delivery afterwards, so that its later deliveries come after the stashed messages. Returns the number of

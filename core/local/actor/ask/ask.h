@@ -141,6 +141,9 @@ class Ask final : public ActorRef, public Call, public Pooled {
     // Ends the ask with CANCELED, also for its receivers. A later answer is a dead letter.
     void cancel() MOTET_OUTWARD;
 
+    // Does the same, but the caller gets this error.
+    void withdraw(Status error) MOTET_OUTWARD { close(Code::CANCELED, std::move(error), nullptr); }
+
     // Ends the ask without calling done, because its answer is not needed. Its receivers still handle the message.
     void drop() MOTET_OUTWARD;
 

@@ -67,6 +67,18 @@ const char *stage_text(const Cell &actor, CallPlace::Stage stage) {
     return "";
 }
 
+// An actor that stops or restarts handles no message until its descendants have ended, and one of these cannot end
+// while its handler awaits this ask. Proxies and routers pass their messages to the next host instead.
+void withdraw_if_receiver_waits(Ask &ask, const Cell &asker) {
+    const CallPlace::Seen place = ask.place().seen();
+    const Cell *receiver = receiver_at(place);
+    if (receiver && is_below(*receiver, &asker) && receiver->children().is_closed() && !receiver->is_proxy() &&
+        !receiver->routing() && !entities_below(*receiver)) {
+        ask.withdraw({Code::INVALID_STATE, receiver->public_path() + " cannot reply to " + asker.public_path() +
+                                               ": it is stopping or restarting, and waits for the end of that actor"});
+    }
+}
+
 // Adds the names of actors to a trail. Returns false if it has come to one before: it has run into another cycle.
 bool extend_trail(std::vector<std::string> &names, const std::vector<Ptr<Cell>> &actors) {
     const auto known = static_cast<ptrdiff_t>(names.size());
@@ -187,6 +199,9 @@ void WaitGraph::tick(std::vector<Problem> &problems) {
         waits_.swap(waits);
     }
     for (const ActorMonitor::Awaiting &handler : handlers) {
+        if (const Ptr<Ask> ask = awaited_by(*handler.actor)) {
+            withdraw_if_receiver_waits(*ask, *handler.actor);
+        }
         walk(handler.actor, handler.actor->incarnation(), {});
     }
     const Nanos now = system_.clock().mono();

@@ -4,6 +4,9 @@
 // the message is on another node, that node gets the trail so far, and continues. A trail that comes back to its first
 // actor is a cycle. So each actor of a cycle finds it on its own node.
 //
+// It breaks one kind of cycle itself: an actor that stops or restarts waits for its descendants, so their asks to it
+// fail.
+//
 // Knows: the ActorMonitor, asks, their places. Must never know: transports, the rights of peers.
 #pragma once
 

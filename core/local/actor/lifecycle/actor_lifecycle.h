@@ -1,12 +1,15 @@
-// ActorLifecycle is the state of one actor from its start to its end, as a pure machine: each input returns effects,
-// which LifecycleDriver carries out.
+// ActorLifecycle is the life of one actor, as a value. after() is a pure function of that value and an event: it
+// returns the next value, and the effects that LifecycleDriver carries out. An event that does not apply changes
+// nothing, so events can come in any order.
 //
-//   fresh ─► starting ─► running ◄──────────────── recreating ◄─┐
-//                         │ │ │ ▲ resume                        │
-//                         │ │ └─┴─► failed ─► restarting ───────┘
+//   fresh ─► starting ─► running ◄─────────────────── recreating ◄── rested
+//                         │ │ │ ▲ resume                  ▲            ▲
+//                         │ │ └─┴─► failed ─► restarting ─┴─► pausing ─┘
 //                         │ └─► finishing
 //                         ▼        ▼
 //   (from every state) ─► stopping ─► stopped ─► terminated
+//
+// A restart first ends the old instance with all that it owns, then pauses, and then creates the next instance.
 //
 // Knows: states, and which signal the instance gets next. Must never know: mailboxes, children, threads.
 #pragma once
@@ -18,10 +21,12 @@
 
 namespace motet {
 
-// What the driver must do, in the order of the fields. Only the last two lead to another input.
+// What the driver must do, in the order of the fields. Only the last three lead to another event.
 struct LifecycleEffects {
     bool log_late_failure : 1 = false;  // the actor is stopping or restarting, so its supervisor is not asked
+    bool end_pause : 1 = false;
     bool drop_instance : 1 = false;
+    bool unwatch_descendants : 1 = false;
     bool drop_failed_message : 1 = false;
     bool unstash_all : 1 = false;
     bool refuse_children : 1 = false;
@@ -29,8 +34,9 @@ struct LifecycleEffects {
     bool suspend_children : 1 = false;
     bool resume_children : 1 = false;
     bool notify_supervisor : 1 = false;
-    bool stop_children : 1 = false;    // then children_stopped(), when none is left
-    bool create_instance : 1 = false;  // then created() or creation_failed()
+    bool stop_children : 1 = false;    // then children_stopped, when none is left
+    bool begin_pause : 1 = false;      // then pause_ended
+    bool create_instance : 1 = false;  // then created or creation_failed
 
     bool operator==(const LifecycleEffects &) const = default;
 };
@@ -44,6 +50,8 @@ class ActorLifecycle {
         finishing,   // has taken a PoisonPill, and stops when no handler waits for a future
         failed,      // waits for the decision of its supervisor
         restarting,  // waits for pre-restart, then for the end of its children
+        pausing,     // has no instance and no children, and waits for the end of its backoff
+        rested,      // waits for its start as a fresh actor does, because its input gate may have closed in the pause
         recreating,  // its next instance is being created
         stopping,    // waits for the end of its children, then for post-stop
         stopped,     // handles nothing, and must be terminated
@@ -51,10 +59,35 @@ class ActorLifecycle {
     };
     enum class Signal : uint8_t { none, pre_start, pre_restart, post_restart, post_stop };
 
-    // always_post_stop: the actor gets post-stop also if it has never started.
+    enum class Event : uint8_t {
+        start,
+        created,
+        creation_failed,
+        signal_taken,  // then one of the next three
+        signal_returned,
+        signal_handled,
+        signal_failed,
+        fail,
+        kill,
+        suspend,  // an ancestor has failed. Each suspension needs its own resume
+        resume,   // ends one suspension, or else the actor's own failure
+        restart,
+        restart_with_pause,
+        pause_ended,
+        finish,  // it has taken a PoisonPill, while handlers of earlier messages wait for futures
+        stop,
+        children_stopped,
+        terminate,
+    };
+
+    // always_post_stop: the actor gets post-stop also if it has no instance that has started.
     explicit ActorLifecycle(bool always_post_stop) : always_post_stop_(always_post_stop) {}
 
+    struct Transition;
+    [[nodiscard]] Transition after(Event event) const;
+
     State state() const { return state_; }
+    bool awaits_start() const { return state_ == State::fresh || state_ == State::rested; }
     bool is_ending() const { return state_ >= State::stopping; }
     FailedAt failed_at() const { return failed_at_; }  // of the last failure
 
@@ -66,43 +99,35 @@ class ActorLifecycle {
     // The signal that the instance gets next, before all messages and in every state. It is only noted here, and is
     // never in the inbox, so nothing that empties or reorders the inbox can lose it.
     Signal signal() const { return signal_; }
-    void signal_taken() { signal_ = Signal::none; }
-    void signal_returned(Signal signal) { signal_ = signal; }
-    LifecycleEffects signal_handled(Signal signal, bool ok);
 
-    // Returns no effects unless the state is fresh.
-    LifecycleEffects start();
-    void created();
-    LifecycleEffects creation_failed();
-
-    // REQUIRES: the state is not fresh.
-    LifecycleEffects fail(FailedAt at);
-
-    // An ancestor has failed. Each suspension needs its own resume().
-    LifecycleEffects suspend();
-
-    // Ends one suspension, or else the actor's own failure. Restarts it if it has no instance that can continue.
-    LifecycleEffects resume();
-
-    // Returns no effects if the actor is ending, is already restarting, or has a new instance that has not started.
-    LifecycleEffects restart();
-
-    // The actor has taken a PoisonPill, while handlers of earlier messages wait for futures.
-    void finish() { state_ = State::finishing; }
-
-    LifecycleEffects stop();
-    LifecycleEffects children_stopped();
-    void terminate();
+    bool operator==(const ActorLifecycle &) const = default;
 
   private:
+    // These change the copy that after() returns.
+    LifecycleEffects take(Event event);
+    LifecycleEffects end_creation(bool ok);
+    LifecycleEffects end_signal(bool ok);
+    LifecycleEffects fail(FailedAt at);
+    LifecycleEffects resume();
+    LifecycleEffects restart(bool with_pause);
+    LifecycleEffects stop();
+    LifecycleEffects children_stopped();
     LifecycleEffects recreate();
+    bool has_signal() const { return signal_ != Signal::none || taken_ != Signal::none; }
 
-    State state_ = State::fresh;
+    State state_ : 4 = State::fresh;
     Signal signal_ : 3 = Signal::none;
-    FailedAt failed_at_ : 3 = FailedAt::work;
     bool has_instance_ : 1 = false;
-    const bool always_post_stop_ : 1;
+    Signal taken_ : 3 = Signal::none;  // the signal whose handler runs
+    FailedAt failed_at_ : 3 = FailedAt::work;
+    bool will_pause_ : 1 = false;  // while it is restarting
+    bool always_post_stop_ : 1;
     uint16_t suspensions_ = 0;
+};
+
+struct ActorLifecycle::Transition {
+    ActorLifecycle next;
+    LifecycleEffects effects;
 };
 
 }  // namespace motet

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/mailbox/mailbox_load.h"
+#include "core/local/actor/next_message.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -43,7 +44,7 @@ static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vecto
     const MailboxLoad load(*cell);
     const bool opens_soon = cell->input_gate() && cell->input_gate()->opens_soon();
     const bool is_awaited = (blocked == CatchUp::Blocked::awaited || opens_soon) && load.waiting() > 0;
-    if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped()) {
+    if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped() && !cell->inbox().pauses()) {
         busy.push_back(cell);
     }
 }
@@ -79,6 +80,9 @@ void CatchUp::next_round() {
     for (const Ptr<Cell> &cell : busy) {
         cell->deliver_system(SystemMessage::certain({SystemKind::watch, hold(this)}));  // it may stop before the mark
         cell->deliver_unbounded(Envelope::certain(types::catch_up_mark, {}, this, {}));
+        if (cell->inbox().pauses()) {  // it has begun to pause since it was found busy, and may have missed the mark
+            cell->deliver_system(SystemMessage::certain({SystemKind::return_marks, {}}));
+        }
     }
 }
 
@@ -97,6 +101,26 @@ void CatchUp::stop_waiting_for(const ActorRef *actor) {
         }
     }
     next_round();
+}
+
+// Unlike an echo, this answer must not be lost, because nothing asks again.
+void return_mark(Cell &cell, const Envelope &mark) {
+    if (mark.sender()) {
+        hold(mark.sender())->deliver(Envelope::certain(types::catch_up_mark, {}, &cell, {}));
+    }
+}
+
+void return_marks(Cell &cell) {
+    if (!cell.inbox().pauses()) {
+        return;
+    }
+    (void)cell.inbox().set_aside_all();
+    EnvelopeList marks =
+        take_waiting_messages(cell, [](const Envelope &each) { return each.type() == types::catch_up_mark; });
+    while (Envelope *mark = marks.pop_front()) {
+        return_mark(cell, *mark);
+        mark->destroy();
+    }
 }
 
 }  // namespace motet

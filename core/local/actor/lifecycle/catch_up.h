@@ -2,7 +2,8 @@
 //
 // It puts a CatchUpMark at the end of each mailbox that is not empty, and the actor sends it back when it reaches it.
 // It also watches the actor, which may stop before. The next round finds the messages that the actors have sent each
-// other meanwhile. The number of rounds is limited, because some actors always have work.
+// other meanwhile. The number of rounds is limited, because some actors always have work. An actor in the
+// pause of a restart is not awaited.
 //
 // Knows: actors, their mailboxes. Must never know: why they stop.
 #pragma once
@@ -51,5 +52,11 @@ class CatchUp final : public ActorRef {
     std::unordered_set<const ActorRef *>
         behind_ MOTET_GUARDED_BY(mutex_);  // the actors that have not reached their mark
 };
+
+// Sends a mark back, in a turn of the actor that has it.
+void return_mark(Cell &cell, const Envelope &mark);
+
+// Carries out SystemKind::return_marks: an actor that pauses returns its marks without handling what is before them.
+void return_marks(Cell &cell);
 
 }  // namespace motet

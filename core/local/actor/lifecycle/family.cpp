@@ -141,15 +141,32 @@ ActorName Family::next_name() {
     return ActorName::generated(generated_++);
 }
 
-bool Family::count_restart(const Cell &child, const Supervisor &supervisor, Nanos now) {
-    std::lock_guard lock(lock_);
+// Returns nullptr if the child has ended meanwhile.
+Family::Restarts *Family::restarts_of(const Cell &child) {
     if (lookup(child.tree().name(), child.tree().name().hash()) != &child) {
-        return true;  // it has ended meanwhile
+        return nullptr;
     }
     if (!restarts_) {
-        restarts_ = std::make_unique<std::unordered_map<const Cell *, RestartHistory>>();
+        restarts_ = std::make_unique<std::unordered_map<const Cell *, Restarts>>();
     }
-    return supervisor.count_restart((*restarts_)[&child], now);
+    return &(*restarts_)[&child];
+}
+
+bool Family::count_restart(const Cell &child, const Supervisor &supervisor, Nanos now) {
+    std::lock_guard lock(lock_);
+    Restarts *restarts = restarts_of(child);
+    return !restarts || supervisor.count_restart(restarts->history, now);
+}
+
+uint64_t Family::order_restart(const Cell &child) {
+    std::lock_guard lock(lock_);
+    Restarts *restarts = restarts_of(child);
+    return restarts ? ++restarts->last_order : 0;
+}
+
+uint64_t Family::last_order(const Cell &child) const {
+    std::lock_guard lock(lock_);
+    return restarts_ && restarts_->contains(&child) ? restarts_->at(&child).last_order : 0;
 }
 
 bool Family::is_closed() const {

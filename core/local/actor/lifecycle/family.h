@@ -51,16 +51,27 @@ class Family {
     // Applies Supervisor::count_restart() to the history of a child.
     bool count_restart(const Cell &child, const Supervisor &supervisor, Nanos now);
 
+    // A restart of all siblings can cross the failure of one of them, which must not cause another restart. So these
+    // orders are numbered for each child, from 1, and a failure names the last one that its child had got.
+    uint64_t order_restart(const Cell &child);
+    uint64_t last_order(const Cell &child) const;
+
     // A closed family refuses new children.
     void close(bool closed);
     bool is_closed() const;
 
   private:
+    struct Restarts {
+        RestartHistory history;
+        uint64_t last_order = 0;
+    };
+
     constexpr explicit Family(bool closed) : closed_(closed) {}
     Cell **chain(uint64_t hash) const { return &buckets_[hash & (size_ - 1)]; }
     Cell *lookup(const ActorName &name, uint64_t hash) const;
     void resize(size_t size);
     std::vector<Ptr<Cell>> list(bool with_last) const MOTET_REQUIRES(lock_);
+    Restarts *restarts_of(const Cell &child) MOTET_REQUIRES(lock_);
 
     static Family empty_open_, empty_closed_;
 
@@ -72,7 +83,7 @@ class Family {
     std::atomic<size_t> count_{0};
     size_t size_ = 0;  // a power of two, or 0
     std::unique_ptr<Cell *[]> buckets_;
-    std::unique_ptr<std::unordered_map<const Cell *, RestartHistory>> restarts_;  // of children that were restarted
+    std::unique_ptr<std::unordered_map<const Cell *, Restarts>> restarts_;  // of children that were restarted
 };
 
 }  // namespace motet

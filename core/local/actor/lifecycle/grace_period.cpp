@@ -25,7 +25,7 @@ bool is_under_way(const OpenCall &call, const Cell *actor) {
     if (call.place.stage == CallPlace::Stage::sent) {
         return true;
     }
-    if (!actor || actor->stopped() || actor->tree().is_system_actor()) {
+    if (!actor || actor->stopped() || actor->inbox().pauses() || actor->tree().is_system_actor()) {
         return false;
     }
     if (call.place.stage != CallPlace::Stage::queued) {

@@ -18,7 +18,7 @@ enum class StopAfter {
     all_calls,   // these messages, and then its asks and streams
 };
 
-// Begins a handover, from any thread.
+// Begins a handover, from any thread. An actor in the pause of a restart stops at once, whatever it should wait for.
 void hand_over(Cell &cell, StopAfter what);
 
 // For a parent of entities that is stopping, from any thread. If an entity still holds it up after a second, it returns

@@ -1,5 +1,7 @@
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 
+#include <algorithm>
+
 #include "core/base/random.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/continuations.h"
@@ -16,19 +18,6 @@ namespace motet {
 
 namespace {
 
-ActorLifecycle::Signal signal_of(TypeId type) {
-    switch (type) {
-    case types::pre_start:
-        return ActorLifecycle::Signal::pre_start;
-    case types::pre_restart:
-        return ActorLifecycle::Signal::pre_restart;
-    case types::post_restart:
-        return ActorLifecycle::Signal::post_restart;
-    default:
-        return ActorLifecycle::Signal::post_stop;
-    }
-}
-
 // Another language must know what to create if the engine has spawned the actor.
 ByteVector pre_start_body(const Props &props) {
     if (!props.run_elsewhere() || (props.type.empty() && props.polled_props == 0)) {
@@ -41,7 +30,7 @@ ByteVector pre_start_body(const Props &props) {
 ByteVector pre_restart_body(const ColdState &cold, const TypeTable &types) {
     const Envelope *failed = cold.failed_message;
     const char *type = failed ? types.name(failed->type()) : nullptr;
-    return encode_pre_restart(cold.restart_reason.code(), cold.restart_reason.message(), type ? type : "",
+    return encode_pre_restart(cold.restart.reason.code(), cold.restart.reason.message(), type ? type : "",
                               failed ? failed->payload() : Bytes());
 }
 
@@ -56,41 +45,54 @@ std::string describe_origin(const SystemMessage &failure, const TypeTable &types
 
 void LifecycleDriver::start(const TraceContext &creation) {
     creation_ = creation;
-    apply(lifecycle_.start());
+    on(Event::start);
 }
 
 void LifecycleDriver::restart(const SystemMessage &directive) {
     state_.set_cause(directive.trace);
-    const LifecycleEffects effects = lifecycle_.restart();
-    if (effects != LifecycleEffects()) {
-        state_.cold().restart_reason = {directive.code, directive.text};
+    RestartState &restart = state_.cold().restart;
+    restart.last_order = std::max(restart.last_order, directive.order);
+    const Event event = directive.delay > 0 ? Event::restart_with_pause : Event::restart;
+    if (lifecycle_.after(event).next != lifecycle_) {
+        restart.reason = {directive.code, directive.text};
+        restart.pause = directive.delay;
+        on(event);
     }
-    apply(effects);
 }
 
 void LifecycleDriver::stop(const TraceContext &cause) {
     if (!lifecycle_.is_ending()) {
         state_.set_cause(cause);
-        apply(lifecycle_.stop());
+        on(Event::stop);
     }
 }
 
 void LifecycleDriver::child_terminated() {
     if (cell_.children().empty()) {
-        apply(lifecycle_.children_stopped());
+        on(Event::children_stopped);
     } else {
         send_to(cell_.tree().family().take_last_to_stop(), SystemKind::stop);
     }
 }
 
-void LifecycleDriver::fail(Code code, std::string_view text, FailedAt at, const SystemMessage *escalated) {
-    start({});  // a child can fail before the first turn of this actor
-    if (!escalated) {
-        const ColdState *cold = at == FailedAt::work ? cell_.state().cold_if_any() : nullptr;
-        cell_.system().monitor().note_failure(cell_, text, cold ? cold->failed_message : nullptr);
+void LifecycleDriver::kill(const TraceContext &cause) {
+    state_.set_cause(cause);
+    on_failure(Event::kill, {Code::FAILED, "killed"});
+}
+
+void LifecycleDriver::fail(Code code, std::string_view text, const SystemMessage *escalated) {
+    on_failure(Event::fail, {code, text, escalated});
+}
+
+void LifecycleDriver::on_failure(Event event, const Failure &failure) {
+    if (lifecycle_.state() == ActorLifecycle::State::fresh) {
+        start({});  // a child can fail before the first turn of this actor
     }
-    const Failure failure{code, text, escalated};
-    apply(lifecycle_.fail(at), &failure);
+    if (!failure.escalated) {
+        const ColdState *cold = event == Event::fail ? state_.cold_if_any() : nullptr;
+        cell_.system().monitor().note_failure(cell_, failure.text, cold ? cold->failed_message : nullptr);
+    }
+    on(event, &failure);
 }
 
 void LifecycleDriver::poison(const TraceContext &cause) {
@@ -98,7 +100,7 @@ void LifecycleDriver::poison(const TraceContext &cause) {
     if (cold && cold->continuations && !cold->continuations->empty()) {
         state_.set_cause(cause);
         hand_over_itself(cell_);
-        lifecycle_.finish();
+        on(Event::finish);
     } else {
         stop(cause);
     }
@@ -107,7 +109,7 @@ void LifecycleDriver::poison(const TraceContext &cause) {
 Envelope *LifecycleDriver::take_signal(const TraceContext &creation) {
     const auto make = [&](TypeId type, Bytes body) { return Envelope::certain(type, body, nullptr, cause()); };
     const ActorLifecycle::Signal signal = lifecycle_.signal();
-    lifecycle_.signal_taken();
+    on(Event::signal_taken);
     switch (signal) {
     case ActorLifecycle::Signal::pre_start:
         creation_ = creation;
@@ -115,7 +117,7 @@ Envelope *LifecycleDriver::take_signal(const TraceContext &creation) {
     case ActorLifecycle::Signal::pre_restart:
         return make(types::pre_restart, pre_restart_body(state_.cold(), cell_.system().types()));
     case ActorLifecycle::Signal::post_restart: {
-        const Status &reason = state_.cold().restart_reason;
+        const Status &reason = state_.cold().restart.reason;
         return make(types::post_restart, encode_failure(reason.code(), reason.message()));
     }
     default:
@@ -124,7 +126,7 @@ Envelope *LifecycleDriver::take_signal(const TraceContext &creation) {
 }
 
 void LifecycleDriver::return_signal(Envelope *signal) {
-    lifecycle_.signal_returned(signal_of(signal->type()));
+    on(Event::signal_returned);
     state_.set_cause(signal->trace());
     signal->destroy();
 }
@@ -132,7 +134,7 @@ void LifecycleDriver::return_signal(Envelope *signal) {
 void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::string_view text) {
     const TypeId type = signal.type();
     if (code == Code::OK || is_declined(code)) {
-        apply(lifecycle_.signal_handled(signal_of(type), true));
+        on(Event::signal_handled);
         return;
     }
     const Failure failure{code, text.empty() ? code_text(code) : text};
@@ -143,16 +145,24 @@ void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::str
     } else if (!lifecycle_.is_ending()) {
         state_.set_cause(signal.trace());
     }
-    apply(lifecycle_.signal_handled(signal_of(type), false), &failure);
+    on(Event::signal_failed, &failure);
 }
 
-void LifecycleDriver::apply(LifecycleEffects effects, const Failure *failure) {
+void LifecycleDriver::on(Event event, const Failure *failure) {
+    const auto [next, effects] = lifecycle_.after(event);
+    lifecycle_ = next;
     if (effects.log_late_failure) {
         log_failure(cell_.system(), LogLevel::warning, failure->text,
                     [&] { return cell_.public_full_path() + " failed while it was stopping or restarting"; });
     }
+    if (effects.end_pause) {
+        end_pause();
+    }
     if (effects.drop_instance) {
         drop_instance();
+    }
+    if (Watches *watches = effects.unwatch_descendants ? cell_.watches().if_any() : nullptr) {
+        watches->forget_if([this](ActorRef &target) { return is_below(cell_, Cell::from(&target)); });
     }
     if (effects.drop_failed_message) {
         state_.cold().drop_failed_message();
@@ -181,11 +191,15 @@ void LifecycleDriver::apply(LifecycleEffects effects, const Failure *failure) {
         send_to_children(SystemKind::stop);
         child_terminated();
     }
+    if (effects.begin_pause) {
+        begin_pause();
+    }
     if (effects.create_instance) {
         create_instance();
     }
 }
 
+// Ends the behavior and all that belongs to it: timers, continuations, open asks.
 void LifecycleDriver::drop_instance() {
     if (ColdState *cold = state_.cold_if_any()) {
         if (cold->timers) {
@@ -197,7 +211,28 @@ void LifecycleDriver::drop_instance() {
         cold->handler_observer.reset();
         fail_open_asks(cell_);
     }
-    state_.set_behavior(nullptr);
+    if (!cell_.props().outlasts_pause || lifecycle_.state() != ActorLifecycle::State::pausing) {
+        state_.set_behavior(nullptr);
+    }
+}
+
+void LifecycleDriver::begin_pause() {
+    ColdState &cold = state_.cold();
+    const auto end = [](RefCounted &actor, int64_t, uint64_t) {
+        static_cast<Cell &>(actor).deliver_system(SystemMessage::certain({SystemKind::pause_ended, {}}));
+    };
+    if (!cold.restart.timer) {
+        cold.restart.timer = std::make_unique<Timer>();
+    }
+    cold.failures.pause_end = cell_.system().clock().mono() + cold.restart.pause;
+    cell_.system().timers().schedule(*cold.restart.timer, cold.restart.pause, {end, Ptr<RefCounted>(&cell_)});
+    cell_.inbox().set_pauses(true);
+    cell_.deliver_system(SystemMessage::certain({SystemKind::return_marks, {}}));
+}
+
+void LifecycleDriver::end_pause() {
+    cell_.inbox().set_pauses(false);
+    cell_.system().timers().cancel(*state_.cold().restart.timer);
 }
 
 void LifecycleDriver::create_instance() {
@@ -218,7 +253,7 @@ void LifecycleDriver::create_instance() {
             if (gate) {
                 gate->end(failure.code, failure.text);
             }
-            apply(lifecycle_.creation_failed(), &failure);
+            on(Event::creation_failed, &failure);
             return;
         }
         state_.set_behavior(std::move(made.value()));
@@ -226,7 +261,7 @@ void LifecycleDriver::create_instance() {
     if (props.make_handler_observer) {
         state_.cold().handler_observer = props.make_handler_observer(cell_);
     }
-    lifecycle_.created();
+    on(Event::created);
 }
 
 void LifecycleDriver::send_to_children(SystemKind kind, const ActorRef *except) {
@@ -260,6 +295,7 @@ void LifecycleDriver::notify_supervisor(const Failure &failure) {
         failed && (cell_.output_gate() ? cell_.output_gate()->repeats_failure() : is_task_attempt(*failed));
     message->at = lifecycle_.failed_at();
     message->delay = count_failure();
+    message->order = state_.cold().restart.last_order;
     message->props = Ptr<const Props>(&cell_.props());
     message->trace = cause();
     message->origin = failure.escalated ? failure.escalated->origin : message->subject;

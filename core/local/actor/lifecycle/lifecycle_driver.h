@@ -1,5 +1,5 @@
-// LifecycleDriver gives inputs to the ActorLifecycle of a cell, and carries out the effects. A turn of the actor
-// creates one for each input. Knows: instances, signals, children, the parent. Must never know: which transition is
+// LifecycleDriver gives events to the ActorLifecycle of a cell, and carries out the effects. A turn of the actor
+// creates one for each event. Knows: instances, signals, children, the parent. Must never know: which transition is
 // allowed.
 #pragma once
 
@@ -17,16 +17,19 @@ class LifecycleDriver {
   public:
     explicit LifecycleDriver(Cell &cell) : cell_(cell), state_(cell.state()), lifecycle_(state_.lifecycle()) {}
 
-    // The inputs of ActorLifecycle.
+    // The events of ActorLifecycle.
     void start(const TraceContext &creation);
-    void suspend() { apply(lifecycle_.suspend()); }
-    void resume() { apply(lifecycle_.resume()); }
+    void suspend() { on(Event::suspend); }
+    void resume() { on(Event::resume); }
     void restart(const SystemMessage &directive);
+    void pause_ended() { on(Event::pause_ended); }
     void stop(const TraceContext &cause);
     void child_terminated();
+    void terminate() { on(Event::terminate); }
+    void kill(const TraceContext &cause);
 
     // escalated: the failure of a child that becomes this actor's own. That child has suspended itself.
-    void fail(Code code, std::string_view text, FailedAt at, const SystemMessage *escalated = nullptr);
+    void fail(Code code, std::string_view text, const SystemMessage *escalated = nullptr);
 
     // Stops the actor after its earlier messages, so also after the handlers that still wait for a future.
     void poison(const TraceContext &cause);
@@ -37,18 +40,21 @@ class LifecycleDriver {
     void signal_handled(const Envelope &signal, Code code, std::string_view text);
     void return_signal(Envelope *signal);
 
-    // Ends the behavior and all that belongs to it: timers, continuations, open asks.
-    void drop_instance();
-
   private:
+    using Event = ActorLifecycle::Event;
+
     struct Failure {
         Code code;
         std::string_view text;
         const SystemMessage *escalated = nullptr;
     };
 
-    // failure: set if the input was a failure.
-    void apply(LifecycleEffects effects, const Failure *failure = nullptr);
+    // failure: set if the event is a failure.
+    void on(Event event, const Failure *failure = nullptr);
+    void on_failure(Event event, const Failure &failure);
+    void drop_instance();
+    void begin_pause();
+    void end_pause();
     void create_instance();
     void send_to_children(SystemKind kind, const ActorRef *except = nullptr);
     void send_to(const std::vector<Ptr<Cell>> &children, SystemKind kind, const ActorRef *except = nullptr);

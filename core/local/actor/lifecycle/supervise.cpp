@@ -11,32 +11,17 @@ namespace motet {
 
 namespace {
 
-// A restart that waits for the end of its backoff. Its timer keeps it alive.
-struct DelayedRestart final : RefCounted {
-    DelayedRestart(Cell &to, SystemMessage *restart) : child(&to), message(restart) {}
-
-    static void send(RefCounted &object, int64_t, uint64_t) {
-        auto &restart = static_cast<DelayedRestart &>(object);
-        restart.child->deliver_system(restart.message.release());
-    }
-
-    const Ptr<Cell> child;
-    std::unique_ptr<SystemMessage> message;
-    Timer timer;
-};
-
-void send_directive(Cell &child, Directive directive, const SystemMessage &failure) {
+void send_directive(Cell &child, Directive directive, const SystemMessage &failure, uint64_t order) {
     const SystemKind kind = directive == Directive::restart  ? SystemKind::restart
                             : directive == Directive::resume ? SystemKind::resume
                                                              : SystemKind::stop;
-    auto *message = new SystemMessage{
-        .kind = kind, .subject = {}, .code = failure.code, .text = failure.text, .trace = failure.trace};
-    if (directive == Directive::restart && failure.delay > 0) {
-        auto delayed = make_counted<DelayedRestart>(child, message);
-        child.system().timers().schedule(delayed->timer, failure.delay, {DelayedRestart::send, delayed});
-    } else {
-        child.deliver_system(message);
-    }
+    child.deliver_system(SystemMessage::certain({.kind = kind,
+                                                 .subject = {},
+                                                 .code = failure.code,
+                                                 .text = failure.text,
+                                                 .delay = failure.delay,
+                                                 .order = order,
+                                                 .trace = failure.trace}));
 }
 
 void log_directive(System &system, Directive directive, bool with_siblings, const SystemMessage &failure) {
@@ -85,6 +70,13 @@ bool supervise(Cell &parent, const SystemMessage &failure) {
         }
         return false;
     }
+    Family &family = parent.tree().family();
+    if (decision.directive != Directive::stop && failure.order < family.last_order(child)) {
+        log_failure(parent.system(), LogLevel::error, failure.text, [&] {
+            return child.public_full_path() + in_trace(failure.trace) + " failed and is restarted with its siblings";
+        });
+        return true;  // by the order that was on its way when the child failed
+    }
     const std::vector<Ptr<Cell>> children =
         decision.includes_siblings ? parent.children().all() : std::vector{Ptr<Cell>(&child)};
     if (decision.directive == Directive::restart && supervisor.limits_restarts() &&
@@ -94,8 +86,9 @@ bool supervise(Cell &parent, const SystemMessage &failure) {
     if (!failure.is_logged || decision.directive == Directive::stop || children.size() > 1) {
         log_directive(parent.system(), decision.directive, children.size() > 1, failure);
     }
+    const bool restarts_all = decision.directive == Directive::restart && children.size() > 1;
     for (const Ptr<Cell> &each : children) {
-        send_directive(*each, decision.directive, failure);
+        send_directive(*each, decision.directive, failure, restarts_all ? family.order_restart(*each) : 0);
     }
     return true;
 }

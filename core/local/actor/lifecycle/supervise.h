@@ -1,5 +1,5 @@
 // What a parent does about the failure of a child: it asks a Supervisor, logs the decision, and sends it to the
-// children. Knows: parents, children, timers. Must never know: how an actor restarts or stops.
+// children. Knows: parents, children. Must never know: how an actor restarts or stops.
 #pragma once
 
 #include "core/local/message/actor_ref.h"

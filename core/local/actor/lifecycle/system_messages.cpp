@@ -1,5 +1,6 @@
 #include "core/local/actor/lifecycle/system_messages.h"
 
+#include "core/local/actor/lifecycle/catch_up.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/supervise.h"
@@ -48,17 +49,21 @@ void process_system_message(Cell &cell, SystemMessage &message, TraceContext &cr
         return driver.stop(message.trace);
     case SystemKind::fail:
         cell.state().set_cause(message.trace);
-        return driver.fail(message.code, message.text, FailedAt::work);
+        return driver.fail(message.code, message.text);
     case SystemKind::suspend:
         return driver.suspend();
     case SystemKind::resume:
         return driver.resume();
     case SystemKind::restart:
         return driver.restart(message);
+    case SystemKind::pause_ended:
+        return driver.pause_ended();
+    case SystemKind::return_marks:
+        return return_marks(cell);
     case SystemKind::failed:
         cell.state().set_cause(message.trace);
         if (!supervise(cell, message)) {
-            driver.fail(message.code, message.text, FailedAt::work, &message);
+            driver.fail(message.code, message.text, &message);
         }
         return;
     case SystemKind::child_terminated:

@@ -74,8 +74,7 @@ void end_watches(Cell &cell) {
 }  // namespace
 
 void terminate_actor(Cell &cell) {
-    cell.state().lifecycle().terminate();
-    LifecycleDriver(cell).drop_instance();
+    LifecycleDriver(cell).terminate();
     if (ColdState *cold = cell.state().cold_if_any()) {
         cold->timers.reset();
         cold->continuations.reset();
@@ -83,7 +82,6 @@ void terminate_actor(Cell &cell) {
             cold->routing->close(cell);
         }
     }
-    cell.tree().accept_children(false);
     close_mailbox(cell);
     if (OutputGate *gate = cell.output_gate()) {
         gate->close();

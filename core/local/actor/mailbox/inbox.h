@@ -78,6 +78,10 @@ class Inbox {
     void set_awaits(bool awaits) { set(kAwaits, awaits); }
     bool awaits() const { return (flags_.load() & kAwaits) != 0; }
 
+    // Whether the actor is in the pause of a restart, so that nothing may wait for it to handle its messages.
+    void set_pauses(bool pauses) { set(kPauses, pauses); }
+    bool pauses() const { return (flags_.load() & kPauses) != 0; }
+
     // ---- In a turn of the actor
 
     // Returns the message at the front of the mailbox if nothing comes before it. It stays there until it is removed.
@@ -134,6 +138,7 @@ class Inbox {
     static constexpr uint8_t kAwaits = 2;
     static constexpr uint8_t kSkipsMessages = 4;
     static constexpr uint8_t kReturnsOnlyAsks = 8;
+    static constexpr uint8_t kPauses = 16;
 
     void set(uint8_t flag, bool on) { on ? flags_.fetch_or(flag) : flags_.fetch_and(static_cast<uint8_t>(~flag)); }
 

@@ -480,14 +480,21 @@ Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *me
     const TraceContext trace = message->trace();
     const Ref asker = hold(message->sender());
     Ptr<Cell> cell;
+    bool is_overflow = false;
     {
         const std::lock_guard lock(mutex_);
         cell = Ptr<Cell>(running(actor));
-        if (cell && reason.code() != Code::REFUSAL) {
+        is_overflow = cell && is_stash_overflow(*cell, reason.code());
+        if (cell && reason.code() != Code::REFUSAL && !is_overflow) {
             system_->monitor().note_error(*cell, *message, reason.code(), reason.message());
             std::swap(cell->state().cold().failed_message, message);
             cell->state().cold().is_interrupted = is_cancelled(actor);
         }
+    }
+    if (is_overflow) {
+        drop_overflow(*cell, *message);
+        message->destroy();
+        return complete(actor, handled, Code::OK, {}).status().code();
     }
     if (cell && reason.code() == Code::REFUSAL) {
         cell->system().dead_letters().decline(message, reason.code(), *cell, reason.message());

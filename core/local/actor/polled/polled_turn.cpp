@@ -7,6 +7,7 @@
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
 #include "core/local/actor/polled/checkout.h"
+#include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/local/actor/turn.h"
 
@@ -29,13 +30,6 @@ static bool comes_last(const Cell &cell, const Envelope &message) {
     const ColdState *cold = cell.state().cold_if_any();
     return is_lifecycle_signal(message.type()) || cell.system().recorder().records(message.trace()) ||
            (cold && cold->timers && cold->timers->ticked());
-}
-
-// The watch ended when Terminated was checked out, but the actor has not seen it. Its subject ignores the system
-// message.
-static void watch_again(Cell &cell, const Envelope &terminated) {
-    cell.watches().get().watch(*hold(terminated.sender()),
-                               std::make_unique<SystemMessage>(SystemMessage{SystemKind::unwatch, hold(&cell)}));
 }
 
 // Before a move, they wait for the next instance.
@@ -87,13 +81,14 @@ bool begin_polled_turn(Cell &cell, size_t most) {
 void complete_checkout(Cell &cell, size_t handled, Code code, std::string_view text) {
     Checkout &checkout = *cell.polled()->checkout();
     const std::vector<Envelope *> &taken = checkout.messages();
+    const bool is_overflow = is_stash_overflow(cell, code);
     if (taken.empty()) {
         if (checkout.barrier() && handled > 0) {
             checkout.barrier()->clear_arrival();  // all earlier direct messages are handled
         }
         cell.polled()->end_checkout();
         if (code != Code::OK) {
-            LifecycleDriver(cell).fail(code, text.empty() ? code_text(code) : text, FailedAt::work);
+            LifecycleDriver(cell).fail(code, text.empty() ? code_text(code) : text);
         }
         return;
     }
@@ -107,8 +102,8 @@ void complete_checkout(Cell &cell, size_t handled, Code code, std::string_view t
         cold->timers->handled();
     }
     for (size_t i = ended; i < taken.size(); ++i) {
-        if (taken[i]->type() == types::terminated) {
-            watch_again(cell, *taken[i]);
+        if (taken[i]->type() == types::terminated) {  // the actor has not seen it
+            cell.watches().get().restore(*taken[i]->sender());
         }
     }
     const bool returns_signal = ended < taken.size() && is_lifecycle_signal(taken.back()->type());
@@ -118,7 +113,12 @@ void complete_checkout(Cell &cell, size_t handled, Code code, std::string_view t
     if (signal) {
         LifecycleDriver(cell).return_signal(signal);
     }
-    const Code last = messages.size() > handled ? excuse(cell, messages.back()->sender(), code) : Code::OK;
+    Code last = Code::OK;
+    if (messages.size() > handled && is_overflow) {
+        drop_overflow(cell, *messages.back());
+    } else if (messages.size() > handled) {
+        last = excuse(cell, messages.back()->sender(), code);
+    }
     for (size_t i = 0; i < messages.size(); ++i) {
         const Code outcome = i < handled ? Code::OK : last;
         if (HandlerObserver *observer = handler_observer_of(cell)) {
