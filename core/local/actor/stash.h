@@ -53,7 +53,7 @@ class Stash {
 };
 
 // Called when a handler has ended with this code. Returns whether it has only passed on the error of the full stash.
-// That is no failure of the actor, which continues after drop_overflow(). An actor with an output gate fails all the
+// That is not a failure of the actor, which continues after drop_overflow(). An actor with an output gate fails all the
 // same, because it must forget what the dropped step has changed.
 bool is_stash_overflow(Cell &cell, Code code);
 
