@@ -335,7 +335,7 @@ type AddRoutee struct {
 	Routee *Ref `msgpack:"routee"`
 }
 
-// RemoveRoutee removes a routee from a router. If the pool created it, it stops after the messages that it already has.
+// RemoveRoutee removes a routee from a router. If the pool created it, it stops when it has finished its work.
 type RemoveRoutee struct {
 	// Routee is the actor.
 	Routee *Ref `msgpack:"routee"`
@@ -347,7 +347,7 @@ type AdjustPoolSize struct {
 	Change int64 `msgpack:"change"`
 }
 
-// Broadcast contains a message for all routees of a router, whatever its logic.
+// Broadcast contains a message for all routees of a router, whatever its logic. With a PoisonPill, it stops a pool.
 type Broadcast struct {
 	// Message is the message.
 	Message any `msgpack:"-"`

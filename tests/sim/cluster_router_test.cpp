@@ -239,10 +239,10 @@ TEST_F(ClusterRouter, APoolIsSpreadEvenly) {
 TEST_F(ClusterRouter, ARouteeThatEndsIsReplaced) {
     const Ptr<Cell> router = spawn({{"router", "broadcast-pool"}}).value();
     simulation_.scheduler.run_for(kSecond);
-    const uint8_t pill[] = {0x82, 0xa4, 't', 'y', 'p', 'e', 0xb0, 'm', 'o', 't', 'e', 't', '.', 'P', 'o',  'i', 's',
-                            'o',  'n',  'P', 'i', 'l', 'l', 0xa7, 'p', 'a', 'y', 'l', 'o', 'a', 'd', 0xc4, 0};
-    router->deliver(Envelope::make(types::broadcast, pill, nullptr, {}));
-    simulation_.scheduler.run_for(kSecond);
+    for (const Ptr<Cell> &routee : router->children().all()) {
+        routee->deliver(Envelope::make(types::poison_pill, {}, nullptr, {}));
+    }
+    simulation_.scheduler.run_for(kSecond / 2);
     EXPECT_EQ(ask(router, 1), Answers());
     simulation_.scheduler.run_for(10 * kSecond);
     EXPECT_EQ(ask(router, 1), (Answers{{"10.0.0.1", 1}, {"10.0.0.2", 1}, {"10.0.0.3", 1}}));

@@ -51,7 +51,7 @@ type Balancing struct{ plain }
 // Name is "balancing".
 func (Balancing) Name() string { return "balancing" }
 
-// Broadcasting chooses all routees.
+// Broadcasting chooses all routees. An ask ends with the first reply, and fails only when all routees have failed.
 type Broadcasting struct{ plain }
 
 // Name is "broadcast".
@@ -151,7 +151,8 @@ type Pressure struct {
 	BackoffThreshold *float64
 	// BackoffRate is the share by which it shrinks. Default: 0.1.
 	BackoffRate *float64
-	// MessagesPerResize is the number of messages after which the size is checked. Default: 10.
+	// MessagesPerResize is the number of messages after which the size is checked. It is also checked each second until
+	// the pool is idle. Default: 10.
 	MessagesPerResize int
 }
 

@@ -22,7 +22,7 @@
  *                       routee with too many open asks. Needs router.cluster and cluster.load.interval
  *   balancing           The first routee that is idle: all routees share one mailbox, with the limit of their props.
  *                       Only for pools
- *   broadcast           All routees
+ *   broadcast           All routees. An ask ends with the first reply, and fails only when all routees have failed
  *   scatter-gather      All routees. The sender receives the first reply; later ones are dropped
  *   tail-chopping       A random routee, then another one after each interval, until one replies. The sender receives
  *                       the first reply
@@ -37,15 +37,16 @@
  *
  *   router.cluster (off)  whether the routees are on the members of the cluster that are up or weakly-up and reachable.
  *                         A group uses each of router.paths on each member. A pool creates routees of a registered
- *                         type, first on the members with the fewest. It replaces a routee 5 s after it has stopped.
- *                         Before this node is up, there are no routees. Not with a resizer, and not for balancing
+ *                         type, spreads them evenly, and replaces those that stop. Before this node is up, there are no
+ *                         routees. Not with a resizer, and not for balancing
  *
  * For pools:
  *
  *   router.instances (1)  the number of routees
- *   router.target-nodes   the nodes on which the routees are created in turn. Needs props of a registered type
- *   router.resizer (off)  how the number of routees changes. With a resizer, the pool continues even if all routees
- *                         have stopped
+ *   router.target-nodes   the nodes on which the routees are created in turn. While one is absent, the others get its
+ *                         share. Needs props of a registered type
+ *   router.resizer (off)  how the number of routees changes. With a resizer, the pool returns to its lower bound if
+ *                         routees stop
  *
  * For groups:
  *
@@ -88,7 +89,8 @@
  *
  *   router.resizer.lower-bound (1)           the smallest size. router.instances must not be below it
  *   router.resizer.upper-bound (10)          the largest size. router.instances must not be above it
- *   router.resizer.messages-per-resize (10)  the number of messages after which the size is checked
+ *   router.resizer.messages-per-resize (10)  the number of messages after which the size is checked. It is also checked
+ *                                            each second until the pool is idle
  *   router.resizer.pressure-threshold (1)    the number of waiting messages with which a routee counts as busy; 0: it
  *                                            is busy while it handles a message
  *   router.resizer.rampup-rate (0.2)         the share by which the pool grows when all routees are busy
@@ -105,16 +107,18 @@
  * - The properties supervision.* of the props apply to the routees of a pool. By default, only the routee that failed
  *   is restarted. If it escalates the failure, the router restarts with new routees.
  * - A broadcast-group may have no paths. Then actors join it with MOTET_TYPE_ADD_ROUTEE. While it is empty, its
- *   messages are dropped and are not dead letters.
+ *   tells are dropped and are not dead letters.
  * - The router chooses the routee on the thread of the sender. Routees see the original sender, except with
- *   scatter-gather and tail-chopping.
+ *   scatter-gather, tail-chopping, and an ask that goes to all routees.
  * - Messages from one sender to one routee stay in order, except with tail-chopping.
  * - Routers with the same routees choose the same routee for a key, on every node and in every language. Keys are
  *   hashed by their bytes, integers by their decimal digits, and routees by their paths.
- * - A pool stops when its last routee has stopped. A group may be empty. A message to a router without routees is a
- *   dead letter with the cause STOPPED.
- * - MOTET_TYPE_POISON_PILL and MOTET_TYPE_KILL stop the router, which stops its routees first. To send them to the
- *   routees, put them into a MOTET_TYPE_BROADCAST. The routees then handle their earlier messages first.
+ * - A pool on one node stops when its last routee has stopped, unless it has a resizer. A pool across nodes replaces
+ *   its routees. A group may be empty. A message to a router without routees is a dead letter with the cause STOPPED,
+ *   and an ask fails with MOTET_E_NOT_BEGUN.
+ * - MOTET_TYPE_POISON_PILL stops a pool after its routees have handled their messages, also in a MOTET_TYPE_BROADCAST.
+ *   MOTET_TYPE_KILL stops it and its routees at once. Both stop only the router of a group. To send them to its
+ *   routees, put them into a MOTET_TYPE_BROADCAST.
  *
  * Messages: a program manages a router with messages from any node, such as MOTET_TYPE_ADD_ROUTEE (motet/types.h).
  * Messages from one sender take effect in order. A malformed one is a dead letter with the cause MALFORMED. So is a

@@ -266,7 +266,7 @@
  */
 #define MOTET_TYPE_ADD_ROUTEE 50
 
-/* Removes a routee from a router. If the pool created it, it stops after the messages that it already has.
+/* Removes a routee from a router. If the pool created it, it stops when it has finished its work.
  *
  *   routee  actor reference: the actor
  */
@@ -278,7 +278,7 @@
  */
 #define MOTET_TYPE_ADJUST_POOL_SIZE 52
 
-/* Contains a message for all routees of a router, whatever its logic.
+/* Contains a message for all routees of a router, whatever its logic. With a PoisonPill, it stops a pool.
  *
  *   type, payload  text, bytes: the message
  */

@@ -35,6 +35,10 @@ std::map<std::string, PoolReport> Pools::report() const {
         const auto &router = static_cast<const Router &>(*cell->routing());
         pool.waiting += router.waiting();
         const Snapshot<Routees>::Reading routees = router.routees();
+        if (routees->missing > 0) {
+            pool.missing += routees->missing;
+            pool.why_missing = router.why_missing(*cell);
+        }
         for (const Routee &routee : *routees) {
             const bool is_idle = !routee.actor || MailboxLoad(*routee.actor).is_idle();
             ++(is_idle ? pool.idle : pool.busy);

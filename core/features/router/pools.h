@@ -16,6 +16,8 @@ struct PoolReport {
     int64_t idle = 0;
     int64_t busy = 0;
     int64_t waiting = 0;  // messages that no routee has begun
+    int64_t missing = 0;  // routees
+    std::string why_missing = {};
 };
 
 // All functions can be called from any thread.

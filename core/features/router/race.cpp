@@ -1,6 +1,5 @@
 #include "core/features/router/race.h"
 
-#include "core/local/actor/ask/ask.h"
 #include "core/local/message/signals.h"
 
 namespace motet {
@@ -16,6 +15,17 @@ Code Race::start(Envelope *question, std::vector<Ref> routees, Nanos within, Nan
         race->ask_next();
         return Code::OK;
     }
+    for (const Ref &routee : race->routees_) {
+        race->ask(routee);
+    }
+    return Code::OK;
+}
+
+// An ask that is known only by its path has no deadline to inherit.
+Code Race::broadcast(Envelope *question, std::vector<Ref> routees, Ref router) {
+    const Nanos within = Call::of(question->sender()) ? kMaxDelay : 600 * kSecond;
+    const auto race = Ptr<Race>::adopt(new Race(question, std::move(routees), within, 0, std::move(router)));
+    race->is_broadcast_ = true;
     for (const Ref &routee : race->routees_) {
         race->ask(routee);
     }
@@ -40,6 +50,14 @@ void Race::ask(const Ref &routee) {
         [race = Ptr<Race>(this)](Status status, Envelope *answer) { race->ended(std::move(status), answer); });
     if (!asked.ok()) {
         ended(std::move(asked.status()), nullptr);
+    } else if (is_broadcast_) {
+        std::unique_lock lock(mutex_);
+        if (!over_) {
+            asks_.push_back(asked.value());
+            return;
+        }
+        lock.unlock();
+        asked.value()->drop();
     }
 }
 
@@ -65,10 +83,12 @@ void Race::set_timer(Nanos delay) {
     system_.timers().schedule(timer_, delay, {work, Ptr<RefCounted>(this)});
 }
 
-// A routee has replied, or will not reply.
+// A routee has replied, or will not reply. The caller may retry only if no routee has begun the message, so a retriable
+// failure never replaces another kind.
 void Race::ended(Status status, Envelope *answer) {
     bool first = false;
     bool failed = false;
+    std::vector<Ptr<Ask>> others;
     {
         std::lock_guard lock(mutex_);
         --waiting_;
@@ -76,10 +96,23 @@ void Race::ended(Status status, Envelope *answer) {
         first = !over_ && answer;
         failed = !over_ && !answer && last;
         over_ = over_ || first || failed;
+        if (!answer && (failure_ == Code::OK || code_retriable(failure_) || !code_retriable(status.code()))) {
+            failure_ = status.code();
+            failure_text_ = status.message();
+        }
+        if (failed) {
+            status = Status(failure_, failure_text_);
+        }
+        if (over_) {
+            others.swap(asks_);
+        }
         bool pending = (over_ || (!answer && asked_ < routees_.size())) && system_.timers().cancel(timer_);
         if (!over_ && pending) {
             set_timer(0);  // not directly, because many failures at once would need a deep stack
         }
+    }
+    for (const Ptr<Ask> &other : others) {
+        other->drop();
     }
     if (first) {
         if (question_->sender()) {
@@ -89,6 +122,8 @@ void Race::ended(Status status, Envelope *answer) {
         }
     } else if (answer) {
         answer->destroy();
+    } else if (failed && is_broadcast_) {
+        fail(*question_, status.code(), status.message(), *router_);
     } else if (failed) {
         fail(*question_, status.code(),
              router_->public_path() + ": none of its " + std::to_string(routees_.size()) +

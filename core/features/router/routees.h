@@ -42,7 +42,9 @@ struct Routee {
 struct Routees {
     std::vector<Routee> list;
     HashRing ring;           // of the paths; only for consistent hashing and affinity
-    std::string last_error;  // of a routee that failed in its start
+    bool is_closed = false;  // the router stops, and accepts no further routee
+    int64_t missing = 0;     // routees that a pool should have, and has not
+    std::string why_missing;
 
     // Only for the logic adaptive.
     std::map<std::string, std::map<std::string, int64_t>> loads;  // by metric and address

@@ -4,11 +4,11 @@
 
 #include "core/base/assertion.h"
 #include "core/base/random.h"
+#include "core/base/text.h"
 #include "core/cluster/state/available_nodes.h"
 #include "core/features/router/protocol.h"
 #include "core/features/router/race.h"
 #include "core/local/actor/ask/ask.h"
-#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -42,42 +42,37 @@ bool Router::routes(TypeId type) const {
 }
 
 void Router::close(Cell &router) {
-    routees_.change([this](Routees &) { closed_ = true; });
-    take([](const Routee &) { return true; });
+    close_entrance();
     if (mailbox_) {
         mailbox_->close(router);
     }
 }
 
-void Router::add(const std::vector<Routee> &routees) {
-    routees_.change([&](Routees &all) {
-        if (closed_) {
-            return;
-        }
-        for (Routee routee : routees) {
-            routee.asks = counts_asks_ ? make_counted<AskLoad>() : nullptr;
-            all.list.push_back(std::move(routee));
-        }
-        all.last_error.clear();
-        logic_->arrange(all);
-    });
-}
-
-void Router::employ(const std::vector<Routee> &routees, Cell &self) {
-    add(routees);
-    for (const Routee &routee : routees) {
-        if (routee.own) {
-            self.watch(*routee.ref);  // after it was added to the list, because it can have ended already
-        }
+void Router::close_entrance() {
+    if (!routees()->is_closed) {
+        routees_.change([](Routees &all) {
+            all = {};
+            all.is_closed = true;
+        });
     }
 }
 
-std::vector<Routee> Router::take(const std::function<bool(const Routee &)> &leaves) {
+void Router::add(const std::vector<Routee> &routees) {
+    replace([](const Routee &) { return false; }, routees);
+}
+
+std::vector<Routee> Router::replace(const std::function<bool(const Routee &)> &leaves,
+                                    const std::vector<Routee> &joining) {
     std::vector<Routee> taken = routees_.change([&](Routees &all) {
         auto gone = std::stable_partition(all.list.begin(), all.list.end(),
                                           [&](const Routee &routee) { return !leaves(routee); });
         std::vector<Routee> leaving(std::make_move_iterator(gone), std::make_move_iterator(all.list.end()));
         all.list.erase(gone, all.list.end());
+        if (!all.is_closed) {
+            for (const Routee &routee : joining) {
+                all.list.emplace_back(routee).asks = counts_asks_ ? make_counted<AskLoad>() : nullptr;
+            }
+        }
         logic_->arrange(all);
         return leaving;
     });
@@ -89,8 +84,13 @@ std::vector<Routee> Router::take(const std::function<bool(const Routee &)> &leav
     return taken;
 }
 
-void Router::note_failure(const std::string &reason) {
-    routees_.change([&](Routees &all) { all.last_error = reason; });
+void Router::note_missing(int64_t count, const std::string &reason) {
+    if (routees()->missing != count || (count > 0 && routees()->why_missing != reason)) {
+        routees_.change([&](Routees &all) {
+            all.missing = count;
+            all.why_missing = count > 0 ? reason : "";
+        });
+    }
 }
 
 void Router::set_loads(MetricValues values) {
@@ -114,18 +114,6 @@ void Router::refresh() {
             logic_->arrange(all);
         });
     }
-}
-
-std::vector<Load> Router::loads() const {
-    std::vector<Load> loads;
-    const int64_t shared = waiting();
-    const Snapshot<Routees>::Reading routees = this->routees();
-    for (const Routee &routee : *routees) {
-        loads.push_back(routee.actor
-                            ? Load{!MailboxLoad(*routee.actor).is_idle(), MailboxLoad(*routee.actor).waiting() + shared}
-                            : Load{});
-    }
-    return loads;
 }
 
 void Router::ask_for_check(Cell &router) {
@@ -154,7 +142,23 @@ Code Router::route(Envelope *envelope, Cell &router) {
         return router.system().dead_letters().take(envelope, code, router);
     }
     envelope->destroy();
+    if (to_all && inner.envelope->type() == types::poison_pill && settings_.is_pool()) {
+        return stop_pool(inner.envelope, router);
+    }
     return choose_and_send(inner.envelope, inner.key, to_all, router);
+}
+
+// The pool passes the pill on to its own routees, so it does not replace them, and no pill overtakes a shared mailbox.
+Code Router::stop_pool(Envelope *pill, Cell &router) {
+    {
+        const Snapshot<Routees>::Reading routees = this->routees();
+        for (const Routee &routee : *routees) {
+            if (Envelope *copy = routee.own ? nullptr : pill->copy()) {
+                (void)send(copy, routee, router);
+            }
+        }
+    }
+    return router.deliver(pill);
 }
 
 Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bool to_all, Cell &router) {
@@ -163,6 +167,7 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
         ask_for_check(router);
     }
     std::vector<Ref> racers;
+    bool is_broadcast = false;
     {
         Snapshot<Routees>::Reading routees = this->routees();
         if (routees->empty()) {
@@ -192,7 +197,11 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
         case Choice::Who::one:
             return send_to_one(envelope, (*routees)[choice.index], router);
         case Choice::Who::all:
-            return send_to_all(envelope, *routees, router);
+            if (routees->size() == 1 || !envelope->sender() || !envelope->sender()->awaits_answer()) {
+                return send_to_all(envelope, *routees, router);
+            }
+            is_broadcast = true;
+            break;
         case Choice::Who::first_idle:
             return mailbox_->put(envelope, router);
         case Choice::Who::none:
@@ -201,8 +210,14 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
             break;
         }
         for (const Routee &routee : *routees) {
+            if (routee.stale()) {
+                ask_for_check(router);
+            }
             racers.push_back(hold(&routee.target()));
         }
+    }
+    if (is_broadcast) {
+        return Race::broadcast(envelope, std::move(racers), hold(&router));
     }
     const bool in_turn = settings_.logic == Logic::tail_chopping;
     if (in_turn) {
@@ -246,29 +261,38 @@ Code Router::refuse_without_key(Envelope *envelope, Cell &router) const {
     return system.dead_letters().take(envelope, Code::INVALID, router, 0, why);
 }
 
-// Returns why there are no routees.
-std::string Router::lack(const Cell &router) const {
-    const std::string path = router.public_path();
-    if (settings_.cluster && AvailableNodes::of(router.system()).all().empty()) {
-        return path + ": this node is not up in its cluster yet, and knows no routees: wait until it is up";
+std::string Router::why_missing(const Cell &router) const {
+    if (settings_.cluster) {
+        const AvailableNodes &members = AvailableNodes::of(router.system());
+        if (members.all().empty()) {
+            return "this node is not up in its cluster yet, and knows no routees: wait until it is up";
+        }
+        if (const std::set<Address> fit = members.with(settings_.use_roles); fit.empty()) {
+            return "no member that is up and reachable has the roles of router.use-roles: " +
+                   joined(settings_.use_roles);
+        } else if (!settings_.allow_local_routees && fit == std::set{router.system().address()}) {
+            return "only this node could have them, and router.allow-local-routees is off";
+        }
     }
-    const std::string last_error = routees()->last_error;
-    return path + ": there are no routees" +
-           (last_error.empty() ? "" : "; the last one could not start: " + last_error);
+    return routees()->why_missing;
 }
 
-// Handles a message without routees. An ask fails with the reason. A broadcast to an empty group has no receivers,
-// which is not an error.
+// Handles a message without routees. An ask has gone nowhere, so it can be retried, unless the router stops. A tell to
+// an empty broadcast group has no receivers, which is not an error.
 Code Router::refuse(Envelope *envelope, Cell &router) const {
-    if (settings_.group && settings_.paths.empty() && !router.stopped()) {
+    const bool is_closed = routees()->is_closed;
+    if (settings_.group && settings_.paths.empty() && !is_closed && !Call::of(envelope->sender())) {
         envelope->destroy();
         return Code::OK;
     }
-    const std::string text = lack(router);
+    // After STOPPED, the engine itself repeats a call with an idempotency key. An earlier copy of it may have run.
+    const Code code = is_closed || envelope->type() == types::post ? Code::STOPPED : Code::NOT_BEGUN;
+    const std::string why = is_closed ? "the router stops, or has stopped" : why_missing(router);
+    const std::string text = router.public_path() + ": there are no routees" + (why.empty() ? "" : "; " + why);
     if (settings_.logic == Logic::scatter_gather || settings_.logic == Logic::tail_chopping) {
-        Race::fail(*envelope, Code::STOPPED, text, router);
+        Race::fail(*envelope, code, text, router);
     } else {
-        Ask::fail(*envelope, Code::STOPPED, text, &router);
+        Ask::fail(*envelope, code, text, &router);
     }
     return router.system().dead_letters().take(envelope, Code::STOPPED, router);
 }

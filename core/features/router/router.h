@@ -36,13 +36,19 @@ class Router : public Routing {
 
     // Change the list of routees. The change has taken effect when they return, so removed routees get no further
     // message. A router that has ended accepts none, also if it has ended before it was complete. Otherwise it and its
-    // children would keep each other in memory.
+    // children would keep each other in memory. replace() returns those that have left.
     void add(const std::vector<Routee> &routees);
-    void employ(const std::vector<Routee> &routees, Cell &self);  // self is notified when its own routees end
-    std::vector<Routee> take(const std::function<bool(const Routee &)> &leaves);
+    std::vector<Routee> replace(const std::function<bool(const Routee &)> &leaves,
+                                const std::vector<Routee> &joining = {});
 
-    // Stores why a routee has failed in its start. The reason is reported while there are no routees.
-    void note_failure(const std::string &reason);
+    // Refuses all further messages, as a stopped actor does. A shared mailbox keeps those that it has.
+    void close_entrance();
+
+    // Stores how many routees a pool misses, and why.
+    void note_missing(int64_t count, const std::string &reason);
+
+    // Returns why routees are missing; empty if that is not known.
+    std::string why_missing(const Cell &router) const;
 
     // Replaces the values of one metric of the load.
     void set_loads(MetricValues values);
@@ -50,11 +56,13 @@ class Router : public Routing {
     // Searches again for the actors at the paths of a group.
     void refresh();
 
-    // Returns whether its routees share a mailbox.
-    bool shares_mailbox() const { return mailbox_ != nullptr; }
+    // Returns nullptr unless it is a balancing pool.
+    SharedMailbox *shared_mailbox() const { return mailbox_.get(); }
 
-    // Returns the load of each routee.
-    std::vector<Load> loads() const;
+    // A pool with a resizer counts its messages, and requests a check with the first of each batch. Both return the
+    // count so far.
+    uint64_t counted_messages() const { return messages_.load(); }
+    uint64_t restart_count() { return messages_.exchange(0); }
 
     // Requests a check by the router's actor soon: of the size of a pool, the actors at the paths of a group, or the
     // nodes for routees. Several requests cause one check.
@@ -68,8 +76,8 @@ class Router : public Routing {
     Code send_to_one(Envelope *envelope, const Routee &routee, Cell &router);
     Code send(Envelope *envelope, const Routee &routee, Cell &router);
     Code send_to_all(Envelope *envelope, const Routees &routees, Cell &router);
+    Code stop_pool(Envelope *pill, Cell &router);
     Code refuse(Envelope *envelope, Cell &router) const;
-    std::string lack(const Cell &router) const;
     Code refuse_without_key(Envelope *envelope, Cell &router) const;
 
     const RouterSettings settings_;
@@ -79,7 +87,6 @@ class Router : public Routing {
     const bool counts_asks_;
     const std::shared_ptr<SharedMailbox> mailbox_;
     Snapshot<Routees> routees_;
-    bool closed_ = false;  // read only while the routees are changed
     std::atomic<uint64_t> races_{0};
     std::atomic<uint64_t> messages_{0};
     std::atomic<bool> check_pending_{false};

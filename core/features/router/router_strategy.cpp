@@ -1,12 +1,12 @@
 #include "core/features/router/router_strategy.h"
 
 #include <algorithm>
-#include <atomic>
 
 #include "core/base/config/cluster_use.h"
 #include "core/features/load/load_actor.h"
 #include "core/features/router/router_actor.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/event_stream.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/spawn/properties.h"
 #include "core/local/actor/system.h"
@@ -16,38 +16,24 @@ namespace motet {
 
 namespace {
 
-Result<Routee> make_child(Cell &router, const Ptr<const Props> &props) {
-    Result<Ptr<Cell>> child = router.system().spawn(router, props, {}, false);
-    if (!child.ok()) {
-        return std::move(child.status());
-    }
-    return Routee{.ref = child.value(), .actor = child.value(), .own = true};
-}
-
-Result<Routee> make_child(Cell &router, const Props &props, const Address &node) {
-    Ptr<Props> placed = props.copy();
-    place_on(*placed, node);
-    return make_child(router, placed);
-}
-
-// nodes: where the routees are created in turn; empty: here.
-RouteeFactory children_of(Ptr<const Props> props, std::vector<Address> nodes = {}) {
-    const auto next = std::make_shared<std::atomic<size_t>>(0);
-    return [props = std::move(props), nodes = std::move(nodes), next](Cell &router) {
-        return nodes.empty() ? make_child(router, props)
-                             : make_child(router, *props, nodes[next->fetch_add(1) % nodes.size()]);
+PoolReconciler::Factory children_of(Ptr<const Props> props) {
+    return [props = std::move(props)](Cell &pool, const Address &node) {
+        if (!node.has_host()) {
+            return pool.system().spawn(pool, props, {}, false);
+        }
+        const Ptr<Props> placed = props->copy();
+        place_on(*placed, node);
+        return pool.system().spawn(pool, Ptr<const Props>(placed), {}, false);
     };
 }
 
-// For a router in a cluster; nullptr for others.
-using InCluster = std::shared_ptr<ClusterRoutees>;
-
-Ptr<const Props> actor_props(const RouterSettings &settings, const RouteeFactory &make_routee, const InCluster &cluster,
+Ptr<const Props> actor_props(const RouterSettings &settings, const std::shared_ptr<PoolReconciler> &pool,
+                             const std::shared_ptr<ClusterRoutees> &cluster,
                              const std::shared_ptr<SharedMailbox> &mailbox, const Props &routees,
                              const std::string &path, uint64_t seed) {
     Ptr<Props> props = routees.for_maker();
-    props->make_behavior = [settings, make_routee, cluster](Context &context) -> Result<std::unique_ptr<Behavior>> {
-        return make_router_actor(context.self(), settings, make_routee, cluster);
+    props->make_behavior = [pool, cluster](Context &context) -> Result<std::unique_ptr<Behavior>> {
+        return make_router_actor(context.self(), pool, cluster);
     };
     props->make_routing = [settings, path, mailbox, seed] {
         return std::unique_ptr<Routing>(new Router(settings, make_logic(settings, seed), path, mailbox, seed));
@@ -73,21 +59,6 @@ Result<std::vector<Routee>> members_of(System &system, const RouterSettings &set
         members.clear();  // they are added with the nodes
     }
     return members;
-}
-
-// A group has each of its paths on each node. A pool has a number of routees of a registered type.
-InCluster in_cluster(const RouterSettings &settings, const Ptr<const Props> &routee) {
-    if (!settings.cluster) {
-        return {};
-    }
-    if (settings.group) {
-        const auto find = [paths = settings.paths](Cell &router, const Address &node, size_t number) {
-            return Routee::find(router.system(), node.text() + paths[number]);
-        };
-        return std::make_shared<ClusterRoutees>(settings, settings.paths.size(), find);
-    }
-    const auto make = [routee](Cell &router, const Address &node, size_t) { return make_child(router, *routee, node); };
-    return std::make_shared<ClusterRoutees>(settings, settings.max_instances_per_node, make);
 }
 
 Status check_cluster(const System &system, const RouterSettings &settings, const Props &routee) {
@@ -178,28 +149,33 @@ Result<Ptr<Cell>> RouterStrategy::spawn(Cell &parent, const Props &props, ActorN
         }
         mailbox = std::make_shared<SharedMailbox>(std::move(of_routees.value()));
     }
-    const InCluster cluster = in_cluster(settings_, routee);
-    const RouteeFactory make_routee = settings_.group || cluster ? RouteeFactory()
-                                      : mailbox                  ? children_of(mailbox->for_routees(*routee))
-                                                                 : children_of(routee, settings_.nodes);
+    std::shared_ptr<PoolReconciler> pool;
+    std::shared_ptr<ClusterRoutees> cluster;
+    if (!settings_.group) {
+        pool = std::make_shared<PoolReconciler>(
+            settings_, children_of(mailbox ? mailbox->for_routees(*routee) : Ptr<const Props>(routee)));
+    } else if (settings_.cluster) {
+        cluster = std::make_shared<ClusterRoutees>(settings_);
+    }
     Result<Ptr<Cell>> made = system.spawner().create(
-        parent, actor_props(settings_, make_routee, cluster, mailbox, props, path, system.secret_number()),
-        std::move(name));
+        parent, actor_props(settings_, pool, cluster, mailbox, props, path, system.secret_number()), std::move(name));
     if (!made.ok()) {
         return made;
     }
     Cell &self = *made.value();
     auto &router = static_cast<Router &>(*self.routing());
+    Status filled = pool ? pool->fill(self) : Status();
     if (cluster) {
         cluster->follow(self, router);
-        follow_changes(self, settings_);
-        return made;
     }
-    router.add(members.value());
-    Status grown = settings_.group ? Status() : grow(self, router, make_routee, settings_.first_size());
-    if (!grown.ok()) {
+    if (settings_.cluster) {  // a member that cannot have a routee now gets one later
+        follow_changes(self, settings_);
+        router.ask_for_check(self);
+    } else if (settings_.group) {
+        router.add(members.value());
+    } else if (!filled.ok()) {
         self.deliver_system(new SystemMessage{SystemKind::stop, {}});
-        return grown;
+        return filled;
     }
     return made;
 }

@@ -44,6 +44,9 @@ struct RouterSettings {
     // "round-robin-pool"
     std::string name() const;
 
+    // Is false for the default settings too, with which partitions use a Router.
+    bool is_pool() const { return !group && given.contains("router"); }
+
     // Sets a property. Errors: UNKNOWN_SETTING; BAD_VALUE, with the accepted values.
     Status set(std::string_view key, std::string_view value);
 

@@ -140,6 +140,12 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     return pushed.code == Code::OK ? Code::OK : dead_letters.take(envelope, pushed.code, router);
 }
 
+bool SharedMailbox::is_empty_or_notify() {
+    const std::lock_guard lock(lock_);
+    notifies_ = queue_.waiting() > 0;
+    return !notifies_;
+}
+
 // A routee that produces a new stream lets the other idle ones go first.
 void SharedMailbox::take_next(const std::shared_ptr<RouteeSlot> &slot, bool has_new_stream) {
     Envelope *next = nullptr;
@@ -150,14 +156,22 @@ void SharedMailbox::take_next(const std::shared_ptr<RouteeSlot> &slot, bool has_
             return;
         }
         next = queue_.pop();
-        if (!next) {
+        if (next) {
+            slot->in_flight.fetch_add(1, std::memory_order_relaxed);
+        } else {
             free_.insert(has_new_stream ? free_.begin() : free_.end(), slot);
-            return;
+            if (!notifies_) [[likely]] {
+                return;
+            }
+            notifies_ = false;
         }
-        slot->in_flight.fetch_add(1, std::memory_order_relaxed);
         routee = Ptr<Cell>(slot->cell);
     }
-    give(next, slot, std::move(routee));
+    if (next) {
+        give(next, slot, std::move(routee));
+    } else {
+        routee->parent()->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
+    }
 }
 
 Code SharedMailbox::give(Envelope *envelope, const std::shared_ptr<RouteeSlot> &slot, Ptr<Cell> routee) {
@@ -175,6 +189,11 @@ Code SharedMailbox::give(Envelope *envelope, const std::shared_ptr<RouteeSlot> &
 }
 
 void SharedMailbox::close(Cell &router) {
+    std::vector<Ptr<Cell>> removed;  // they hold their parent, and so this object. Freed after the lock is released
+    {
+        const std::lock_guard lock(lock_);
+        removed.swap(removed_);
+    }
     EnvelopeList left;
     queue_.close(left);
     while (Envelope *envelope = left.pop_front()) {

@@ -31,6 +31,9 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
     // Returns the number of messages that wait for a routee.
     int64_t waiting() const { return queue_.waiting(); }
 
+    // Returns whether no message waits. After false, the pool gets a Check when a routee has found none.
+    bool is_empty_or_notify();
+
     // A routee gets no further messages, also if it has yet to start, or restarts later. Those that it has already are
     // in its own mailbox.
     void leave(Cell &routee);
@@ -61,6 +64,7 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
     std::vector<std::shared_ptr<RouteeSlot>> slots_ MOTET_GUARDED_BY(lock_);  // all
     std::vector<std::shared_ptr<RouteeSlot>> free_ MOTET_GUARDED_BY(lock_);   // idle ones
     std::vector<Ptr<Cell>> removed_ MOTET_GUARDED_BY(lock_);  // routees that have left, until they have stopped
+    bool notifies_ MOTET_GUARDED_BY(lock_) = false;
 };
 
 }  // namespace motet

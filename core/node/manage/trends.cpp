@@ -57,6 +57,30 @@ void Trends::check_refusals(const Reading &reading) {
     }
 }
 
+// A routee that keeps failing in its start is not missing while it starts.
+void Trends::check_pools(const Reading &reading) {
+    for (const auto &[group, pool] : reading.pools) {
+        if (pool.idle == 0 && pool.waiting > 0) {
+            note(group, {.last = reading.at,
+                         .needed = 300 * kSecond,
+                         .problem = {ProblemKind::pool,
+                                     "the pool " + group + " has no idle routee, and " + std::to_string(pool.waiting) +
+                                         " messages wait",
+                                     {group, group, {}}}});
+        }
+        if (pool.missing > 0) {
+            note("routees of " + group,
+                 {.last = reading.at,
+                  .longest_pause = 5 * kSecond,
+                  .needed = 10 * kSecond,
+                  .problem = {ProblemKind::routees,
+                              "the pool " + group + " misses " + std::to_string(pool.missing) + " of its routees" +
+                                  (pool.why_missing.empty() ? "" : "; " + pool.why_missing),
+                              {group, group, {}}}});
+        }
+    }
+}
+
 // Entities that passivate start far more often than their number grows.
 void Trends::check_growth(const Reading &reading, std::vector<Problem> &problems) {
     constexpr Nanos kPeriod = 1800 * kSecond;
@@ -90,16 +114,7 @@ void Trends::update(Reading reading, std::vector<Problem> &problems) {
                                                                   std::to_string(mebibytes) + " MiB wait to be sent"}});
         }
     }
-    for (const auto &[group, pool] : reading.pools) {
-        if (pool.idle == 0 && pool.waiting > 0) {
-            note(group, {.last = reading.at,
-                         .needed = 300 * kSecond,
-                         .problem = {ProblemKind::pool,
-                                     "the pool " + group + " has no idle routee, and " + std::to_string(pool.waiting) +
-                                         " messages wait",
-                                     {group, group, {}}}});
-        }
-    }
+    check_pools(reading);
     std::erase_if(streaks_,
                   [&](const auto &each) { return reading.at - each.second.last > each.second.longest_pause; });
     for (const auto &[subject, streak] : streaks_) {

@@ -48,6 +48,7 @@ class Trends {
     void note(const std::string &subject, Streak streak);
     void check_quota(const Reading &reading, std::vector<Problem> &problems);
     void check_refusals(const Reading &reading);
+    void check_pools(const Reading &reading);
     void check_growth(const Reading &reading, std::vector<Problem> &problems);
 
     Reading last_;

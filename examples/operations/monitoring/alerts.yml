@@ -149,6 +149,12 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }}: messages wait for a partition; see motet stuck"}
 
+      - alert: MotetPoolMissesRoutees
+        expr: max_over_time(motet_problems{kind="routees"}[30s]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }}: a pool misses routees; see motet stuck"}
+
       - alert: MotetHotKey
         expr: max_over_time(motet_problems{kind="hot"}[30s]) > 0
         for: 5m

@@ -58,7 +58,7 @@ struct Balancing {
     void describe(Props &) const {}
 };
 
-// All routees.
+// All routees. An ask ends with the first reply, and fails only when all routees have failed.
 struct Broadcasting {
     static constexpr const char *name = "broadcast";
 
@@ -141,7 +141,8 @@ struct Affinity {
 //   rampup_rate          the share by which the pool grows when all routees are busy
 //   backoff_threshold    the share of busy routees below which the pool shrinks
 //   backoff_rate         the share by which it shrinks
-//   messages_per_resize  the number of messages after which the size is checked
+//   messages_per_resize  the number of messages after which the size is checked. It is also checked each second until
+//                        the pool is idle
 struct Pressure {
     int lower_bound = 1;
     int upper_bound = 10;

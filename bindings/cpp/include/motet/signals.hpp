@@ -438,7 +438,7 @@ struct AddRoutee {
     MOTET_DEFAULTS(routee)
 };
 
-// Removes a routee from a router. If the pool created it, it stops after the messages that it already has.
+// Removes a routee from a router. If the pool created it, it stops when it has finished its work.
 //
 //   routee  the actor
 struct RemoveRoutee {

@@ -43,7 +43,7 @@ class AddRoutee(Signal):
 
 @dataclass(frozen=True, slots=True)
 class RemoveRoutee(Signal):
-    """Removes a routee from a router. If the pool created it, it stops after the messages that it already has."""
+    """Removes a routee from a router. If the pool created it, it stops when it has finished its work."""
 
     #: The actor.
     routee: ActorRef
@@ -59,7 +59,7 @@ class AdjustPoolSize(Signal):
 
 @dataclass(frozen=True, slots=True)
 class Broadcast(Signal):
-    """Contains a message for all routees of a router, whatever its logic."""
+    """Contains a message for all routees of a router, whatever its logic. With a PoisonPill, it stops a pool."""
 
     #: The message.
     message: Any

@@ -70,7 +70,7 @@ class Balancing(Logic):
 
 @dataclass(frozen=True, slots=True)
 class Broadcasting(Logic):
-    """All routees."""
+    """All routees. An ask ends with the first reply, and fails only when all routees have failed."""
 
     name = "broadcast"
 
@@ -142,5 +142,5 @@ class Pressure(Resizer):
     backoff_threshold: float = 0.3
     #: The share by which it shrinks.
     backoff_rate: float = 0.1
-    #: The number of messages after which the size is checked.
+    #: The number of messages after which the size is checked. It is also checked each second until the pool is idle.
     messages_per_resize: int = 10

@@ -98,7 +98,8 @@ TEST_F(BalancingTest, ABroadcastReachesEachRoutee) {
     }
     send(pool, types::broadcast, wrapped("motet.PoisonPill", ""));
     wait_stopped(pool);
-    EXPECT_EQ(journal.lines().size() + dead(Code::STOPPED), 23u);
+    EXPECT_EQ(journal.lines().size(), 23u);
+    EXPECT_EQ(dead(Code::STOPPED), 0u);
 }
 
 TEST_F(BalancingTest, AFailedRouteeTakesTheNextWhenItContinues) {
@@ -161,7 +162,7 @@ TEST_F(BalancingTest, QueuedMessagesAreDeadLettersAtPoolStop) {
     for (int i = 0; i < 5; ++i) {
         tell(pool, "late");
     }
-    send(pool, types::poison_pill);
+    pool->deliver_system(new SystemMessage{SystemKind::stop, {}});
     latch_->open();
     wait_stopped(pool);
     EXPECT_EQ(tell(pool, "later"), Code::STOPPED);
@@ -252,26 +253,6 @@ TEST_F(BalancingTest, APoolUnderPressureGrowsAndShrinksAgain) {
         EXPECT_TRUE(becomes("x", 2)) << kind;
         EXPECT_EQ(dead(Code::STOPPED), 0u);
     }
-}
-
-TEST_F(BalancingTest, APoolWithAResizerOutlivesItsRoutees) {
-    Ptr<Cell> pool =
-        router({{"router", "random-pool"}, {"router.resizer", "pressure"}, {"router.resizer.messages-per-resize", "2"}},
-               noting());
-    tell(pool, "looked at");
-    ask_routees(pool);  // the resizer has run; the next message changes nothing
-    for (const Ptr<Cell> &routee : children(pool)) {
-        stop(routee);
-    }
-    EXPECT_TRUE(soon_of_size(pool, 0));
-    EXPECT_EQ(tell(pool, "nobody"), Code::STOPPED);
-    tell(pool, "first");  // makes the pool grow, maybe before its own delivery
-    EXPECT_TRUE(soon([&] { return !routing(pool).routees()->empty(); }));
-    EXPECT_EQ(tell(pool, "second"), Code::OK);
-    EXPECT_TRUE(soon([&] { return journal.lines().size() + dead(Code::STOPPED) == 4; }))
-        << "each has arrived or is a dead letter";
-    send(pool, types::adjust_pool_size, body("change", 100));
-    EXPECT_TRUE(soon_of_size(pool, 10)) << "the resizer's bound";
 }
 
 }  // namespace

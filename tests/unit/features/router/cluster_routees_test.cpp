@@ -1,25 +1,25 @@
 #include "core/features/router/cluster_routees.h"
 
 #include "core/cluster/state/available_nodes.h"
-#include "tests/unit/features/router/fixture.h"
+#include "tests/unit/features/router/simulated_routers.h"
 
 namespace motet {
 namespace {
 
-TEST_F(RouteTest, NewNodeIsAddedBeforeOldOneIsRemoved) {
-    const Ptr<Cell> group = router({{"router", "broadcast-group"}, {"router.paths", ""}}, noting());
-    auto &router = static_cast<Router &>(*group->routing());
-    std::vector<size_t> present;  // recorded whenever a routee is created
-    ClusterRoutees routees({}, 1, [&](Cell &, const Address &node, size_t) -> Result<Routee> {
-        present.push_back(router.routees()->size());
-        return Routee{.ref = system->spawn(*system->user_guardian(), noting(), node.host).value()};
-    });
-    for (const char *const host : {"one", "two"}) {
-        AvailableNodes::of(*system).set({{{Address::tcp("Test", host, 1), 1}, {}}});
-        routees.follow(*group, router);
+using ClusterGroupTest = SimulatedRouterTest;
+
+TEST_F(ClusterGroupTest, GroupHasEachPathOnEachPresentMember) {
+    const Ptr<Cell> group = spawn({{"router", "broadcast-group"}, {"router.paths", ""}});
+    ClusterRoutees routees({.paths = {"/user/a", "/user/b"}});
+    for (const uint8_t number : {2, 3}) {
+        AvailableNodes::of(system()).set({{{Simulation::address(number, "Sim"), 1}, {}}});
+        routees.follow(*group, static_cast<Router &>(*group->routing()));
+        std::vector<std::string> paths;
+        for (const Routee &routee : routees_of(group)) {
+            paths.push_back(routee.ref->path());
+        }
+        EXPECT_EQ(paths, (std::vector{address(number) + "/user/a", address(number) + "/user/b"}));
     }
-    EXPECT_EQ(present, (std::vector<size_t>{0, 1}));
-    EXPECT_EQ(router.routees()->size(), 1u);
 }
 
 }  // namespace

@@ -248,7 +248,7 @@ TEST_F(RaceTest, WithoutRouteesAnAskFailsAtOnce) {
     send(scatter, types::remove_routee, body("routee", msgpack::type::ext_ref("\x01/user/x", 8)));
     ASSERT_TRUE(soon_of_size(scatter, 0));
     EXPECT_EQ(tell(scatter, "question", asker.get()), Code::STOPPED);
-    EXPECT_TRUE(journal.wait_for_line("failure STOPPED"));
+    EXPECT_TRUE(journal.wait_for_line("failure NOT_BEGUN"));
 }
 
 TEST_F(RaceTest, ClosingEndsARace) {

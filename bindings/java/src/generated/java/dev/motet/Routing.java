@@ -104,7 +104,7 @@ public final class Routing {
         }
     }
 
-    /** All routees. */
+    /** All routees. An ask ends with the first reply, and fails only when all routees have failed. */
     public record Broadcasting() implements Logic {
         @Override
         public String name() {
@@ -239,7 +239,8 @@ public final class Routing {
      * @param rampupRate the share by which the pool grows when all routees are busy (default: 0.2)
      * @param backoffThreshold the share of busy routees below which the pool shrinks (default: 0.3)
      * @param backoffRate the share by which it shrinks (default: 0.1)
-     * @param messagesPerResize the number of messages after which the size is checked (default: 10)
+     * @param messagesPerResize the number of messages after which the size is checked. It is also checked each second
+     * until the pool is idle (default: 10)
      */
     public record Pressure(
             int lowerBound,
