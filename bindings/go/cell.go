@@ -50,6 +50,7 @@ type cell struct {
 type extras struct {
 	become         []func(ctx *Context, message any) error // The last of them handles messages in place of the instance.
 	timers         timers
+	stashed        stashedTicks
 	receiveTimeout time.Duration
 	// producers start when the present handler has ended.
 	producers []*producer
@@ -173,8 +174,8 @@ func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, stri
 	var message any
 	var reason string
 	var ok bool
-	if key, isTick := c.self.system.tickKey(d, ctx.data()); isTick {
-		if message, ok = c.extra().timers.take(key); !ok {
+	if c.self.system.isTick(d, ctx.data()) {
+		if message, ok = c.extra().takeTick(ctx.data()); !ok {
 			return CodeOK, ""
 		}
 		ctx.envelope.message = message
@@ -270,7 +271,11 @@ func (c *cell) postStop(ctx *Context) error {
 // end ends everything that belongs to an instance.
 func (c *cell) end() {
 	c.cancel()
+	old := c.extras
 	c.instance, c.extras = nil, nil
+	if old != nil && len(old.stashed.messages) > 0 {
+		c.extras = &extras{stashed: old.stashed}
+	}
 }
 
 // retire ends the actor, once. Its direct messages go to its successor, or become dead letters.

@@ -6,9 +6,11 @@ import (
 	"motet.dev/motet/internal/raw"
 )
 
-// Stash keeps the current message for later. It returns ErrMailboxFull if the stash is full. Stashed messages
-// survive a restart, and become dead letters when the actor stops. Call it only inside a handler. In a class,
-// it returns ErrInvalidState.
+// Stash keeps the current message for later. It can be any message, also a Terminated or that of a timer. Stashed
+// messages survive a restart, and become dead letters when the actor stops.
+//
+// It returns ErrMailboxFull if the stash is full. If the handler returns that error, the message becomes a dead letter,
+// and the actor continues. Call it only inside a handler. In a class, it returns ErrInvalidState.
 func (c *Context) Stash() error {
 	if c.cell.class != nil {
 		return &Error{Code: CodeInvalidState, Message: "a class cannot stash: keep what must wait in a field, and return the result"}
@@ -16,18 +18,23 @@ func (c *Context) Stash() error {
 	if err := c.checkMessage("Stash"); err != nil {
 		return err
 	}
-	var number int
-	var bytes []byte
 	if c.envelope.message == nil {
-		number, bytes = int(c.record.number), c.data()
-	} else {
-		own, data, err := c.System().encode(c.envelope.message)
-		if err != nil {
-			return err
-		}
-		defer data.free()
-		number, bytes = own, data.Bytes()
+		return c.stash(int(c.record.number), c.data())
 	}
+	number, data, err := c.System().encode(c.envelope.message)
+	if err == nil {
+		defer data.free()
+	}
+	if !c.direct && (err != nil || number < raw.TYPE_FIRST_USER) {
+		return c.stashTick()
+	}
+	if err != nil {
+		return err
+	}
+	return c.stash(number, data.Bytes())
+}
+
+func (c *Context) stash(number int, bytes []byte) error {
 	var code int
 	if c.direct {
 		code = raw.Direct_stash(c.cell.self.handle, c.senderHandle(), number, bytes, c.trace.bytes())

@@ -19,11 +19,22 @@ type timer struct {
 // time, and delivers nothing for a canceled or replaced timer.
 type timers map[int64]timer
 
+// stashedTicks are the stashed messages of timers that have no encoding. They outlast the instance, as the stash does.
+type stashedTicks struct {
+	messages map[int64]any
+	last     int64
+}
+
 // A tick is what the engine sends for a timer. Its payload is tickMark, with which no MessagePack begins, and the key.
+// A tick that stands for one of the stashedTicks has its number instead, and then a second tickMark.
 const (
 	tickMark = 0xc1
 	tickSize = 9
 )
+
+func tickPayload(key int64) []byte {
+	return binary.LittleEndian.AppendUint64([]byte{tickMark}, uint64(key))
+}
 
 // tickType returns the type of the tick for a message. Spans and dead letters name it, so it is the type of the
 // message if possible. The engine would act on its own types, and in another codec any payload can be valid.
@@ -38,12 +49,34 @@ func (s *System) canBeTick(number int) bool {
 	return number >= raw.TYPE_FIRST_USER && s.codecOf(number) == ""
 }
 
-// tickKey returns the key of a timer; false if the delivery is not a tick.
-func (s *System) tickKey(d *delivery, data []byte) (int64, bool) {
-	if d.sender != d.self || len(data) != tickSize || data[0] != tickMark || !s.canBeTick(int(d.number)) {
-		return 0, false
+// isTick returns whether a delivery stands for the message of a timer.
+func (s *System) isTick(d *delivery, data []byte) bool {
+	return d.sender == d.self && (len(data) == tickSize || len(data) == tickSize+1) && data[0] == tickMark && s.canBeTick(int(d.number))
+}
+
+// takeTick returns the message for the payload of a tick; false if there is none.
+func (e *extras) takeTick(data []byte) (any, bool) {
+	key := int64(binary.LittleEndian.Uint64(data[1:]))
+	if len(data) == tickSize {
+		return e.timers.take(key)
 	}
-	return int64(binary.LittleEndian.Uint64(data[1:])), true
+	message, ok := e.stashed.messages[key]
+	delete(e.stashed.messages, key)
+	return message, ok
+}
+
+// stashTick stashes a tick in the place of the message of a timer, which has no encoding.
+func (c *Context) stashTick() error {
+	stashed := &c.cell.extra().stashed
+	stashed.last++
+	if err := c.stash(int(c.record.number), append(tickPayload(stashed.last), tickMark)); err != nil {
+		return err
+	}
+	if stashed.messages == nil {
+		stashed.messages = map[int64]any{}
+	}
+	stashed.messages[stashed.last] = c.envelope.message
+	return nil
 }
 
 func (c *Context) startRepeatingTimer(key int64, delay, interval time.Duration, fixedRate bool, message any) error {
@@ -73,7 +106,11 @@ func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate
 	if err != nil {
 		return err
 	}
-	data := makePayload(binary.LittleEndian.AppendUint64([]byte{tickMark}, uint64(key)))
+	bytes := tickPayload(key)
+	if own, _, _ := s.open(message); own == raw.TYPE_POISON_PILL || own == raw.TYPE_KILL {
+		number, bytes = own, nil // The engine acts on these.
+	}
+	data := makePayload(bytes)
 	defer data.free()
 	fixed := 0
 	if fixedRate {

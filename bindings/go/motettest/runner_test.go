@@ -68,7 +68,8 @@ func (l *list) all() []string {
 
 type subject struct {
 	*scenario
-	ready bool
+	ready             bool
+	stashesTerminated bool
 }
 
 func (s *subject) PreStart(ctx *motet.Context) error {
@@ -96,7 +97,15 @@ func (s *subject) receive(ctx *motet.Context, message any, prefix string) error 
 	switch signal := message.(type) {
 	case motet.ReceiveTimeout:
 		return s.notes.add(fmt.Sprint("idle:", signal.Timeout.Seconds()))
+	case string:
+		if !s.ready {
+			return ctx.Stash()
+		}
+		return s.notes.add(signal)
 	case motet.Terminated:
+		if s.stashesTerminated && !s.ready {
+			return ctx.Stash()
+		}
 		if signal.Ref.Equal(s.helper) && !signal.AddressTerminated {
 			_ = s.notes.add(map[bool]string{true: "terminated", false: "missing"}[signal.ExistenceConfirmed])
 		}
@@ -156,6 +165,13 @@ func (s *subject) act(ctx *motet.Context, message word) (err error) {
 		return ctx.Timer(1, 50*time.Millisecond, word{Word: "tick"})
 	case "timer-later", "timer-report":
 		return ctx.Timer(1, 50*time.Millisecond, &word{Word: message.Word[len("timer-"):]})
+	case "timer-pill":
+		return ctx.Timer(1, 50*time.Millisecond, motet.PoisonPill{})
+	case "timer-object":
+		return ctx.Timer(1, 50*time.Millisecond, "object")
+	case "watch-later":
+		s.stashesTerminated = true
+		return ctx.Watch(s.helper)
 	case "repeat":
 		return ctx.PeriodicTimer(1, time.Second, time.Second, word{Word: "tick"})
 	case "rate":

@@ -35,7 +35,7 @@ class Pointer:
 class Subject(motet.Actor):
     def __init__(self, run):
         self.run = run
-        self.ready = False
+        self.ready = self.stashes_terminated = False
 
     async def pre_start(self, context):
         self.run.own = context.self
@@ -57,6 +57,10 @@ class Subject(motet.Actor):
     def receive(self, context, message, prefix=""):
         if isinstance(message, motet.ReceiveTimeout):
             return self.run.notes.append(f"idle:{message.timeout:.0f}")
+        if isinstance(message, str):
+            return self.run.notes.append(message) if self.ready else context.stash()
+        if isinstance(message, motet.Terminated) and self.stashes_terminated and not self.ready:
+            return context.stash()
         if isinstance(message, motet.Terminated):
             is_helper = message.ref == self.run.helper and not message.address_terminated
             self.run.notes.append(("terminated" if message.existence_confirmed else "missing") if is_helper else "?")
@@ -97,6 +101,11 @@ class Subject(motet.Actor):
                 getattr(context, message.word)(self.run.helper)
             case "timer" | "timer-later" | "timer-report":
                 context.timer(1, 0.05, Word(message.word.partition("-")[2] or "tick"))
+            case "timer-pill" | "timer-object":
+                context.timer(1, 0.05, motet.PoisonPill() if message.word == "timer-pill" else "object")
+            case "watch-later":
+                self.stashes_terminated = True
+                context.watch(self.run.helper)
             case "repeat" | "rate":
                 (context.fixed_rate_timer if message.word == "rate" else context.periodic_timer)(1, 1, 1, Word("tick"))
             case "untimer":

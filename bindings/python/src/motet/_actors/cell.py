@@ -6,6 +6,7 @@ Must never run two messages of its actor at once: it is not idle from the start 
 
 import asyncio
 import contextvars
+import dataclasses
 import weakref
 from collections.abc import Awaitable, Sequence
 from inspect import isawaitable
@@ -25,7 +26,7 @@ from motet._handlers import calls
 from motet._handlers.results import UNHANDLED, is_stream
 from motet._refs.refs import ActorRef
 from motet._refs.scope import HandlerScope, current
-from motet.signals import PostRestart, Terminated
+from motet.signals import PostRestart, PreRestart, Terminated
 
 if TYPE_CHECKING:
     from motet._native import Delivery, Outcome
@@ -310,6 +311,8 @@ class Cell(_native.CellBase):
             code = Code.FAILED
         if code is Code.REFUSAL and context._message is None:  # a hook has no caller to refuse
             code = Code.FAILED
+        if context._is_of_timer:
+            self.extras.timers.failed = context._message
         text = describe(error)
         if code is not Code.REFUSAL:
             node.log_stack_trace("%s failed: %s", ActorRef(node, self), context._trace, text, error)
@@ -366,15 +369,22 @@ class Cell(_native.CellBase):
             raise make_error(Code.INVALID_STATE, "unbecome without a become before")
         self.receive = self.extras.earlier_handlers.pop()
 
-    def _renew(self, context: Context) -> Actor:
+    def _drop_instance(self) -> None:
+        """Frees a failed instance, and all that belongs to it."""
+        stashed = None if self._extras is None else self._extras.timers.stashed
         if type(self.instance) is Instance:
             self.instance = self.instance.entity
         elif type(self.instance) is TaskInstance:
             self.instance = self.instance.object
         failed = None if self.instance is None or self.instance is _WITHOUT_HOOKS else weakref.ref(self.instance)
         self.instance = self.receive = self._extras = None
+        if stashed:
+            self.extras.timers.stashed = stashed
         if failed is not None:
             release.collect(failed, self.node.actor_log.release_records)
+
+    def _renew(self, context: Context) -> Actor:
+        self._drop_instance()
         props = props_of(self.behavior)
         made: Any = props._make() if props._entity is None else Instance(props._entity, props._make, context)
         instance = made if props._tasks is None else TaskInstance(made)
@@ -402,10 +412,30 @@ class Cell(_native.CellBase):
             await result
 
     def _pre_restart(self, context: Context, data: bytes) -> Any:
-        reason = self.node.codec.decode(_native.TYPE_PRE_RESTART, data, None)
+        reason = self._name_timer_message(self.node.codec.decode(_native.TYPE_PRE_RESTART, data, None))
         self._end_streams()
         self.receive = None
-        return None if self.instance is None else self.instance.pre_restart(context, reason)
+        result = None if self.instance is None else self.instance.pre_restart(context, reason)
+        return self._drop_after(result) if isawaitable(result) else self._drop_before_pause()
+
+    async def _drop_after(self, hook: Awaitable[object]) -> None:
+        await hook
+        self._drop_before_pause()
+
+    def _drop_before_pause(self) -> None:
+        """An instance whose streams have not ended yet, or whose hook has failed, is freed before the next one."""
+        if self._extras is None or not self._extras.producers:
+            self._drop_instance()
+
+    def _name_timer_message(self, reason: PreRestart) -> PreRestart:
+        """The engine knows only the tick. An object without an encoding is named by its class."""
+        codec = self.node.codec
+        if reason.type != codec.name(self.node.tick_type):
+            return reason
+        timers = self.extras.timers
+        if (encoded := timers.encode(timers.failed)) is None:
+            return dataclasses.replace(reason, type=type(timers.failed).__qualname__, message=b"")
+        return dataclasses.replace(reason, type=codec.name(encoded[0]), message=encoded[1])
 
     def _post_stop(self, context: Context, data: bytes) -> Any:
         instance = None if self.receive is None else self.instance  # a failed one has had its last hook already

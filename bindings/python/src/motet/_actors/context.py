@@ -120,13 +120,25 @@ class Context(_native.ContextBase):
         return self._encoded
 
     def stash(self) -> None:
-        """Keeps the current message for later. Raises motet.Error with Code.MAILBOX_FULL if the stash is full.
+        """Keeps the current message for later. It can be any message, also a Terminated or that of a timer.
 
         Stashed messages survive a restart. They become dead letters when the actor stops.
+
+        Raises motet.Error with Code.MAILBOX_FULL if the stash is full. If the handler does not catch that, the message
+        becomes a dead letter, and the actor continues.
         """
         self._without_methods("stash", "keep the work in a field, or refuse it")
+        if self._is_of_timer:
+            self._cell.extras.timers.stash(self._message, self._stash)
+        else:
+            self._stash(*(self._encoded or self._cell.node.codec.encode(self._message)))
+
+    @property
+    def _is_of_timer(self) -> bool:
+        return self._encoded is None and not self._is_direct and self._message is not None
+
+    def _stash(self, number: int, data: bytes) -> None:
         cell = self._cell
-        number, data = self._encoded or cell.node.codec.encode(self._message)
         if self._is_direct:
             code = _native.direct_stash(cell, self._sender, number, data, self._trace)
         else:
@@ -201,6 +213,8 @@ class Context(_native.ContextBase):
 
     def timer(self, key: object, delay: float, message: Any) -> None:
         """Starts a timer, which sends this actor a message, or a call of its own method, after delay seconds.
+
+        The message can be any object. A motet.PoisonPill stops the actor, as if it had been sent.
 
         A new timer with the same key replaces the old one. All timers end with the instance of the actor.
         """

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
+from motet.signals import Kill, PoisonPill
 
 if TYPE_CHECKING:
     from motet._actors.cell import Cell
@@ -26,6 +27,10 @@ class Timers:
             int, tuple[object, Callable[[], Any], bool]
         ] = {}  # key, source of its message, whether it comes once
         self._last = 0
+        #: Stashed messages without an encoding, by negative numbers. They outlast the instance, as the stash does.
+        self.stashed: dict[int, object] = {}
+        #: The message of a timer at which the instance has failed, for PreRestart.
+        self.failed: object = None
         #: In seconds; 0: none.
         self.receive_timeout = 0.0
 
@@ -36,8 +41,9 @@ class Timers:
         node = self._cell.node
         source = node.codec.snapshot(message)
         plan = _nanoseconds(delay), _nanoseconds(interval or 0), int(fixed_rate)
-        tick = node.tick_type, number.to_bytes(8, "little"), trace
-        _native.dispatcher_timer(node.dispatcher, self._cell.number, number, *plan, *tick)
+        is_for_engine = isinstance(message, PoisonPill | Kill)
+        sent = node.codec.encode(message) if is_for_engine else self._tick(number)
+        _native.dispatcher_timer(node.dispatcher, self._cell.number, number, *plan, *sent, trace)
         self._last = max(self._last, number)
         self._numbers[key] = number
         self._timers[number] = (key, source, interval is None)
@@ -54,11 +60,32 @@ class Timers:
 
     def take(self, payload: bytes) -> Any:
         """Returns the message of a tick; None if its timer no longer exists."""
-        number = int.from_bytes(payload, "little")
+        number = int.from_bytes(payload, "little", signed=True)
+        if number < 0:
+            return self.stashed.pop(number, None)
         key, message, once = self._timers.get(number, (None, None, False))
         if once:
             del self._numbers[key], self._timers[number]
         return None if message is None else message()
+
+    def stash(self, message: object, push: Callable[[int, bytes], None]) -> None:
+        """Stashes the message of a timer. If it has no encoding, it stays here, and a tick stands for it."""
+        if (encoded := self.encode(message)) is not None:
+            return push(*encoded)
+        number = -next(self._cell.node.numbers)
+        push(*self._tick(number))
+        self.stashed[number] = message
+
+    def encode(self, message: object) -> tuple[int, bytes] | None:
+        """Returns None unless the message of a timer is a message of the program that could be sent."""
+        try:
+            encoded = self._cell.node.codec.encode(message)
+        except TypeError, ValueError:
+            return None
+        return encoded if encoded[0] >= _native.TYPE_FIRST_USER else None
+
+    def _tick(self, number: int) -> tuple[int, bytes]:
+        return self._cell.node.tick_type, number.to_bytes(8, "little", signed=True)
 
 
 def _nanoseconds(seconds: float) -> int:

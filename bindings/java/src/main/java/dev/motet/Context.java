@@ -144,20 +144,22 @@ public final class Context {
     }
 
     /**
-     * Keeps the current message for later. Fails with {@link Code#MAILBOX_FULL} if the stash is full. Stashed messages
-     * survive a restart, and become dead letters when the actor stops.
+     * Keeps the current message for later. It can be any message, also a {@link Terminated} or that of a timer. Stashed
+     * messages survive a restart, and become dead letters when the actor stops.
+     *
+     * <p>Fails with {@link Code#MAILBOX_FULL} if the stash is full. If the handler does not catch that, the message becomes
+     * a dead letter, and the actor continues.
      */
     public void stash() {
         Incoming message = current();
         refuseInMethod("stash");
         refuseInEntity("stash does not work in a class: keep what must wait in a field");
-        Types types = cell.runner().types();
-        cell.runner()
-                .stash(
-                        cell.number(),
-                        self,
-                        message,
-                        slice.isTick ? types.outgoing(slice.decoded) : message.encode(types));
+        ActorRunner runner = cell.runner();
+        if (slice.isTick) {
+            timers().stash(slice.decoded, encoded -> runner.stash(cell.number(), self, message, encoded));
+        } else {
+            runner.stash(cell.number(), self, message, message.encode(runner.types()));
+        }
     }
 
     /** Puts all stashed messages back in front of the waiting ones, in their order. Returns their number. */

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -19,7 +20,11 @@ final class Timers {
     private final long actor;
     private final Map<Object, Long> numbers = new HashMap<>();
     private final Map<Long, Timer> timers = new HashMap<>();
+    /** The stashed messages that have no encoding, by negative numbers. They outlast the instance, as the stash does. */
+    private final Map<Long, Object> stashed = new HashMap<>();
+
     private long last;
+    private long lastStashed;
     private Duration receiveTimeout = Duration.ZERO;
 
     Timers(ActorRunner runner, long actor) {
@@ -34,11 +39,21 @@ final class Timers {
         }
         Timer timer = new Timer(key, runner.types().snapshot(message), interval == null);
         long number = numbers.getOrDefault(key, last + 1);
-        byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+        Types.Outgoing sent = message instanceof PoisonPill || message instanceof Kill
+                ? runner.types().outgoing(message)
+                : tick(number);
         long first = TimeUnit.NANOSECONDS.convert(delay); // At most 292 years.
         long pause = interval == null ? 0 : TimeUnit.NANOSECONDS.convert(interval);
         Motet.dispatcher_timer(
-                runner.dispatcher(), actor, number, first, pause, fixedRate ? 1 : 0, runner.tickType(), payload, trace);
+                runner.dispatcher(),
+                actor,
+                number,
+                first,
+                pause,
+                fixedRate ? 1 : 0,
+                sent.type(),
+                sent.payload(),
+                trace);
         last = Math.max(last, number);
         numbers.put(key, number);
         timers.put(number, timer);
@@ -77,15 +92,30 @@ final class Timers {
 
     /** The message of a tick; null when it is of no timer. */
     Object take(byte[] payload) {
-        Timer timer = payload.length == Long.BYTES
-                ? timers.get(ByteBuffer.wrap(payload).getLong())
-                : null;
+        long number = payload.length == Long.BYTES ? ByteBuffer.wrap(payload).getLong() : 0;
+        Timer timer = timers.get(number);
         if (timer == null) {
-            return null;
+            return stashed.remove(number);
         }
         if (timer.once()) {
             timers.remove(numbers.remove(timer.key()));
         }
         return timer.message().get();
+    }
+
+    /** Stashes the message of a timer. If it has no encoding, it stays here, and a tick stands for it. */
+    void stash(Object message, Consumer<Types.Outgoing> push) {
+        if (runner.types().hasType(message)) {
+            push.accept(runner.types().outgoing(message));
+        } else {
+            push.accept(tick(--lastStashed));
+            stashed.put(lastStashed, message);
+        }
+    }
+
+    private Types.Outgoing tick(long number) {
+        return new Types.Outgoing(
+                runner.tickType(),
+                ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 }

@@ -130,13 +130,18 @@ final class Types {
 
     /** Returns a source of messages with the present value of this one. An object without a message type stays as it is. */
     Supplier<Object> snapshot(Object message) {
-        Class<?> type = message == null ? Object.class : message.getClass();
-        if (type == Message.class || numbersOfKinds.containsKey(type) || type.isAnnotationPresent(MessageType.class)) {
+        if (hasType(message)) {
             Outgoing sent = outgoing(message);
             incoming(sent.type(), sent.payload().clone(), null);
             return () -> incoming(sent.type(), sent.payload().clone(), null);
         }
         return () -> message;
+    }
+
+    /** Returns whether an object has a message type of the program. */
+    boolean hasType(Object message) {
+        Class<?> type = message == null ? Object.class : message.getClass();
+        return type == Message.class || numbersOfKinds.containsKey(type) || type.isAnnotationPresent(MessageType.class);
     }
 
     private Outgoing encode(int type, Object value) {

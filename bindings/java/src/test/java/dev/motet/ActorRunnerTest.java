@@ -53,6 +53,7 @@ class ActorRunnerTest {
         private final Run run;
         private final Actor other = (context, message) -> receive(context, message, "other:");
         private boolean ready;
+        private boolean stashesTerminated;
 
         Subject(Run run) {
             this.run = run;
@@ -91,7 +92,11 @@ class ActorRunnerTest {
         }
 
         private void receive(Context context, Object message, String prefix) {
-            if (message instanceof Terminated end) {
+            if (!ready && (message instanceof String || (message instanceof Terminated && stashesTerminated))) {
+                context.stash();
+            } else if (message instanceof String object) {
+                run.notes.add(object);
+            } else if (message instanceof Terminated end) {
                 boolean isHelper = end.ref().equals(run.helper) && !end.addressTerminated();
                 run.notes.add(!isHelper ? "?" : end.existenceConfirmed() ? "terminated" : "missing");
                 context.unhandled();
@@ -135,6 +140,12 @@ class ActorRunnerTest {
                 case "timer-later", "timer-report" ->
                     context.timer(
                             1, Duration.ofMillis(50), new Word(message.word().split("-")[1], ""));
+                case "timer-pill" -> context.timer(1, Duration.ofMillis(50), new PoisonPill());
+                case "timer-object" -> context.timer(1, Duration.ofMillis(50), "object");
+                case "watch-later" -> {
+                    stashesTerminated = true;
+                    context.watch(run.helper);
+                }
                 case "repeat" ->
                     context.periodicTimer(1, Duration.ofSeconds(1), Duration.ofSeconds(1), new Word("tick", ""));
                 case "rate" ->
