@@ -138,13 +138,17 @@ class History:
     alarms: list[str] = field(default_factory=list)  # the lines of the logs which say that the store has gone back
     store_requests: int = 0  # 0 if the world cannot count them
 
-    def lines(self) -> list[str]:
-        """Returns all records in the order of their times, for a person to read."""
-        lines = []
-        for records in vars(self).values():
-            for record in filter(dataclasses.is_dataclass, records) if isinstance(records, list) else ():
-                fields = as_data(record)
-                at = fields.pop("begin" if "begin" in fields else "at")
-                rest = (f"{name}={round(x, 3) if isinstance(x, float) else x}" for name, x in fields.items())
-                lines.append((at, f"{at:9.3f} {type(record).__name__:8} {' '.join(rest)}"))
-        return [line for _, line in sorted(lines, key=lambda each: each[0])]
+    def summary(self) -> str:
+        return f"{len(self.journal)} steps and {len(self.faults)} faults"
+
+
+def lines_of(history: object) -> list[str]:
+    """Returns all records in the order of their times, for a person to read."""
+    lines = []
+    for records in vars(history).values():
+        for record in filter(dataclasses.is_dataclass, records) if isinstance(records, list) else ():
+            fields = as_data(record)
+            at = fields.pop("begin" if "begin" in fields else "at")
+            rest = (f"{name}={round(x, 3) if isinstance(x, float) else x}" for name, x in fields.items())
+            lines.append((at, f"{at:9.3f} {type(record).__name__:8} {' '.join(rest)}"))
+    return [line for _, line in sorted(lines, key=lambda each: each[0])]

@@ -145,12 +145,14 @@ class Plan:
     def items(self) -> dict[int, Item]:
         return {each.id: each for event in self.events if event.item for each in event.item.walk()}
 
+    def parts(self) -> Iterator[object]:
+        """Yields all that shrinking can simplify."""
+        for event in self.events:
+            yield from event.item.walk() if event.item else ()
+        yield self.options
+
     def to_json(self) -> str:
-        """Leaves out all defaults, and gives each event one line."""
-        events = ",\n".join("  " + json.dumps(as_data(each)) for each in self.events)
-        return (
-            f'{{"seed": {self.seed},\n "options": {json.dumps(as_data(self.options))},\n "events": [\n{events}\n]}}\n'
-        )
+        return as_json(self)
 
     @staticmethod
     def from_json(text: str) -> Plan:
@@ -167,6 +169,12 @@ def expect(names: set[str], accepted: Collection[str]) -> set[str]:
     if unknown := names - set(accepted):
         raise ValueError(f"{', '.join(sorted(unknown))} is unknown; use {', '.join(accepted)}")
     return names
+
+
+def as_json(plan) -> str:
+    """Leaves out all defaults, and gives each event one line."""
+    events = ",\n".join("  " + json.dumps(as_data(each)) for each in plan.events)
+    return f'{{"seed": {plan.seed},\n "options": {json.dumps(as_data(plan.options))},\n "events": [\n{events}\n]}}\n'
 
 
 def as_data(value):

@@ -4,21 +4,23 @@ import copy
 import dataclasses
 from collections.abc import Callable, Iterator
 
-from plan import Item, Options, Plan, as_data
+from plan import as_data
 
-#: An item or the options would be invalid without these.
-ESSENTIAL = {"id", "way", "key", "name", "then", "hosts", "keys"}
+#: A part of a plan would be invalid without these.
+ESSENTIAL = {"id", "way", "key", "name", "hosts", "keys", "to", "size"}
+#: The lists in a part that can lose elements.
+BRANCHES = ("then", "children")
 
 
-def shrink(plan: Plan, still_fails: Callable[[Plan], bool]) -> Plan:
-    """Removes runs of events, the longest first, and then the parts of each item, and then the options."""
+def shrink[Plan](plan: Plan, still_fails: Callable[[Plan], bool]) -> Plan:
+    """Removes runs of events, the longest first, and then the branches and fields of each part of the plan."""
     plan = copy.deepcopy(plan)
 
     def keeps(owner, field: str, value) -> bool:
         """Changes the plan in place, and takes that back unless it still fails."""
         before = getattr(owner, field)
         setattr(owner, field, value)
-        if not (fails := still_fails(Plan(plan.seed, plan.options, plan.events))):
+        if not (fails := still_fails(dataclasses.replace(plan))):
             setattr(owner, field, before)
         return fails
 
@@ -31,18 +33,17 @@ def shrink(plan: Plan, still_fails: Callable[[Plan], bool]) -> Plan:
 
     for _ in range(2):  # simpler items can make further events needless
         thin_out(plan, "events")
-        for event in plan.events:
-            for item in event.item.walk() if event.item else ():
-                thin_out(item, "then")
-                for field, default in optional_fields(item):
-                    keeps(item, field, default)
-        for field, default in optional_fields(plan.options):
-            keeps(plan.options, field, default)
-    return Plan(plan.seed, plan.options, plan.events)
+        for part in plan.parts():
+            for field in BRANCHES:
+                if hasattr(part, field):
+                    thin_out(part, field)
+            for field, default in optional_fields(part):
+                keeps(part, field, default)
+    return dataclasses.replace(plan)
 
 
-def optional_fields(owner: Item | Options) -> Iterator[tuple[str, object]]:
+def optional_fields(owner) -> Iterator[tuple[str, object]]:
     """Yields the fields that differ from their defaults, with these."""
     for field in dataclasses.fields(owner):
-        if field.name in as_data(owner).keys() - ESSENTIAL:
+        if field.name in as_data(owner).keys() - ESSENTIAL - set(BRANCHES):
             yield field.name, field.default_factory() if field.default is dataclasses.MISSING else field.default

@@ -24,9 +24,13 @@ class Verdict:
 
 def judge(plan: Plan, history: History, without=()) -> Verdict:
     """without: the names of checks to leave out."""
-    facts, findings = Facts(plan, history), {}
-    for check in CHECKS:
+    return run_checks(CHECKS, Facts(plan, history), without)
+
+
+def run_checks(checks, facts, without) -> Verdict:
+    findings = {}
+    for check in checks:
         if check.__name__ not in without:
             for rule, example in check(facts):
-                findings.setdefault(f"{check.__module__.removeprefix('judge.')}: {rule}", str(example)[:500])
+                findings.setdefault(f"{check.__module__.rpartition('.')[2]}: {rule}", str(example)[:500])
     return Verdict(findings, facts.seen)

@@ -1,0 +1,140 @@
+"""A plan for plain actors: trees of roles to spawn, jobs to send to them, and stops and faults, each with its time.
+
+It is plain data with no random choice left. All times are seconds since the beginning of the plan. A job or an event
+names an actor by its role, and means the one that was last spawned for it. Without one, it has no effect.
+"""
+
+import functools
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from plan import as_json, expect, from_data
+
+STOPS = ("stop", "pill", "graceful_stop", "broadcast_pill")
+FAULTS = ("restart", "crash", "split", "outage")
+
+
+@dataclass
+class Pool:
+    size: int
+    logic: str = "round-robin"  # or "smallest-mailbox" or "balancing"
+    grows_to: int = 0  # gives it a resizer, whose lower bound is `size`
+    place: str = ""  # of the routees: its own node, the "members" of the cluster, or all "nodes" by their addresses
+    per_member: int = 8  # the most routees on each
+
+
+@dataclass(eq=False)
+class Role:
+    """The recipe of an actor, or with `pool`, of each routee."""
+
+    name: str  # such as "b21", the first child of the second child of the root "b"
+    children: list[Role] = field(default_factory=list)  # each instance spawns them in its start
+    pool: Pool | None = None
+
+    # How it is supervised. All pauses have the length `backoff`.
+    directive: str = "restart"
+    max_retries: int = -1
+    backoff: float = 0
+    all_for_one: bool = False  # the strategy of its children
+
+    # Its start.
+    needs_database: bool = False  # fails during an outage
+    start_takes: float = 0
+    watches_children: bool = False
+    ready_after: float = 0  # stashes all jobs and notices until a timer has fired
+    beats: bool = False  # starts a periodic timer
+
+    stash_capacity: int = 1000
+    on_terminated: str = ""  # of a child: "respawn" it, "fail" or "stop"
+
+    # Its last hook, before a restart or at a stop.
+    says_goodbye: bool = False  # asks its parent, and waits for the reply
+    stop_takes: float = 0
+    stop_fails: bool = False
+
+    def walk(self) -> Iterator[Role]:
+        yield self
+        for child in self.children:
+            yield from child.walk()
+
+
+@dataclass(eq=False)
+class Job:
+    """A message. Its handler does what the fields say, in this order."""
+
+    id: int
+    to: str  # a role. A timer goes to the actor that sets it
+    way: str = "tell"  # or "ask", which only the driver does, or "timer"
+    delay: float = 0  # of a timer
+
+    takes: float = 0
+    asks_parent: bool = False
+    watches: str = ""
+    unwatches: str = ""
+    stashes_for: float = 0  # the following jobs and notices
+    quits_after: float = 0  # sets a timer with a PoisonPill
+    stops: str = ""  # itself or a child
+    then: list[Job] = field(default_factory=list)
+    fails: bool = False
+
+    def walk(self) -> Iterator[Job]:
+        yield self
+        for job in self.then:
+            yield from job.walk()
+
+
+@dataclass
+class Event:
+    """Something that the driver does: "spawn", "send", "adjust", one of the `STOPS`, or one of the `FAULTS`.
+
+    At a "respawn", and after the restart of a node, it spawns the roots again that have stopped.
+    """
+
+    at: float
+    kind: str
+    node: int = 0  # on which it spawns or sends, or that a fault hits
+    role: Role | None = None
+    job: Job | None = None
+    to: str = ""  # the role to stop or adjust
+    change: int = 0  # of the size of a pool
+    lasts: float = 0  # an "outage" is one of the database that some actors need, and not of Motet's own
+
+
+@dataclass
+class Options:
+    nodes: int = 1
+    has_cluster: bool = False  # even if no pool needs one
+
+
+@dataclass
+class Plan:
+    seed: int  # for the kit
+    options: Options
+    events: list[Event]
+
+    @functools.cached_property
+    def roles(self) -> dict[str, Role]:
+        return {each.name: each for event in self.events if event.role for each in event.role.walk()}
+
+    @functools.cached_property
+    def jobs(self) -> dict[int, Job]:
+        return {each.id: each for event in self.events if event.job for each in event.job.walk()}
+
+    def parts(self) -> Iterator[object]:
+        """Yields all that shrinking can simplify."""
+        for event in self.events:
+            yield from event.job.walk() if event.job else ()
+            for role in event.role.walk() if event.role else ():
+                yield role
+                yield from [role.pool] if role.pool else ()
+        yield self.options
+
+    def to_json(self) -> str:
+        return as_json(self)
+
+    @staticmethod
+    def from_json(text: str) -> Plan:
+        plan = from_data(Plan, json.loads(text))
+        expect({each.kind for each in plan.events}, ("spawn", "respawn", "send", "adjust", *STOPS, *FAULTS))
+        return plan
