@@ -23,12 +23,15 @@ LONGEST = 900
 class Driver:
     def __init__(self, plan: Plan) -> None:
         self.plan, self.kit = plan, TestKit(plan.seed)
-        self.stage = Stage(plan, lambda: self.kit.now - PRELUDE)
+        self.stage = Stage(plan, self.clock)
         self.history = self.stage.history
         self.systems: list[motet.System] = []  # by life
         self.lives: dict[int, int] = {}  # the present one of each node that runs
         # The kit gives a new system the lowest free address, so a node keeps its own only if one is away at a time.
         self.restarting = asyncio.Lock()
+
+    def clock(self) -> float:
+        return self.kit.now - PRELUDE
 
     def run(self) -> History:
         self.kit.run(self.story())
@@ -40,10 +43,10 @@ class Driver:
             self.stage.addresses.append(self.start(node).address)
         async with asyncio.TaskGroup() as group:
             for event in self.plan.events:
-                await asyncio.sleep(event.at + PRELUDE - self.kit.now)
+                await asyncio.sleep(event.at - self.clock())
                 group.create_task(self.carry_out(event))
-            limit = self.kit.now + LONGEST
-            while (left := self.stage.last_note + CALM + PRELUDE - self.kit.now) > 0.001 and self.kit.now < limit:
+            limit = self.stage.now() + LONGEST
+            while (left := self.stage.last_note + CALM - self.clock()) > 0.001 and self.clock() < limit:
                 await asyncio.sleep(left)
             history.is_restless = left > 0.001 or len(history.instances) > MOST_INSTANCES
             await self.probe()

@@ -69,6 +69,7 @@ class Blow:
     instance: Instance
     at: float
     directive: str  # that follows from it
+    is_escalated: bool
     #: Whether it costs a restart. It does not if an earlier failure already restarts this instance.
     counts: bool = False
 
@@ -131,7 +132,7 @@ class Facts:
                 earlier, directive = blows[self.fate(actor)], actor.role.directive
                 if is_at_start:
                     directive = self._directive_at_start(actor, instance)
-                blow = Blow(actor, instance, failure.at, directive)
+                blow = Blow(actor, instance, failure.at, directive, instance.id != failure.instance)
                 if directive == "restart":
                     restarts = (each for each in earlier if each.counts and each.directive == "restart")
                     blow.counts = not any(instance.begin < each.at for each in restarts)
@@ -218,16 +219,15 @@ class Facts:
         if not (parent := actor.parent):
             return
         for cause in self.causes(parent):
-            is_kept = cause.kind == "close" or actor.pool is not None and actor.pool is parent.pool
-            yield cause if is_kept else Cause(cause.at, "abrupt")
+            yield cause if cause.kind == "close" or parent.is_pool else Cause(cause.at, "abrupt")
         if actor.owner and actor.owner.hook == "pre_restart":
             yield Cause(actor.owner.ending, "abrupt")
         if parent.is_pool:  # it is restarted with its siblings
             yield from (Cause(blow.at, "abrupt") for blow in self.blows[self.fate(parent)] if blow.counts)
 
     def lost_routees(self, pool: Actor) -> int:
-        """Returns how many it may have lost for good: those that had started, and then were stopped by supervision."""
-        if not pool.role.pool or pool.role.pool.grows_to or pool.role.pool.place == "members":
+        """Returns how many it may have lost for good: a fixed pool of one node replaces only a failed first start."""
+        if not pool.role.pool or pool.role.pool.grows_to or pool.role.pool.place:
             return 0
         started = (each for each in pool.children if {one.id for one in each.instances} - self.failed_starts)
         return sum(bool([*self.fatal_failures(each)]) for each in started)

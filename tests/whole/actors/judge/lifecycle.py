@@ -75,11 +75,14 @@ def each_stop_has_a_cause(facts: Facts) -> Findings:
 
 def the_end_comes_before_the_pause(facts: Facts) -> Findings:
     for blow in itertools.chain(*facts.blows.values()):
-        if blow.directive in ("restart", "stop"):
-            if facts.is_late(blow.actor, blow.at, facts.cleared(blow.instance), "timer" if blow.actor.pool else ""):
+        # A child that is stopped just then need not escalate. One that waits for a decision fails its probe.
+        if blow.directive in ("restart", "stop") and not blow.is_escalated:
+            if facts.is_late(blow.actor, blow.at, facts.cleared(blow.instance)):
                 yield "a failed instance or its children stay", blow
     for actor in facts.actors.values():
         for old, new in itertools.pairwise(actor.instances):
+            if facts.is_late(actor, old.ending, facts.cleared(old)):
+                yield "a failed instance or its children stay", old
             cleared, backoffs = facts.cleared(old), facts.backoffs(actor)
             if new.begin < cleared + min(backoffs) - TICK:
                 yield "the pause after the end of the old instance is too short", (old, new)

@@ -82,7 +82,7 @@ def may_be_lost(facts: Facts, send: Send, at: float) -> bool:
             # An orderly stop passes no message that was sent before it, unless they came by different ways.
             has_raced = sender is not cause.life and facts.faults(send.at, cause.at, "short split")
             is_after = cause.at < send.at + 0.1 * (sender is not cause.life) or has_raced
-            if runs or (is_after and target.pool in (None, target)):
+            if runs or is_after:
                 return True
         elif cause.at <= at and not (cause.kind == "close" and cause.at == target.life.closing and is_hosted(target)):
             return True
