@@ -17,8 +17,8 @@ add_whole_test(real/lost_commits __main__.py ${CMAKE_CURRENT_SOURCE_DIR}/corpus/
 set_tests_properties(whole/seeds/more whole/planted whole/real/crashes whole/real/failover whole/real/lost_commits
     PROPERTIES LABELS whole TIMEOUT 1800)
 
-# Plain actors. The engine does not yet keep the rules across a lost session, or in the backoff of a remote routee.
-set(actors __main__.py --actors --without splits,remote_backoffs)
+# Plain actors. The engine does not yet keep the rules across a lost session, or in all restarts of a remote routee.
+set(actors __main__.py --actors --without splits,remote_restarts)
 file(GLOB corpus CONFIGURE_DEPENDS corpus/actors/*.json)
 add_whole_test(actors/seeds ${actors} 1-25 ${corpus})
 add_whole_test(actors/tools actors_test.py)

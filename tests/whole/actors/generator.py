@@ -15,7 +15,7 @@ FEATURES = [
     *"watches reactions stashes small_stashes timers timer_pills asks asks_of_parents slow slow_hooks".split(),
     # How they fail, and are supervised.
     *"failures outages backoffs limits directives all_for_one".split(),
-    *"pools resizers adjusts pools_on_members pools_on_nodes remote_backoffs".split(),
+    *"pools resizers adjusts pools_on_members pools_on_nodes remote_restarts".split(),
     # How they end.
     *"stops graceful_stops restarts crashes short_splits splits".split(),
 ]
@@ -38,6 +38,7 @@ class Author:
         self.options = Options(nodes, nodes > 1 and chance.random() < 0.3)
         #: The roles that have one actor at a time, so that others can name them, with their nodes.
         self.named: dict[str, tuple[Role, int]] = {}
+        self.last_split = -100.0
 
     def has(self, feature: str, share: float = 1.0) -> bool:
         """Returns whether the plan uses this feature, and chooses it in this share of the cases."""
@@ -74,10 +75,12 @@ class Author:
             role.directive = one_of("resume", "stop", *["escalate"] * 2 * bool(parent and not role.pool))
         if role.directive == "restart" and has("limits", 0.4):
             role.max_retries = one_of(0, 1, 1, 2)
-        if role.directive == "restart" and (not (role.pool and role.pool.place) or has("remote_backoffs")):
+        # A routee on another node pauses, or fails in the start after a restart, only with "remote_restarts".
+        is_free = not (role.pool and role.pool.place) or has("remote_restarts")
+        if role.directive == "restart" and is_free:
             role.backoff = seconds("backoffs", 0.5, 0.5, 2, 20)
         role.all_for_one = has("all_for_one", 0.5)
-        role.needs_database = has("outages", 0.4)
+        role.needs_database = has("outages", 0.4) and (is_free or role.directive == "stop")
         role.start_takes = seconds("slow_hooks", 0.3, 0.1, 1)
         role.stop_takes = seconds("slow_hooks", 0.3, 0.1, 1)
         role.stop_fails = has("failures", 0.1)
@@ -121,7 +124,8 @@ class Author:
             when = at + one_of(0, 0.001, 0.3, 1.5)
             target = one_of(role, role, one_of(*family), self.named.get(role.name[:-1], (role,))[0])
             if choices := self.make_disturbances(when, target, sender):
-                events.append(one_of(*choices))
+                events.append(event := one_of(*choices))
+                self.last_split = when if event.kind == "split" else self.last_split
         return events
 
     def make_disturbances(self, at: float, role: Role, sender: int) -> list[Event]:
@@ -140,7 +144,8 @@ class Author:
         if pool and not pool.grows_to:
             choices["adjusts"] = Event(at, "adjust", to=role.name, change=one_of(-3, -1, -1, 2))
         if self.options.nodes > 1:
-            choices["short_splits"] = Event(at, "split", node, lasts=one_of(0.5, 2))
+            if at > self.last_split + 15:  # short splits in a row would end a session as a long one does
+                choices["short_splits"] = Event(at, "split", node, lasts=one_of(0.5, 2))
             choices["splits"] = Event(at, "split", node, lasts=one_of(8, 15, 40))
         return [event for feature, event in choices.items() if self.has(feature)]
 

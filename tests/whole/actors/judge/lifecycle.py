@@ -62,7 +62,10 @@ def each_restart_has_its_own_failure(facts: Facts) -> Findings:
         restarted = [each for each in actor.instances if each.hook == "pre_restart"]
         for number, instance in enumerate(restarted):
             if sum(each.counts and each.at < instance.ending for each in blows) <= number:
-                yield "an actor is restarted without a failure of its own", instance
+                if any(each.instance is instance and each.directive == "stop" for each in blows):
+                    yield "an actor is restarted although its supervision stops it", instance
+                else:
+                    yield "an actor is restarted without a failure of its own", instance
 
 
 def each_stop_has_a_cause(facts: Facts) -> Findings:
