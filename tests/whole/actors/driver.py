@@ -7,7 +7,7 @@ from collections.abc import Awaitable
 
 import motet
 from actors.history import Fault, History, Life, Probe, Request
-from actors.plan import Event, Plan
+from actors.plan import HARMLESS_SPLIT, Event, Plan
 from actors.program import MOST_INSTANCES, Do, Ping, Stage
 from motet import router
 from motet.testkit import TestKit
@@ -27,8 +27,9 @@ class Driver:
         self.history = self.stage.history
         self.systems: list[motet.System] = []  # by life
         self.lives: dict[int, int] = {}  # the present one of each node that runs
-        # The kit gives a new system the lowest free address, so a node keeps its own only if one is away at a time.
-        self.restarting = asyncio.Lock()
+        # One node is away at a time. The kit gives a new system the lowest free address, so each then keeps its own.
+        # And no node joins during a long split, which would end it.
+        self.absence = asyncio.Lock()
 
     def clock(self) -> float:
         return self.kit.now - PRELUDE
@@ -56,8 +57,7 @@ class Driver:
 
     def start(self, node: int) -> motet.System:
         settings = {"log.level": os.environ.get("WHOLE_LOG", "off")}
-        pools = [each.pool for each in self.plan.roles.values() if each.pool]
-        if self.plan.options.has_cluster or any(each.place == "members" for each in pools):
+        if self.plan.has_cluster:
             settings["cluster.url"] = "sqlite:whole.db"
         life = self.lives[node] = len(self.systems)
         self.systems.append(system := motet.System(settings))
@@ -83,7 +83,9 @@ class Driver:
         if event.kind in ("restart", "crash"):
             await self.restart(event, node)
         elif event.kind in ("split", "outage"):
-            await self.disturb(event, node)
+            is_long = event.kind == "split" and event.lasts > HARMLESS_SPLIT
+            async with self.absence if is_long else contextlib.nullcontext():
+                await self.disturb(event, node)
         elif event.kind in ("spawn", "respawn"):
             self.spawn_roots()
         elif target := self.stage.latest.get(event.job.to if event.job else event.to):
@@ -97,13 +99,15 @@ class Driver:
                 )
 
     async def restart(self, event: Event, node: int) -> None:
-        async with self.restarting:
+        async with self.absence:
             self.history.faults.append(fault := Fault(event.kind, node, self.stage.now(), 0))
             await self.stop(node, crashes=event.kind == "crash")
             await asyncio.sleep(event.lasts)
-            self.start(node)
+            system = self.start(node)
             fault.end = self.stage.now()
             self.spawn_roots()
+            if self.plan.has_cluster:
+                await code_of(system.cluster.wait_up())
 
     def spawn_roots(self) -> None:
         """Spawns each root whose time has come, if its node runs and its name is free."""

@@ -13,6 +13,8 @@ from plan import as_json, expect, from_data
 
 STOPS = ("stop", "pill", "graceful_stop", "broadcast_pill")
 FAULTS = ("restart", "crash", "split", "outage")
+#: A split up to this length only delays messages.
+HARMLESS_SPLIT = 3
 
 
 @dataclass
@@ -120,6 +122,10 @@ class Plan:
     @functools.cached_property
     def jobs(self) -> dict[int, Job]:
         return {each.id: each for event in self.events if event.job for each in event.job.walk()}
+
+    @property
+    def has_cluster(self) -> bool:
+        return self.options.has_cluster or any(it.pool and it.pool.place == "members" for it in self.roles.values())
 
     def parts(self) -> Iterator[object]:
         """Yields all that shrinking can simplify."""

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from plan import FOREVER
 
 from actors.history import History, Instance, Life, Run
-from actors.plan import Plan, Role
+from actors.plan import HARMLESS_SPLIT, Plan, Role
 
 #: The rule that was broken, and an example.
 type Findings = Iterator[tuple[str, object]]
@@ -16,8 +16,6 @@ type Findings = Iterator[tuple[str, object]]
 PATIENCE = 5
 #: The seconds after a node's absence in which others may not know that it is back, or that it was away.
 RECOVERY = 35
-#: A split up to this length only delays messages.
-HARMLESS_SPLIT = 3
 #: actor.grace-period
 GRACE = 30
 #: The precision of the times of timers.
