@@ -52,6 +52,9 @@ class Actor:
         """Whether it is, or is below, a pool with routees on other nodes."""
         return bool(self.pool and self.pool.role.pool and self.pool.role.pool.place)
 
+    def is_below(self, instance: Instance) -> bool:
+        return self.owner is instance or bool(self.parent and self.parent.is_below(instance))
+
     def local_tree(self) -> Iterator[Actor]:
         """Yields itself and its descendants on its own node."""
         yield self

@@ -165,9 +165,9 @@ def a_watch_yields_one_terminated(facts: Facts) -> Findings:
     watches: dict[tuple[Actor, Actor], Watch] = {}
 
     def has_ended(watch: Watch, at: float) -> bool:
-        """A restart ends the watches of the instance's own children."""
+        """A restart ends the watches of the instance's own descendants."""
         instance = facts.instances[watch.instance]
-        return facts.actors[watch.target].owner is instance and instance.hook == "pre_restart" and instance.ending < at
+        return facts.actors[watch.target].is_below(instance) and instance.hook == "pre_restart" and instance.ending < at
 
     for at, record in sorted(records, key=lambda each: each[0]):
         watcher = facts.actor_of(record.instance)
