@@ -12,7 +12,8 @@ from actors.plan import Event, Job, Options, Plan, Pool, Role
 
 FEATURES = [
     # What the actors do.
-    *"watches reactions stashes small_stashes timers timer_pills asks asks_of_parents slow slow_hooks".split(),
+    *"watches reactions stashes small_stashes timers timer_pills overflowing_timers".split(),
+    *"asks asks_of_parents goodbyes slow slow_hooks".split(),
     # How they fail, and are supervised.
     *"failures outages backoffs limits directives all_for_one".split(),
     *"pools resizers adjusts pools_on_members pools_on_nodes remote_restarts".split(),
@@ -25,7 +26,8 @@ def make_plan(seed: int, without: Iterable[str] = (), only: Iterable[str] = ()) 
     """without: features that are never used. only: uses exactly these, instead of a random part."""
     chance = random.Random(seed)
     share = chance.choice([0.4, 0.6, 0.9])
-    drawn = {each for each in FEATURES if chance.random() < share}
+    # Without slow handlers there is no backlog, and without failures no supervision.
+    drawn = {each for each in FEATURES if chance.random() < max(share, 0.8 * (each in ("slow", "failures")))}
     author = Author(chance, set(only) or drawn - set(without))
     return Plan(seed, author.options, author.make_events())
 
@@ -89,7 +91,7 @@ class Author:
         role.ready_after = seconds("stashes", 0.3, 0.5, 3)
         role.stash_capacity = one_of(1, 2) if has("small_stashes", 0.6) else role.stash_capacity
         role.beats = has("timers", 0.15)
-        role.says_goodbye = bool(parent) and not role.pool and has("asks_of_parents", 0.4)
+        role.says_goodbye = bool(parent) and not role.pool and has("goodbyes", 0.4)
         is_in_pool = is_in_pool or bool(role.pool)
         count = 0 if len(name) == 3 else one_of(0, 0, 1) if is_in_pool else one_of(len(name) % 2, 1, 2, 3)
         role.children = [self.make_role(f"{name}{1 + each}", node, role, is_in_pool) for each in range(count)]
@@ -118,6 +120,10 @@ class Author:
             job = self.make_job(role if role.pool else one_of(role, role, one_of(*family)))
             job.way = "ask" if has("asks", 0.3) else "tell"
             events.append(Event(at + number * gap, "send", sender, job=job))
+        if not role.pool and has("watches", 0.3) and has("stops"):  # a watch meets a stash or a restart
+            other, first = one_of(*self.named), Job(next(self.ids), role.name, fails=has("failures", 0.4))
+            first.watches, first.stashes_for = other, self.seconds("stashes", 0.8, 3)
+            events += [Event(at - 0.05, "send", node, job=first), Event(at + 1, "stop", to=other)]
         if has("failures", 0.2):  # one cause hits a whole family at once
             events += [Event(at, "send", node, job=Job(next(self.ids), each.name, fails=True)) for each in family]
         for _ in range(one_of(0, 1, 1, 2)):
@@ -138,8 +144,10 @@ class Author:
             "crashes": Event(at, "crash", node, lasts=one_of(0, 2, 20)),
         }
         if pool and pool.logic == "balancing" and self.has("graceful_stops", 0.4):
-            choices["graceful_stops"].kind = "broadcast_pill"
-        if pool and pool.place and self.has("restarts", 0.4):
+            return [Event(at, "broadcast_pill", sender, to=role.name)]
+        if pool and self.has("graceful_stops", 0.25):
+            return [choices["graceful_stops"]]
+        if (pool and pool.place or role.backoff) and self.has("restarts", 0.4):
             return [choices["restarts"]]
         if pool and not pool.grows_to:
             choices["adjusts"] = Event(at, "adjust", to=role.name, change=one_of(-3, -1, -1, 2))
@@ -165,7 +173,7 @@ class Author:
             job.quits_after = seconds("timer_pills", 0.07, 0.1, 2)
             if has("stops", 0.15):
                 job.stops = one_of(role, *role.children, *role.children).name
-        if depth < 2 and has("timers", 0.25):
+        if depth < 2 and has("timers", 0.25) and (role.stash_capacity > 2 or has("overflowing_timers")):
             job.then.append(timer := self.make_job(role, depth + 1))
             timer.way, timer.delay = "timer", one_of(0.1, 1, 3)
         receivers = [each for each, _ in self.named.values()] if is_plain else role.children

@@ -18,7 +18,7 @@ LOGICS = {each.name: each for each in (routing.RoundRobin, routing.SmallestMailb
 #: The seconds in which an actor finds that its database is away. They keep a loop of restarts from stopping the clock.
 CONNECT_TAKES = 0.5
 BEAT = 3
-#: After so many instances, the actors no longer react to Terminated, so that a run with an endless loop ends.
+#: After so many instances, the actors spawn no more children, so that a run with an endless loop ends.
 MOST_INSTANCES = 1500
 
 
@@ -192,7 +192,7 @@ class Actor(motet.Actor):
     def react(self, context: motet.Context, ref: motet.ActorRef) -> None:
         """Like most programs, it knows a child by its name."""
         child = next((each for each in self.role.children if each.name == ref.name), None)
-        if not child or len(self.history.instances) > MOST_INSTANCES:
+        if not child:
             return
         match self.role.on_terminated:
             case "respawn" if not context.child(child.name) and self.history.lives[self.life].how == "":
@@ -243,6 +243,8 @@ class Actor(motet.Actor):
         return self.stage.ref(context.system, self.stage.latest[role].ref) if role in self.stage.latest else None
 
     def spawn_child(self, context: motet.Context, role: Role) -> None:
+        if len(self.history.instances) > MOST_INSTANCES:
+            return
         child = self.children[role.name] = self.stage.spawn(context, role, self.life, self.id)
         if self.role.watches_children:
             self.watch(context, child)
