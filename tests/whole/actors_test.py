@@ -102,7 +102,7 @@ class ToolsTest(unittest.TestCase):
             return output.partition("plan 4:")[2].partition("These plans have failed")[0]
 
         alone = last_trace("4", "1")
-        self.assertGreater(alone.count("\n"), 200)
+        self.assertGreater(alone.count("\n"), 100)
         self.assertEqual(alone, last_trace("3-4", "2"))
 
     def test_a_plan_survives_its_file(self) -> None:

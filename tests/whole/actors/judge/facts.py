@@ -250,6 +250,10 @@ class Facts:
                 spans.append((fault.begin, fault.end + (PATIENCE if is_short else RECOVERY)))
         return [(first, last) for first, last in spans if first <= end and begin <= last]
 
+    def latest_arrival(self, sent: float) -> float:
+        """Returns when a message to another node has arrived, if nothing worse than a short split has happened."""
+        return max([sent + 0.1, *(end for _, end in self.faults(sent, sent + 0.1, "short split"))])
+
     def waits(self, actor: Actor | None, *kinds: str) -> list[tuple[float, float]]:
         """Returns when anything in the tree of this actor, or in any tree, had "work", a "timer" or a "pause"."""
         roots = [actor.role.name[0]] if actor else [name for name in self.plan.roles if len(name) == 1]

@@ -80,9 +80,7 @@ def may_be_lost(facts: Facts, send: Send, at: float) -> bool:
     for cause in facts.causes(target):
         if cause.kind == "orderly" and cause.at <= at:
             # An orderly stop passes no message that was sent before it, unless they came by different ways.
-            has_raced = sender is not cause.life and facts.faults(send.at, cause.at, "short split")
-            is_after = cause.at < send.at + 0.1 * (sender is not cause.life) or has_raced
-            if runs or is_after:
+            if runs or cause.at < (send.at if sender is cause.life else facts.latest_arrival(send.at)):
                 return True
         elif cause.at <= at and not (cause.kind == "close" and cause.at == target.life.closing and is_hosted(target)):
             return True
@@ -105,7 +103,8 @@ def pool_may_lose(facts: Facts, target: Actor, sent: float, at: float, is_stashe
                 return True
     if not target.is_pool:
         return False
-    if target.role.pool and target.role.pool.place == "nodes" and facts.faults(sent, sent, "restart"):
+    has_named_nodes = target.role.pool and target.role.pool.place == "nodes"
+    if has_named_nodes and facts.faults(sent, facts.latest_arrival(sent), "restart"):
         return True  # only a cluster tells a pool in advance that a node leaves
     routees = [each for each in target.children if facts.last_end([each]) + 1 >= sent]
     if any(cause.kind == "abrupt" and cause.at <= at for each in routees for cause in facts.causes(each)):
