@@ -5,10 +5,12 @@
 // error, the caller converts the whole message again with the forms alone, because they can name the place.
 #include <bit>
 #include <cstdint>
-#include <msgpack/pack.hpp>
 #include <new>
 #include <string>
 #include <string_view>
+#include <type_traits>  // msgpack-cxx 4 does not include it itself
+
+#include <msgpack/pack.hpp>
 
 #include "direct.h"
 
