@@ -222,7 +222,9 @@ void PoolReconciler::run_resizer(Router &router, Nanos now, Change &change) {
     }
     if (is_due) {
         batches_ = 0;
-        const bool is_idle = router.restart_count() == 0 && by >= 0 && std::ranges::all_of(loads, is_idle_load);
+        // A routee that has yet to start may be one too many by then.
+        const bool is_idle = router.restart_count() == 0 && by >= 0 && std::ssize(loads) >= wanted_ &&
+                             std::ranges::all_of(loads, is_idle_load);
         next_resize_ = is_idle ? std::nullopt : std::optional(now + kSecond);
     } else if (!next_resize_) {
         next_resize_ = now + kSecond;
