@@ -113,6 +113,9 @@ class Maintenance(unittest.IsolatedAsyncioTestCase):
         asyncio.get_running_loop().set_debug(False)
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="motet-maintenance-")))
         self.account, self.programs = hand_over(self.folder, find_programs())
+        if "major_upgrade" in self.id():
+            # pg_upgrade 18.6 fails on the catalog of 15.20, which is younger. So the old server is pinned too.
+            self.programs = self.unpack_version(15)
         self.admin = pwd.getpwuid(self.account["user"]).pw_name if self.account else getpass.getuser()
         port = free_port("0.0.0.0")
         os.environ |= {"PGPORT": str(port), "PGPASSFILE": f"{self.folder}/passwords"}
@@ -190,10 +193,11 @@ class Maintenance(unittest.IsolatedAsyncioTestCase):
         logins = "".join(f"CREATE ROLE {login} LOGIN PASSWORD 'PASSWORD';" for login in ("shop", "staging", "reports"))
         await self.sql(f"ALTER ROLE CURRENT_USER PASSWORD 'PASSWORD'; {logins}", "postgres", name)
 
-    def unpack_next_version(self):
+    def unpack_version(self, major):
         """The account of the server may have no access to the repository."""
-        shutil.copytree(TOOLS / "postgresql18", self.folder / "18", True, shutil.ignore_patterns("include", "*.a"))
-        return self.folder / "18/bin"
+        copy = self.folder / str(major)
+        shutil.copytree(TOOLS / f"postgresql{major}", copy, True, shutil.ignore_patterns("include", "*.a"))
+        return copy / "bin"
 
     def kill_servers(self):
         for file in self.folder.glob("db?/*/postmaster.pid"):
@@ -370,7 +374,7 @@ class Maintenance(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_store_with_a_late_table_moves_to_the_next_version_by_logical_replication(self):
         await self.open_shop()
-        await self.create_server("db2", self.unpack_next_version())
+        await self.create_server("db2", self.unpack_version(18))
         async with self.load():
             await self.page("CREATE SUBSCRIPTION")
             for node in self.nodes:
@@ -396,7 +400,7 @@ class Maintenance(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_cluster_under_load_and_its_follower_outlast_a_major_upgrade(self):
         await self.open_shop()
-        self.unpack_next_version()
+        self.unpack_version(18)
         rows = aiter(motet.follow(self.nodes[0].entity(User, "ada").payments, after=0))
         self.assertEqual((await anext(rows)).id, 1)
         async with self.load():
