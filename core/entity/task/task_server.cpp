@@ -1,6 +1,7 @@
 #include "core/entity/task/task_server.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "core/base/assertion.h"
 #include "core/features/contract/contracts.h"
@@ -110,9 +111,12 @@ void TaskServer::note_returned(Nanos hangs_at, int64_t group) {
 }
 
 const std::string &TaskServer::release() {
-    const Contracts &contracts = Contracts::of(actor_->system());
-    if (const uint64_t revision = contracts.revision(); std::exchange(revision_, revision) != revision) {
-        release_ = contract::fingerprint_of_class(contracts.catalog(), kind);
+    const Contracts *contracts = actor_->system().extensions().find<Contracts>();
+    if (!contracts) {
+        std::abort();  // each node has them; without this check, GCC warns of the null pointer
+    }
+    if (const uint64_t revision = contracts->revision(); std::exchange(revision_, revision) != revision) {
+        release_ = contract::fingerprint_of_class(contracts->catalog(), kind);
     }
     return release_;
 }

@@ -27,11 +27,7 @@ class Contracts final : public Extension {
     static Status open(System &system);
 
     // Returns the extension of a node.
-    static Contracts &of(System &system) {
-        Contracts *found = system.extensions().find<Contracts>();
-        [[assume(found)]];  // each node has them
-        return *found;
-    }
+    static Contracts &of(System &system) { return *system.extensions().find<Contracts>(); }
 
     explicit Contracts(System &system);
 
