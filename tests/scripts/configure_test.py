@@ -24,9 +24,9 @@ class Configure(unittest.TestCase):
 
     def test_a_ccache_that_is_installed_later_keeps_the_commands(self):
         with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryDirectory() as tools:
-            for tool in pathlib.Path("/usr/bin").iterdir():
-                if tool.name != "ccache":
-                    pathlib.Path(tools, tool.name).symlink_to(tool)
+            found = {tool.name: tool for each in reversed(os.get_exec_path()) for tool in pathlib.Path(each).glob("*")}
+            for name in found.keys() - {"ccache"}:
+                pathlib.Path(tools, name).symlink_to(found[name])
             usual = ";".join([*os.get_exec_path(), "/bin", "/usr/bin", "/usr/local/bin"])
             first = configure(folder, f"-DCMAKE_PROGRAM_PATH={tools}", f"-DCMAKE_IGNORE_PATH={usual}")
             self.assertFalse(any("CCACHE" in command for command in first))
