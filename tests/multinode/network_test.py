@@ -134,7 +134,7 @@ def stopped(seconds):
 
 
 def stopped_for_long(network, a, b):
-    """A process that is paused for longer counts as failed, and is not accepted when it continues."""
+    """A process that is paused for longer counts as lost. It learns that when it continues, and the two go on."""
     a.tell(f"watch {SINK}")
     a.tell(f"send {SINK} 1000 1000")
     wait("messages flow", lambda: b.stats()["received"] > 100)
@@ -142,8 +142,8 @@ def stopped_for_long(network, a, b):
     time.sleep(30)
     assert a.stats()["terminated"] == 1
     b.signal(signal.SIGCONT)
-    wait("the peer is quarantined", lambda: a.stats()["state"] == "quarantined")
     wait("it is told so", lambda: b.stats()["quarantined"] == 1)
+    wait("the two are associated again", lambda: a.stats()["state"] == "active")
     wait("everything is sent", lambda: a.stats()["sending"] == 0)
     here, there = a.stats(), b.stats()
     assert here["terminated"] == 1 and there["disorder"] == 0, (here, there)
@@ -173,15 +173,16 @@ def never_reads(network, a, b):
 
 
 def lost_for_good(network, a, b):
-    """A peer that is silent for too long is quarantined. Then it gets no more messages, and all messages are accounted
-    for."""
+    """A peer that is silent for too long counts as lost. It gets messages again after the outage, and all messages are
+    accounted for."""
     a.tell(f"watch {SINK}")
     a.tell(f"send {SINK} 6000 1000")
     wait("messages flow", lambda: b.stats()["received"] > 100)
     network.drop(100, 0, 1)
     wait("it is told that the sink is gone", lambda: a.stats()["terminated"] == 1)
-    wait("the peer is quarantined", lambda: a.stats()["state"] == "quarantined")
+    wait("messages are refused", lambda: a.stats()["refused"] > 0)
     network.heal()
+    wait("the two are associated again", lambda: a.stats()["state"] == "active")
     wait("everything is sent", lambda: a.stats()["sending"] == 0)
     here, there = a.stats(), b.stats()
     assert here["refused"] > 0 and here["accepted"] + here["refused"] == 6000, here
@@ -190,6 +191,8 @@ def lost_for_good(network, a, b):
     # hold.
     silent = here["accepted"] + here["refused"] - there["received"] - here["dead"] - there["dead"]
     assert 0 <= silent <= 4000, (silent, here, there)
+    a.tell(f"send {SINK} 1 0")
+    wait("messages arrive again", lambda: b.stats()["received"] > there["received"])
 
 
 def killed(network, a, b):

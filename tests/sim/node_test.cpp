@@ -112,9 +112,9 @@ TEST(NodeSim, AddressesWithoutANodeAreForgotten) {
     EXPECT_EQ(known(), 2u);
     nobody = nullptr;
     simulation.crash(2);
-    simulation.scheduler.run_for(60 * kSecond);
+    simulation.scheduler.run_for(700 * kSecond);
     ASSERT_EQ(known(), 1u);
-    EXPECT_EQ(one->peers().value()[0].state, Association::State::quarantined);
+    EXPECT_EQ(one->peers().value()[0].state, Association::State::idle);
     simulation.scheduler.run_for(3600 * kSecond);
     EXPECT_EQ(known(), 0u);
 }
@@ -304,31 +304,36 @@ struct Unheard : Neighbours {
             there->watch(*two->system().resolve(watched.back()->full_path()).value());
             simulation.scheduler.run_for(kSecond);  // the watch is acknowledged
         }
+        auto listener = props([this](Context &, const Envelope &event) {
+            given_up = given_up || event.type() == types::quarantined;
+            return Code::OK;
+        });
+        System &system = one->system();
+        system.events().subscribe(kRemotingEvents, *system.spawn(*system.user_guardian(), listener, "", false).value());
         simulation.network.split({1}, {2});
     }
 
-    bool given_up() const { return one->peers().value().at(0).state == Association::State::quarantined; }
-
     std::vector<Ptr<Cell>> watched;
+    bool given_up = false;
 };
 
 TEST(NodeSim, APeerWithoutAcknowledgementForSixHoursIsGivenUp) {
     Unheard nodes;
     nodes.watched[0]->deliver_system(new SystemMessage{SystemKind::stop, {}});
     nodes.simulation.scheduler.run_for(6 * 3600 * kSecond - kSecond);
-    EXPECT_FALSE(nodes.given_up());
+    EXPECT_FALSE(nodes.given_up);
     nodes.simulation.scheduler.run_for(15 * kSecond);
-    EXPECT_TRUE(nodes.given_up());
+    EXPECT_TRUE(nodes.given_up);
 }
 
 TEST(NodeSim, APeerWithTooMuchUnacknowledgedIsGivenUp) {
     Unheard nodes("3");
     for (size_t i = 0; i < nodes.watched.size(); ++i) {
-        EXPECT_FALSE(nodes.given_up());
+        EXPECT_FALSE(nodes.given_up);
         nodes.watched[i]->deliver_system(new SystemMessage{SystemKind::stop, {}});
-        nodes.simulation.scheduler.run_for(kSecond);
+        nodes.simulation.scheduler.run_for(15 * kSecond);
     }
-    EXPECT_TRUE(nodes.given_up());
+    EXPECT_TRUE(nodes.given_up);
 }
 
 size_t members_up(Node &node) {

@@ -263,6 +263,9 @@ void RemotingScenario::handle(Writer &reader, Bytes letter) {
     if (to != reader.number) {
         violated("address: " + reader.path + " got what was sent to " + std::to_string(to));
     }
+    if (reader.mourned.contains(head.from)) {
+        violated("last words: " + reader.path + " got a letter of " + writers_[head.from - 1].path + " after its end");
+    }
     uint32_t &last = reader.handled[head.from];
     if (head.number <= last) {
         violated("order: " + reader.path + " got letter " + std::to_string(head.number) + " of " +
@@ -309,6 +312,9 @@ void RemotingScenario::told_end(Writer &watcher, const std::string &path, bool n
     if (breaks == 0 && !node_is_gone && watched.sent[watcher.number] > watcher.handled[watched.number]) {
         violated("last words: " + watcher.path + " was told of the end of " + path + " before letter " +
                  std::to_string(watched.sent[watcher.number]));
+    }
+    if (!node_is_gone) {
+        watcher.mourned.insert(watched.number);
     }
     if (strikes(Forgery::end_told_twice)) {
         told_end(watcher, path, node_is_gone);
@@ -361,7 +367,7 @@ void RemotingScenario::add_up() {
 }
 
 RemotingScenario::Writer &RemotingScenario::first_writer(const Life &life) {
-    return *std::find_if(writers_.begin(), writers_.end(), [&](const Writer &writer) { return writer.life == &life; });
+    return *std::ranges::find_if(writers_, [&](const Writer &writer) { return writer.life == &life && !writer.ended; });
 }
 
 // Uses the last letters of add_up().
@@ -370,8 +376,8 @@ void RemotingScenario::check_company() {
         for (const auto &[to, other] : present_) {
             Writer &writer = first_writer(*one);
             Writer &reader = first_writer(*other);
-            const bool together = settings_.cluster && one->node->cluster()->snapshot().cluster ==
-                                                           other->node->cluster()->snapshot().cluster;
+            const bool together = !settings_.cluster || one->node->cluster()->snapshot().cluster ==
+                                                            other->node->cluster()->snapshot().cluster;
             if (together && !reader.cell->stopped() && reader.handled[writer.number] != writer.sent[reader.number]) {
                 violated("company: " + reader.path + " does not hear " + writer.path);
             }

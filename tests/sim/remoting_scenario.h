@@ -11,10 +11,10 @@
 //  kept         a broken connection loses no letter while the association lasts
 //  terminated   a watcher gets at most one Terminated message, and none after it has cancelled the watch. It gets one
 //               only if the actor has stopped or its node was unreachable for long, and then it always gets one
-//  last words   letters that an actor sent before it stopped are handled before its Terminated message, while the
-//               association lasts
+//  last words   letters that an actor sent before it stopped are handled before its Terminated message. They all
+//               arrive while the association lasts
 //  events       the events of a peer alternate between associated and not associated
-//  company      at the end, members of one cluster can reach each other
+//  company      at the end, all nodes can reach each other, unless they are members of different clusters
 //
 // Knows: whole nodes with actors, and the simulated network. Must never know: how remoting works.
 #pragma once
@@ -22,6 +22,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -89,6 +90,7 @@ class RemotingScenario {
         std::map<uint32_t, uint32_t> sent;     // the number of the last letter, by reader
         std::map<uint32_t, uint32_t> handled;  // by writer
         std::map<uint32_t, Ref> addresses;
+        std::set<uint32_t> mourned;  // the writers of whose stop it was told
     };
     struct Watch {
         Writer *watcher;

@@ -332,6 +332,9 @@ void Cluster::end(bool downed) {
     for (const Milestone passed : {Milestone::leaving, Milestone::exiting, Milestone::ended, Milestone::removed}) {
         milestones_.pass(passed);
     }
+    if (hooks_.member) {
+        hooks_.member(instance_, false);
+    }
     if (hooks_.ended) {
         hooks_.ended(downed);
     }
@@ -392,6 +395,8 @@ void Cluster::emit(const ClusterEvent &event) {
     }
     if (other && (is_removed || !event.previous)) {
         tell_remoting(hooks_, event, members_);
+    } else if (event.of_member() && hooks_.member && (is_removed || !event.previous)) {
+        hooks_.member(instance_, !is_removed);
     }
     system_->events().publish(type_of(event.kind), encode_event(event));
     if (event.kind == ClusterEvent::Kind::member_left && event.member.node == self()) {

@@ -48,6 +48,7 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
     add_target(path);
     count(path, bytes);
     item.count = ++appended_;
+    barriers_.add(actors_of(item), item.count);
     waiting_.push_back(std::move(item));
     return Code::OK;
 }
@@ -127,15 +128,24 @@ Nanos LargeSender::release(Nanos now) {
     return next;
 }
 
-uint64_t LargeSender::appended() const {
+bool LargeSender::is_empty() const {
     const std::lock_guard lock(mutex_);
-    return appended_;
+    return open_.empty() && waiting_.empty() &&
+           std::ranges::all_of(held_, [](const auto &held) { return held.second.items.empty(); });
 }
 
-bool LargeSender::finished(uint64_t appended) const {
-    const auto later = [&](const Item &item) { return item.count > appended; };
+Barriers::Actors LargeSender::actors_of(const Item &item) {
+    return Barriers::between(item.message.sender != nullptr ? item.message.sender->incarnation() : 0, item.path);
+}
+
+void LargeSender::set_barrier(uint64_t id, const ActorRef &sender, std::string_view path) {
     const std::lock_guard lock(mutex_);
-    return std::all_of(open_.begin(), open_.end(), later) && (waiting_.empty() || later(waiting_.front()));
+    barriers_.set(id, Barriers::between(sender.incarnation(), path));
+}
+
+std::vector<uint64_t> LargeSender::take_passed_barriers() {
+    const std::lock_guard lock(mutex_);
+    return barriers_.take_passed();
 }
 
 bool LargeSender::may_begin(const Item &item) const {
@@ -248,7 +258,7 @@ void LargeSender::write(Item &item, uint64_t after, Nanos reply_by, ByteBuffer &
 }
 
 void LargeSender::sent() {
-    if (open_[turn_].sent == open_[turn_].message.payload.size()) {
+    if (!open_.empty() && open_[turn_].sent == open_[turn_].message.payload.size()) {
         finish(turn_);
     }
 }
@@ -269,6 +279,7 @@ void LargeSender::finish(size_t index) {
     {
         const std::lock_guard lock(mutex_);
         count(item.path, size + item.baggage.size(), false);
+        barriers_.remove(actors_of(item), item.count);
     }
     item.envelope->destroy();
     open_bytes_ -= size;
@@ -285,6 +296,7 @@ void LargeSender::drop(const std::function<void(Envelope *, const ActorRef &)> &
             release(held_.begin());
         }
         waiting.swap(waiting_);
+        barriers_.clear();
         targets_.clear();
         names_ = 0;
         full_ = false;

@@ -22,6 +22,7 @@
 #include "core/base/block_pool.h"
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
+#include "core/remote/lane/barriers.h"
 #include "core/remote/lane/outbound_lane.h"
 
 namespace motet {
@@ -76,7 +77,7 @@ class LargeSender {
     // message that was sent before. No other piece can be taken until sent() or drop(). reply_by: until when an offer
     // waits for its reply; 0: there are no offers.
     bool take(uint64_t after, OutboundLane::Frame &frame, Nanos reply_by = 0);
-    void sent();
+    void sent();  // may also follow an empty frame, while no message is in flight
 
     void on_reply(const wire::OfferReply &reply);
 
@@ -87,9 +88,12 @@ class LargeSender {
     // Ends each hold() and offer that has expired. Returns when to call it again.
     Nanos release(Nanos now);
 
-    // Returns how many messages were ever appended, and whether all up to that one were sent, held back or dropped.
-    uint64_t appended() const;
-    bool finished(uint64_t appended) const;
+    bool is_empty() const;  // no message waits, is held back or is in flight
+
+    // Sets a barrier behind the messages of a sender, and behind those to the actor with this path. It is passed when
+    // these were sent or dropped.
+    void set_barrier(uint64_t id, const ActorRef &sender, std::string_view path);
+    std::vector<uint64_t> take_passed_barriers();
 
     // Removes everything that waits, and forgets which actors get large messages.
     void drop(const std::function<void(Envelope *, const ActorRef &target)> &each);
@@ -118,6 +122,7 @@ class LargeSender {
     };
 
     bool look_up(std::string_view path, TargetCache &cache) const;
+    static Barriers::Actors actors_of(const Item &item);
     void add_target(std::string_view path) MOTET_REQUIRES(mutex_);
     void count(std::string_view path, size_t size, bool more = true) MOTET_REQUIRES(mutex_);
     void release(std::map<std::string, HeldMessages, std::less<>>::iterator held) MOTET_REQUIRES(mutex_);
@@ -141,6 +146,7 @@ class LargeSender {
     size_t names_ MOTET_GUARDED_BY(mutex_) = 0;   // bytes of their names
     bool full_ MOTET_GUARDED_BY(mutex_) = false;  // there are more than are kept
     uint64_t appended_ MOTET_GUARDED_BY(mutex_) = 0;
+    Barriers barriers_ MOTET_GUARDED_BY(mutex_);
     std::atomic<uint64_t> version_{0};                   // of targets_; changed under mutex_
     SharedBuffer::Part queue_ MOTET_GUARDED_BY(mutex_);  // the size of what waits or is in flight
 

@@ -53,7 +53,7 @@ Association::Effects Association::activate(uint64_t uid, uint64_t session_genera
     // An instance that has missed the acknowledgment of its shutdown notice calls again, but it reads no messages.
     has_shut_down_ = has_shut_down_ && !is_another(uid, session_generation);
     if (uid_ != 0 && is_another(uid, session_generation)) {
-        const char *reason = uid == uid_ ? "the node has forgotten this one" : "the node was restarted";
+        const char *reason = uid == uid_ ? "the node has ended its session with this one" : "the node was restarted";
         const bool had_answered = is_confirmed() || is_renewing();  // otherwise, queued messages are for any instance
         if (state_ == State::active && had_answered) {
             effects.push_back({EffectKind::reset, reason});
@@ -78,7 +78,7 @@ Association::Effects Association::activate(uint64_t uid, uint64_t session_genera
     }
     answered_ = !inbound;
     uid_ = uid;
-    readmitted_ = false;
+    has_ended_session_ = false;
     contact_ = has_connection                                          ? Contact::confirmed
                : inbound && (state_ == State::handshaking || probing_) ? Contact::asked
                                                                        : Contact::called;
@@ -234,10 +234,20 @@ Association::Effects Association::rejected(Now now, wire::RejectCode code, const
         return {};
     }
     refused_ = true;
+    informs_until_ = 0;
     if (by_quarantine) {
         effects.push_back({EffectKind::quarantined_by_peer, reason});
+        end_session(effects);
     }
     return effects;
+}
+
+void Association::end_session(Effects &effects) {
+    if (has_session()) {
+        has_ended_session_ = true;
+        effects.push_back({EffectKind::new_instance, {}});
+        effects.push_back({EffectKind::new_session, {}});
+    }
 }
 
 Association::Effects Association::link_lost(Now now, const std::string &reason) {
@@ -281,6 +291,21 @@ Association::Effects Association::on_shutdown_notice(Now now, const std::string 
     return evict(now, reason);
 }
 
+Association::Effects Association::lose_contact(Now now, const std::string &reason) {
+    if (!has_session()) {
+        return {};
+    }
+    const bool was_active = state_ == State::active;
+    Effects effects = gate(now, EffectKind::quarantined, reason);
+    effects.back().inbound = inbound_;
+    informs_until_ = now.mono + kInforming;
+    if (was_active) {
+        effects.push_back({EffectKind::disassociated, reason, inbound_});
+    }
+    end_session(effects);
+    return effects;
+}
+
 Association::Effects Association::quarantine(uint64_t uid, const std::string &reason) {
     if (uid == 0 || is_quarantined(uid)) {
         return {};
@@ -305,7 +330,7 @@ bool Association::expect(uint64_t uid) {
         state_ = State::idle;
         probing_ = false;
     }
-    readmitted_ = readmitted_ || readmitted;
+    has_ended_session_ = has_ended_session_ || readmitted;
     return readmitted;
 }
 
@@ -346,6 +371,7 @@ void Association::forget() {
     uid_ = 0;
     session_generation_ = 0;
     has_shut_down_ = false;
+    has_ended_session_ = false;
     answered_ = false;
     secret_ = 0;
     proved_ = false;

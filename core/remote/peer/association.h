@@ -3,13 +3,17 @@
 //
 //   idle ---- wanted ----> handshaking --- welcome ---> active
 //     ^                        | timeout, refusal          | link lost
-//     + reconnect backoff over +------> gated <------------+          any --- quarantine ---> quarantined
+//     + reconnect backoff over +------> gated <------------+          any --- removal ---> quarantined
 //
 // An active association that is not used becomes idle again. Its instance stays known until the owner forgets it. If a
 // link is lost, the node first sends a HELLO on new connections. The association is gated only if the instance does not
 // answer.
 //
-// A HELLO of the peer makes the association active from every state, unless its instance is quarantined. An instance
+// Watches, asks and the numbers of frames belong to a session with one instance. If contact is lost, the node ends that
+// session and gates the address. It raises its generation and calls the peer, which learns of the end from the
+// handshake, before it reads or sends anything of the next session.
+//
+// A HELLO of the peer makes the association active from every state, unless the cluster has removed its instance. That
 // stays quarantined until expect() names it. Another instance at the same address is accepted at once. While messages
 // wait for a gated or quarantined peer, the node probes for another instance, unless the peer has refused this node.
 //
@@ -56,8 +60,8 @@ class Association {
             renew,                // replace the connections by new ones; nothing is lost
             close,                // close connections, forget tables; what waits to be sent stays
             reset,                // close connections, forget tables; what waits to be sent is lost
-            new_instance,         // the peer is another instance than before: system messages are numbered from 1 again
-            new_session,          // the instance was replaced and has returned: it must restart its numbers too
+            new_instance,         // the session has ended: so do its watches, and all numbers start again
+            new_session,          // the peer does not know that its session has ended, and must learn it
             associated,           // event
             disassociated,        // event, with reason
             association_error,    // event, with reason
@@ -76,6 +80,10 @@ class Association {
     uint64_t uid() const { return uid_; }                                // of the current instance; 0: unknown
     uint64_t session_generation() const { return session_generation_; }  // of that instance; 0: unknown
     bool is_quarantined(uint64_t uid) const { return history_.quarantine_reason(uid) != nullptr; }
+    // Whether the watches and the numbers that the current instance knows are still valid.
+    bool has_session() const { return uid_ != 0 && !has_ended_session_ && !has_shut_down_ && !is_quarantined(uid_); }
+    // Whether the node has lost contact recently, and must call until the peer knows that.
+    bool must_inform(Now now) const { return has_ended_session_ && !has_shut_down_ && now.mono < informs_until_; }
     bool is_over() const { return has_shut_down_; }  // the current instance has sent a shutdown notice
     // If it is active: whether the instance has answered a HELLO of this node.
     bool is_confirmed() const { return contact_ == Contact::confirmed; }
@@ -118,7 +126,9 @@ class Association {
     Effects evict(Now now, const std::string &reason);
     // The peer shuts down.
     Effects on_shutdown_notice(Now now, const std::string &reason);
-    // This node must never communicate with that instance again. If it is not the current one, it is only remembered.
+    // The peer is silent, so its session ends. The same instance can begin another one.
+    Effects lose_contact(Now now, const std::string &reason);
+    // The cluster has removed that instance, so it is refused. If it is not the current one, it is only remembered.
     Effects quarantine(uint64_t uid, const std::string &reason);
     // The cluster knows that the instance runs. Ends its quarantine, and the reconnect backoff. Returns true if it is
     // the current instance and was quarantined. Both nodes must then forget their session.
@@ -136,6 +146,9 @@ class Association {
 
   private:
     static constexpr Nanos kOutage = 60 * kSecond;  // how long the network may be down
+    // Until the peer knows that its session has ended, it loses what it sends. After this time it has closed its unused
+    // connections, so a handshake comes before its next message.
+    static constexpr Nanos kInforming = 600 * kSecond;
 
     // Whether the instance of an active association receives the frames of this node.
     enum class Contact {
@@ -154,9 +167,11 @@ class Association {
     Effects verify_instance(Now now);
     bool is_verification_overdue(Now now) const;
     bool is_another(uint64_t uid, uint64_t session_generation) const {
-        return uid != uid_ || readmitted_ || (session_generation_ != 0 && session_generation > session_generation_);
+        return uid != uid_ || has_ended_session_ ||
+               (session_generation_ != 0 && session_generation > session_generation_);
     }
     Effects activate(uint64_t uid, uint64_t session_generation, bool inbound);
+    void end_session(Effects &effects);
     Effects gate(Now now, Effect::Kind event, const std::string &reason);
 
     AssociationSettings settings_;
@@ -168,7 +183,8 @@ class Association {
     Nanos pause_ = 0;                  // before the next HELLO; it grows, so that slow peers get time to answer
     uint64_t session_generation_ = 0;  // of the current instance
     bool has_shut_down_ = false;       // is_over()
-    bool readmitted_ = false;          // expect() has ended its quarantine: it counts as a new instance
+    bool has_ended_session_ = false;   // the current instance counts as a new one at the next handshake
+    Nanos informs_until_ = 0;          // must_inform()
     bool inbound_ = false;             // the peer has opened the current association
     bool probing_ = false;             // gated or quarantined, and sending HELLOs to find a new instance
     bool refused_ = false;             // gated, because the peer has refused this node

@@ -49,7 +49,7 @@ wire::Problem FrameReader::read(Now now, wire::Lane lane, Bytes records) {
     while (problem == nullptr && reader.next(record)) {
         problem = read_record(now, lane, record);
     }
-    deliver_large(now);
+    deliver_large(now, last_sequence(wire::Lane::ordinary));
     return problem != nullptr ? problem : reader.problem();
 }
 
@@ -524,8 +524,7 @@ void FrameReader::make_space(size_t size) {
     }
 }
 
-void FrameReader::deliver_large(Now now) {
-    const uint64_t ordinary = last_sequence(wire::Lane::ordinary);
+void FrameReader::deliver_large(Now now, uint64_t ordinary) {
     while (const std::optional<LargeReceiver::Arrived> message = large_.next(now, ordinary)) {
         if (message->is_lost) {
             node_.system.dead_letters().take(message->envelope, Code::NO_MEMORY, node_.text + message->target);

@@ -114,8 +114,9 @@ class FrameReader {
     // Completes a large message with the payload that a process offers. Returns false if it needs the pieces.
     bool take_offer(Now now, int process, const wire::Offer &offer);
 
-    // Delivers the large messages that are complete, if the messages before them have arrived.
-    void deliver_large(Now now);
+    // Delivers the large messages that are complete, if the messages before them have arrived. ordinary: the last
+    // frame of that lane that has arrived or is lost.
+    void deliver_large(Now now, uint64_t ordinary);
 
     // Returns when to call deliver_large(), if no frame arrives before.
     Nanos deadline() const { return large_.deadline(); }

@@ -85,9 +85,7 @@ void Peer::apply(Now now, Association::Effects effects, const Cause &hello) {
 
 void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &hello) {
     const bool was_needed = is_needed(*this);  // before a reset drops what waits
-    bool new_instance = false;
-    bool restarted = false;
-    std::vector<ByteBuffer> unreceived;  // system messages that the previous instance has not acknowledged
+    bool was_reset = false;
     for (const Association::Effect &effect : effects) {
         switch (effect.kind) {
         case EffectKind::connect:
@@ -116,11 +114,10 @@ void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &
             break;
         case EffectKind::reset:
             reset(effect.reason);
+            was_reset = true;
             break;
         case EffectKind::new_instance:
-            new_instance = true;
-            restarted = node.peers.with_uid(association.uid()) == nullptr;  // otherwise it has only forgotten this node
-            unreceived = end_instance(now);
+            on_new_instance(now, was_reset);
             break;
         case EffectKind::new_session:
             begin_session();
@@ -135,16 +132,25 @@ void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &
         }
     }
     connection.refuse_messages();
-    if (association.state() == State::quarantined && new_instance) {
-        activity.begin(now.mono);
-        messenger.lose_actors(now);
-    } else if (association.state() == State::active) {
+    if (association.state() == State::active) {
         node.peers.set_uid(association.uid(), *this);
         activity.begin(now.mono);
         messenger.unacknowledged().link_renewed();
-        if (new_instance) {
-            messenger.restart(now, unreceived, restarted);
-        }
+    }
+}
+
+// A watch that the peer has not acknowledged may be meant for its successor, so a restarted node gets it. The same
+// process gets it only together with the messages that have followed it.
+//
+// A peer also ends a session that was unused for long. That is no quarantine, and such a session has no watches.
+void Peer::on_new_instance(Now now, bool was_reset) {
+    const bool continues = association.state() == State::active;
+    const bool is_ended_by_peer = continues && node.peers.with_uid(association.uid()) == this;
+    const bool had_watches = messenger.has_acknowledged_watches();
+    end_session(now, continues && !(is_ended_by_peer && was_reset));
+    activity.begin(now.mono);
+    if (is_ended_by_peer && had_watches) {
+        publish_event(*this, {EffectKind::quarantined_by_peer, "it had lost contact with this node"}, true);
     }
 }
 
@@ -185,12 +191,13 @@ void Peer::begin_session() {
     }
 }
 
-std::vector<ByteBuffer> Peer::end_instance(Now now) {
+void Peer::end_session(Now now, bool repeats) {
     node.peers.forget_uid(*this);
+    receiver.reader().drop_large(Code::TRANSPORT);  // they wait for frames that will not arrive
     forget_received(now);
     receiver.connections().end_session();
     connection.restart();
-    return messenger.unacknowledged().restart();
+    messenger.end_session(now, repeats);
 }
 
 void Peer::forget_received(Now now) {
@@ -200,14 +207,20 @@ void Peer::forget_received(Now now) {
     receiver.restart();
 }
 
-void Peer::lose(Now now, uint64_t uid, const std::string &reason) {
+// Watches can also wait for a session that has not begun.
+void Peer::lose_contact(Now now, const std::string &reason) {
+    if (association.has_session()) {
+        apply(now, association.lose_contact(now, reason));
+    } else {
+        messenger.end_session(now, false);
+    }
+}
+
+void Peer::quarantine(Now now, uint64_t uid, const std::string &reason) {
     const uint64_t current = association.uid();
-    const uint64_t lost = uid != 0 ? uid : current;
-    apply(now, association.quarantine(lost, reason));
-    if (current == 0 || lost == current) {
-        // This is also needed if no instance is known, so that the association has quarantined none.
-        messenger.unacknowledged().restart();
-        messenger.lose_actors(now);
+    apply(now, association.quarantine(uid != 0 ? uid : current, reason));
+    if (current == 0) {
+        lose_contact(now, reason);
     }
 }
 
@@ -217,6 +230,9 @@ void Peer::expect(uint64_t uid) {
         session_generation = node.peers.next_session_generation();
     }
     connection.refuse_messages();
+    if (!messenger.is_flushed()) {
+        node.io_tasks.send_soon(*this);
+    }
 }
 
 void Peer::on_ack(Now now, Lane lane, uint64_t sequence) {
@@ -265,7 +281,11 @@ void Peer::on_hello(Now now, Lane lane, const wire::Hello &hello, const Caller &
     const bool same_identity = inbound.identity() == caller.identity;
     inbound.set_identity(caller.identity);
     grant(caller.rights);
-    if (std::exchange(resets_, hello.resets) != hello.resets || !same_sender || !same_identity) {
+    const bool has_given_up = std::exchange(resets_, hello.resets) != hello.resets;
+    if (has_given_up) {
+        receiver.reader().deliver_large(now, UINT64_MAX);  // the frames before them are lost
+    }
+    if (has_given_up || !same_sender || !same_identity) {
         // Frames in flight on other lanes are older than the next frames on this lane, but could arrive after them. Or
         // they are from another sender.
         inbound.drop_all();
@@ -348,13 +368,12 @@ void Peer::scan(Now now) {
     apply(now, association.tick(now, is_due && connection.is_lossless()));
     connection.refuse_messages();  // the end of a backoff has no other effect
     if (const std::string reason = messenger.unacknowledged().give_up_reason(now); !reason.empty()) {
-        lose(now, 0, reason);
+        lose_contact(now, reason);
     }
     if (receiver.reader().has_given_up(now)) {
         receiver.reader().drop_incomplete();
     }
-    receiver.reader().deliver_large(now);
-    messenger.deliver_notices(now);
+    receiver.reader().deliver_large(now, receiver.reader().last_sequence(Lane::ordinary));
     node.io_tasks.scan_by(queue.large().release(now.mono));
     if (connection.unacknowledged() > 0) {
         connection.check_silence(now.mono);
@@ -424,7 +443,7 @@ void Peer::close(bool has_waited) {
 void Peer::on_process_ended(Now now) {
     has_crashed_ = true;
     apply(now, association.on_shutdown_notice(now, "its process has ended"));
-    messenger.lose_actors(now);
+    messenger.end_session(now, false);
 }
 
 void Peer::on_shutdown(Now now, const wire::ShutdownNotice &notice) {
@@ -432,7 +451,7 @@ void Peer::on_shutdown(Now now, const wire::ShutdownNotice &notice) {
     (void)connection.on_ack(Lane::ordinary, notice.ordinary);
     (void)connection.on_ack(Lane::large, notice.large);
     apply(now, association.on_shutdown_notice(now, std::string(notice.reason)));
-    messenger.lose_actors(now);
+    messenger.end_session(now, false);
 }
 
 }  // namespace motet

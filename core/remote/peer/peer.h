@@ -10,7 +10,6 @@
 #include <atomic>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/system.h"
@@ -81,15 +80,17 @@ class Peer final : public AskHolder {
     // Returns whether its last HELLO had the rights of a client.
     bool is_client() const { return is_client_; }
 
-    // The instance with this uid is permanently gone; 0: the current one.
-    void lose(Now now, uint64_t uid, const std::string &reason);
+    // The peer is silent: its session ends, and all watchers of its actors are notified.
+    void lose_contact(Now now, const std::string &reason);
+
+    // Does the same for an instance that the cluster has removed, and refuses it from now on. uid 0: the current one.
+    void quarantine(Now now, uint64_t uid, const std::string &reason);
 
     // The instance with this uid runs. Ends its quarantine, and the reconnect backoff of the address.
     void expect(uint64_t uid);
 
-    // Forgets the session with an instance that has ended. Returns the system messages that the instance has not
-    // acknowledged.
-    std::vector<ByteBuffer> end_instance(Now now);
+    // Forgets the session. repeats: see SystemMessenger::end_session().
+    void end_session(Now now, bool repeats);
 
     // This node shuts down. flush(): returns whether the peer has received everything. close(): the rest becomes dead
     // letters. has_waited: this node has waited for the peer, so it logs a warning.
@@ -106,7 +107,7 @@ class Peer final : public AskHolder {
     std::atomic<uint64_t> times_lost{0};  // how often all messages in flight to it were given up
 
     const uint64_t secret;        // see wire::Hello
-    uint64_t session_generation;  // grows when this node forgets the peer; see wire::Hello
+    uint64_t session_generation;  // grows when this node ends a session; see wire::Hello
     PeerActivity activity;
     Association association;
     SendQueue queue;
@@ -119,6 +120,7 @@ class Peer final : public AskHolder {
     void carry_out(Now now, const Association::Effects &effects, const Cause &hello);
     void reset(const std::string &reason);
     void fail_calls(uint64_t time, const std::string &reason, bool has_closed);
+    void on_new_instance(Now now, bool was_reset);
     void begin_session();
     bool names_ended_session(const wire::Hello &hello) const;
     void grant(Rights rights);

@@ -70,7 +70,9 @@ void PeerConnection::send_control(Bytes record) {
 }
 
 Association::Effects PeerConnection::send_waiting(Now now) {
-    if (queue_.is_wanted()) {
+    // A gated peer becomes idle by itself, but a watch of a quarantined one must look for its successor.
+    const bool is_quarantined = association_.state() == State::quarantined;
+    if (queue_.is_wanted() || (is_quarantined ? peer_.messenger.is_watching() : association_.must_inform(now))) {
         Association::Effects effects = association_.wanted(now);
         if (!effects.empty()) {
             queue_.clear_wanted();
@@ -83,7 +85,7 @@ Association::Effects PeerConnection::send_waiting(Now now) {
             probe_ = {};
             return association_.link_silent(now);
         }
-        if (association_.is_renewing()) {
+        if (association_.deadline()) {  // it waits for a WELCOME, also if no frame does
             send_hellos();
         }
         ByteBuffer system;
@@ -105,8 +107,7 @@ Association::Effects PeerConnection::send_waiting(Now now) {
         break;
     }
     case State::idle: {
-        const bool waits = system_messages_.waiting() > 0 || !queue_.large().finished(queue_.large().appended()) ||
-                           queue_.has_frames();
+        const bool waits = system_messages_.waiting() > 0 || !queue_.large().is_empty() || queue_.has_frames();
         return waits ? association_.wanted(now) : Association::Effects();
     }
     case State::gated:
@@ -147,7 +148,9 @@ bool PeerConnection::take_frame(Lane which) {
     if (waits) {
         sender.take(std::move(frame));
     }
-    return waits || (which == Lane::ordinary && sender.take_reset(queue_.lane(which).epoch()));
+    // The peer may hold back a large message or a notice for frames that were given up. An empty frame ends that wait.
+    return waits ||
+           (which != Lane::control && sender.take_reset(which == Lane::large ? 1 : queue_.lane(which).epoch()));
 }
 
 // Only a peer on this machine gets offers. Their replies can be lost, like all records on the control lane.
@@ -414,14 +417,22 @@ uint64_t PeerConnection::unacknowledged() const {
 }
 
 bool PeerConnection::is_flushed(Lane which) const {
-    const LargeSender &large = queue_.large();
-    const bool waits = which == Lane::large ? !large.finished(large.appended()) || large.queued() > 0
-                                            : queue_.lane(which).queued() > 0;
+    const bool waits = which == Lane::large ? !queue_.large().is_empty() : queue_.lane(which).queued() > 0;
     return !waits && lane(which).taken() == nullptr && lane(which).sent().empty();
 }
 
 uint64_t PeerConnection::last_sequence(Lane which) const {
     return lane(which).last_sequence(queue_.lane(which).frames());
+}
+
+uint64_t PeerConnection::last_in_flight(Lane which) const {
+    return lane(which).sent().empty() ? 0 : lane(which).sent().back().sequence;
+}
+
+bool PeerConnection::has_sent(uint64_t sequence) const {
+    const LaneSender &sender = lane(Lane::ordinary);
+    return sender.taken() != nullptr ? sender.last_sequence(0) > sequence
+                                     : sender.last_sequence(0) >= sequence || queue_.lane(Lane::ordinary).queued() == 0;
 }
 
 uint64_t PeerConnection::unacknowledged_messages() const {

@@ -75,9 +75,11 @@ class PeerConnection {
     bool is_unreachable() const { return unreachable_; }  // the last attempt to connect has failed
     uint64_t unacknowledged() const;                      // frames that were sent
     uint64_t unacknowledged_messages() const;
-    bool is_flushed(wire::Lane which) const;         // nothing waits, and all is acknowledged
-    uint64_t last_sequence(wire::Lane which) const;  // see LaneSender::last_sequence()
-    uint64_t frames() const { return frames_; }      // that were sent
+    bool is_flushed(wire::Lane which) const;          // nothing waits, and all is acknowledged
+    uint64_t last_sequence(wire::Lane which) const;   // see LaneSender::last_sequence()
+    uint64_t last_in_flight(wire::Lane which) const;  // the last frame that is sent and not acknowledged; 0: none
+    bool has_sent(uint64_t sequence) const;           // whether the ordinary frames up to this one were sent or dropped
+    uint64_t frames() const { return frames_; }       // that were sent
 
   private:
     enum class Sent { yes, nothing, not_now };  // nothing: no frame waits, or the WELCOME is missing

@@ -129,8 +129,7 @@ void PeerExpiry::forget_instance(Now now, Peer &peer) const {
         });
     }
     peer.receiver.connections().drop_all();
-    peer.receiver.reader().drop_large(Code::TRANSPORT);
-    (void)peer.end_instance(now);  // which also releases refs to it that came from it
+    peer.end_session(now, false);  // which also releases refs to it that came from it
     peer.association.forget();
     peer.session_generation = node_.peers.next_session_generation();
 }

@@ -110,6 +110,9 @@ wire::Problem PeerReceiver::on_record(Now now, Lane lane, const wire::Record &re
     case RecordKind::ack:
         if ((problem = wire::read_number(record.body, number)) == nullptr) {
             peer_.messenger.unacknowledged().acknowledged(now, number);
+            if (peer_.messenger.unacknowledged().waiting() > 0) {
+                node_.io_tasks.send_soon(peer_);  // the next ones fit into the window now
+            }
         }
         return problem;
     case RecordKind::heartbeat:

@@ -61,7 +61,7 @@ void PeerScheduler::scan(Now now) {
     }
     for (const Address &address : outcome.lost) {
         if (const Result<Ptr<Peer>> found = node_.peers.at(address); found.ok()) {
-            found.value()->lose(now, 0, "it does not answer heartbeats");
+            found.value()->lose_contact(now, "it does not answer heartbeats");
         }
     }
     const std::vector<Ptr<Peer>> peers = node_.peers.all();

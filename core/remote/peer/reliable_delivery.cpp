@@ -5,10 +5,8 @@
 namespace motet {
 
 void ReliableSender::add(Now now, ByteBuffer record) {
-    full_ = full_ || waiting_.size() >= settings_.buffer;
-    if (!full_) {
-        waiting_.push_back({now.mono, std::move(record)});
-    }
+    silent_since_ = waiting_.empty() ? now.mono : silent_since_;
+    waiting_.push_back(std::move(record));
 }
 
 void ReliableSender::acknowledged(Now now, uint64_t sequence) {
@@ -18,6 +16,7 @@ void ReliableSender::acknowledged(Now now, uint64_t sequence) {
     while (first_ <= sequence) {
         waiting_.pop_front();
         ++first_;
+        silent_since_ = now.mono;
         sent_ -= sent_ > 0 ? 1 : 0;
         resend_at_ = now.mono + settings_.resend_interval;  // the peer makes progress, so the resend can wait
     }
@@ -33,17 +32,18 @@ void ReliableSender::collect(Now now, ByteBuffer &out) {
     // The remaining messages are sent after acknowledgements, or with the next resend.
     for (auto next = std::next(waiting_.begin(), static_cast<ptrdiff_t>(sent_));
          next != waiting_.end() && sent_ < kMaxResent; ++next) {
-        out.append(next->record.view());
+        out.append(next->view());
         ++sent_;
     }
 }
 
 std::string ReliableSender::give_up_reason(Now now) const {
-    if (full_) {
-        return "more than " + std::to_string(settings_.buffer) + " system messages wait for acknowledgement";
+    const Nanos longest = waiting_.size() > settings_.buffer ? settings_.give_up_when_full : settings_.give_up;
+    if (waiting_.empty() || now.mono - silent_since_ < longest) {
+        return {};
     }
-    const bool late = !waiting_.empty() && now.mono - waiting_.front().since >= settings_.give_up;
-    return late ? "system messages were not acknowledged for too long" : "";
+    return "it has acknowledged none of " + std::to_string(waiting_.size()) + " system messages for " +
+           std::to_string(longest / kSecond) + " s";
 }
 
 std::optional<Nanos> ReliableSender::deadline() const {
@@ -54,14 +54,10 @@ std::optional<Nanos> ReliableSender::deadline() const {
 }
 
 std::vector<ByteBuffer> ReliableSender::restart() {
-    std::vector<ByteBuffer> lost;
-    for (Waiting &waiting : waiting_) {
-        lost.push_back(std::move(waiting.record));
-    }
+    std::vector<ByteBuffer> lost(std::make_move_iterator(waiting_.begin()), std::make_move_iterator(waiting_.end()));
     waiting_.clear();
     first_ = 1;
     sent_ = 0;
-    full_ = false;
     return lost;
 }
 

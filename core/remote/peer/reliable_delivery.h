@@ -1,5 +1,5 @@
-// Reliable delivery of system messages: in order, exactly once. Messages are numbered from 1 for each pair of
-// instances, acknowledged cumulatively, and sent again until they are acknowledged. There is one class for each end.
+// Reliable delivery of system messages: in order, exactly once. Messages are numbered from 1 in each
+// session, acknowledged cumulatively, and sent again until they are acknowledged. There is one class for each end.
 #pragma once
 
 #include <list>
@@ -14,8 +14,10 @@ namespace motet {
 
 struct ReliableSettings {
     Nanos resend_interval = 1 * kSecond;
-    size_t buffer = 20'000;              // messages that may wait for acknowledgement
-    Nanos give_up = 6 * 3600 * kSecond;  // age of the oldest of them at which the peer is given up
+    // The session ends if the peer acknowledges nothing for too long. That time is shorter while many messages wait.
+    size_t buffer = 20'000;
+    Nanos give_up_when_full = 10 * kSecond;
+    Nanos give_up = 6 * 3600 * kSecond;
 };
 
 class ReliableSender {
@@ -27,12 +29,12 @@ class ReliableSender {
     // The number for the next message.
     uint64_t next_sequence() const { return first_ + waiting_.size(); }
 
-    // Keeps a written message, which has the number next_sequence(), until it is acknowledged. If the buffer is full,
-    // the message is lost, and the peer must be given up.
+    // Keeps a written message, which has the number next_sequence(), until it is acknowledged.
     void add(Now now, ByteBuffer record);
 
     // All up to this number have arrived. Numbers that were never used are ignored.
     void acknowledged(Now now, uint64_t sequence);
+    uint64_t last_acknowledged() const { return first_ - 1; }
 
     // Appends what must be sent now: new messages, or all of them if the acknowledgement is overdue. They are in order,
     // so the receiver sees a gap only if a message was lost.
@@ -41,8 +43,7 @@ class ReliableSender {
     // The link is new: everything that is not acknowledged is sent again.
     void link_renewed() { sent_ = 0; }
 
-    // Returns why the peer must be given up: a message was lost, or the oldest one waits for too long. Empty: there is
-    // no reason.
+    // Returns why the session must end; empty: there is no reason.
     std::string give_up_reason(Now now) const;
 
     // Returns when to call collect(); nothing if no message waits.
@@ -50,20 +51,15 @@ class ReliableSender {
 
     size_t waiting() const { return waiting_.size(); }
 
-    // The peer is another instance: numbers start again. Returns what was never acknowledged.
+    // The session has ended: numbers start again. Returns what was never acknowledged.
     std::vector<ByteBuffer> restart();
 
   private:
-    struct Waiting {
-        Nanos since;
-        ByteBuffer record;
-    };
-
     ReliableSettings settings_;
-    std::list<Waiting> waiting_;
-    uint64_t first_ = 1;  // number of the front of waiting_
-    size_t sent_ = 0;     // how many from the front were sent since the last resend
-    bool full_ = false;   // a message was lost, so no later one may be sent
+    std::list<ByteBuffer> waiting_;
+    uint64_t first_ = 1;      // number of the front of waiting_
+    size_t sent_ = 0;         // how many from the front were sent since the last resend
+    Nanos silent_since_ = 0;  // the last acknowledgement, or when a message began to wait after that
     Nanos resend_at_ = 0;
 };
 

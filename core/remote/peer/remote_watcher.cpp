@@ -24,23 +24,32 @@ bool RemoteWatcher::is_member(const Address &node) const {
     return first != members_.end() && first->address == node;
 }
 
+Nanos RemoteWatcher::running_time(Node &node, Now now) const {
+    if (const Nanos late = now.mono - node.next_heartbeat; late > settings_.heartbeat_interval) {
+        node.paused += late;
+        node.next_heartbeat = now.mono;
+    }
+    return now.mono - node.paused;
+}
+
 void RemoteWatcher::answered(Now now, const Address &node) {
     const auto found = nodes_.find(node);
     if (found != nodes_.end()) {
-        found->second.detector.heartbeat(now.mono);
+        found->second.detector.heartbeat(running_time(found->second, now));
     }
 }
 
 RemoteWatcher::Outcome RemoteWatcher::tick(Now now) {
     Outcome outcome;
     for (auto &[address, node] : nodes_) {
-        if (is_member(address)) {
+        if (is_left_to_cluster(address)) {
             continue;
         }
-        if (!node.detector.monitored() && now.mono >= node.first_response_until) {
+        const Nanos time = running_time(node, now);
+        if (!node.detector.monitored() && time >= node.first_response_until) {
             node.detector.heartbeat(node.first_response_until);  // so that silence from the beginning is noticed too
         }
-        if (!node.detector.available(now.mono)) {
+        if (!node.detector.available(time)) {
             outcome.lost.push_back(address);
         } else if (now.mono >= node.next_heartbeat) {
             node.next_heartbeat = now.mono + settings_.heartbeat_interval;
@@ -56,7 +65,7 @@ RemoteWatcher::Outcome RemoteWatcher::tick(Now now) {
 Nanos RemoteWatcher::deadline() const {
     Nanos deadline = std::numeric_limits<Nanos>::max();
     for (const auto &[address, node] : nodes_) {
-        if (!is_member(address)) {
+        if (!is_left_to_cluster(address)) {
             deadline = std::min(deadline, node.next_heartbeat);
         }
     }
@@ -65,7 +74,7 @@ Nanos RemoteWatcher::deadline() const {
 
 double RemoteWatcher::phi(Now now, const Address &node) const {
     const auto found = nodes_.find(node);
-    return found == nodes_.end() ? 0.0 : found->second.detector.phi(now.mono);
+    return found == nodes_.end() ? 0.0 : found->second.detector.phi(now.mono - found->second.paused);
 }
 
 }  // namespace motet

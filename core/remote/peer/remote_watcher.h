@@ -1,5 +1,6 @@
 // RemoteWatcher monitors the nodes on which actors are watched from here, by heartbeats and a phi accrual detector for
-// each. It leaves members of the cluster to the cluster, which monitors them itself.
+// each. It leaves members of the cluster to the cluster, which monitors them itself. Time in which this node
+// was paused does not count as silence of the others.
 //
 // Pure: each input takes a time.
 // Knows: addresses, times. Must never know: actors, frames.
@@ -34,6 +35,9 @@ class RemoteWatcher {
     // Returns whether any instance at that address is a member.
     bool is_member(const Address &node) const;
 
+    // Sets whether this node has lost its own membership. Its cluster then monitors no node for it.
+    void set_removed(bool is_removed) { is_removed_ = is_removed; }
+
     // The node has answered a heartbeat.
     void answered(Now now, const Address &node);
 
@@ -54,11 +58,16 @@ class RemoteWatcher {
         PhiAccrual detector;
         Nanos next_heartbeat;
         Nanos first_response_until;
+        Nanos paused = 0;  // how long this node sent it no heartbeats. The times of the detector leave that out
     };
+
+    bool is_left_to_cluster(const Address &node) const { return !is_removed_ && is_member(node); }
+    Nanos running_time(Node &node, Now now) const;
 
     RemoteWatcherSettings settings_;
     std::map<Address, Node> nodes_;
     std::set<UniqueAddress> members_;
+    bool is_removed_ = false;
 };
 
 }  // namespace motet

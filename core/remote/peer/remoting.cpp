@@ -84,8 +84,11 @@ Result<Ref> Remoting::ref(const ActorPath &path) {
 
 void Remoting::set_member(const UniqueAddress &node, bool member) {
     node_.io_tasks.post([this, node, member](Now now) {
-        node_.watcher.set_member(now, node, member);
         node_.io_tasks.scan_by(0);
+        if (node == node_.id()) {
+            return node_.watcher.set_removed(!member);
+        }
+        node_.watcher.set_member(now, node, member);
         if (member) {
             expect(node);
         }
@@ -110,7 +113,7 @@ void Remoting::expect(const UniqueAddress &node) {
 void Remoting::node_lost(const Address &node, uint64_t uid, const std::string &reason) {
     node_.io_tasks.post([this, node, uid, reason](Now now) {
         if (const Result<Ptr<Peer>> found = node_.peers.at(node); found.ok()) {
-            found.value()->lose(now, uid, reason);
+            found.value()->quarantine(now, uid, reason);
         }
     });
 }

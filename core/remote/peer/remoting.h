@@ -63,16 +63,16 @@ class Remoting final : public RemoteProvider {
 
     // For the cluster, from any thread.
 
-    // Sets whether the cluster monitors that instance of a node. Remoting then does not quarantine it for its silence,
-    // and ends an earlier quarantine.
+    // Sets whether the cluster monitors that instance of a node. Remoting then ends no session with it for its
+    // silence, and ends an earlier quarantine. If this node itself is removed, remoting monitors the members too.
     void set_member(const UniqueAddress &node, bool member);
 
     // The cluster knows that these instances of nodes run, so they are no longer quarantined. Calls then on the thread
     // of the transport, when messages can be sent to them.
     void expect(std::vector<UniqueAddress> nodes, std::function<void()> then);
 
-    // That instance of a node is permanently gone. It is quarantined, and all watchers of its actors are notified. uid
-    // 0: the current one.
+    // The cluster has removed that instance of a node. It is quarantined, and all watchers of its actors are notified.
+    // uid 0: the current one.
     void node_lost(const Address &node, uint64_t uid, const std::string &reason);
 
     // Fails the asks that this instance has, unless it still answers, as one does that has left in order. Unlike

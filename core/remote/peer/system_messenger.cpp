@@ -1,6 +1,8 @@
 #include "core/remote/peer/system_messenger.h"
 
 #include "core/base/trace/wire_context.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/lifecycle/system_messages.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remote_ref.h"
 #include "core/remote/peer/remoting_node.h"
@@ -11,9 +13,6 @@ SystemMessenger::SystemMessenger(Peer &peer, const PeerSettings &settings)
     : peer_(peer), node_(peer.node), sender_(settings.reliable), death_watch_(settings.max_watchers) {}
 
 void SystemMessenger::send(Now now, wire::System message) {
-    if (peer_.association.state() == Association::State::quarantined) {
-        return;
-    }
     message.sequence = sender_.next_sequence();
     ByteBuffer record;
     wire::write_system(record, message);
@@ -70,9 +69,7 @@ wire::Problem SystemMessenger::receive(Now now, Bytes body) {
     if (system.kind != wire::SystemKind::terminated) {
         return nullptr;  // of a later version; it is acknowledged, so that later messages are delivered
     }
-    if (!death_watch_.receive(now, {remote, local, system.flags, trace, system.after, system.after_large})) {
-        return "system message: more terminated notices than there are watchers";
-    }
+    death_watch_.receive({remote, local, system.flags, trace, system.after, system.after_large});
     deliver_notices(now);
     return nullptr;
 }
@@ -92,8 +89,7 @@ void SystemMessenger::send(Now now, RemoteRef &receiver, const SystemMessage &me
     const Ref actor(&receiver);
     switch (message.kind) {
     case SystemKind::watch:
-        carry_out(now, death_watch_.watch(actor, message.subject, message.trace,
-                                          peer_.association.state() == Association::State::quarantined));
+        watch(now, actor, message.subject, message.trace);
         update_heartbeats(now);
         node_.io_tasks.scan_by(0);
         break;
@@ -102,13 +98,25 @@ void SystemMessenger::send(Now now, RemoteRef &receiver, const SystemMessage &me
         update_heartbeats(now);
         break;
     case SystemKind::terminated:
-        death_watch_.terminated(actor, message, peer_.queue.large().appended());
-        send_notices(now);
+        hold_notice(now, receiver, message);
         break;
     default:
         node_.system.log().debug("a system message for " + receiver.public_path() +
                                  " was dropped: its kind does not leave the node");
     }
+}
+
+void SystemMessenger::watch(Now now, Ref watchee, Ref watcher, const TraceContext &trace) {
+    carry_out(now, death_watch_.watch({std::move(watchee), std::move(watcher), sender_.next_sequence()}, trace));
+}
+
+void SystemMessenger::hold_notice(Now now, RemoteRef &watcher, const SystemMessage &message) {
+    if (!peer_.association.has_session()) {
+        return;  // the watch has ended with its session
+    }
+    peer_.queue.large().set_barrier(death_watch_.terminated(Ref(&watcher), message), *message.subject, watcher.name());
+    send_notices(now);
+    node_.io_tasks.send_soon(peer_);  // for the frames that it waits for
 }
 
 void SystemMessenger::carry_out(Now now, RemoteDeathWatch::Effects effects) {
@@ -117,7 +125,11 @@ void SystemMessenger::carry_out(Now now, RemoteDeathWatch::Effects effects) {
     }
 }
 
+// A busy actor would queue Terminated only after its handler, and so behind messages that have arrived later.
 void SystemMessenger::carry_out(Now, RemoteDeathWatch::Deliver &deliver) {
+    if (Cell *watcher = Cell::from(deliver.receiver.get()); watcher && deliver.message.kind == SystemKind::terminated) {
+        return queue_terminated(*watcher, deliver.message);
+    }
     deliver.receiver->deliver_system(SystemMessage::certain(std::move(deliver.message)));
 }
 
@@ -138,8 +150,8 @@ void SystemMessenger::carry_out(Now now, const RemoteDeathWatch::Send &send) {
     message.watchee = is_notice ? here : there;
     message.watcher = is_notice ? there : here;
     if (is_notice) {  // the frames up to these contain all that the actor has sent
-        message.after = peer_.connection.last_sequence(wire::Lane::ordinary);
-        message.after_large = peer_.connection.last_sequence(wire::Lane::large);
+        message.after = peer_.connection.last_in_flight(wire::Lane::ordinary);
+        message.after_large = peer_.connection.last_in_flight(wire::Lane::large);
     }
     this->send(now, message);
 }
@@ -150,48 +162,50 @@ void SystemMessenger::carry_out(Now, const RemoteDeathWatch::Refuse &refuse) {
                        ": " + std::to_string(node_.peers.settings().max_watchers) + " actors of its node do already");
 }
 
+// A large message waits at the peer for the ordinary frames that were queued before its first piece left. So the notice
+// chooses its ordinary frame only after the large messages have left.
 void SystemMessenger::send_notices(Now now) {
-    if (death_watch_.has_unsent()) {
-        carry_out(now,
-                  death_watch_.send_notices([this](uint64_t after) { return peer_.queue.large().finished(after); }));
+    if (!death_watch_.has_unsent()) {
+        return;
     }
+    for (const uint64_t notice : peer_.queue.large().take_passed_barriers()) {
+        death_watch_.release(notice, peer_.connection.last_sequence(wire::Lane::ordinary));
+    }
+    carry_out(now, death_watch_.send_notices([this](uint64_t frame) { return peer_.connection.has_sent(frame); }));
 }
 
 void SystemMessenger::deliver_notices(Now now) {
     RemoteDeathWatch::Effects effects =
-        death_watch_.deliver_notices(now, peer_.receiver.reader().last_sequence(wire::Lane::ordinary),
+        death_watch_.deliver_notices(peer_.receiver.reader().last_sequence(wire::Lane::ordinary),
                                      peer_.receiver.reader().last_sequence(wire::Lane::large));
     if (!effects.empty()) {
         carry_out(now, std::move(effects));
         update_heartbeats(now);
     }
-    node_.io_tasks.scan_by(death_watch_.deadline());
 }
 
-void SystemMessenger::restart(Now now, const std::vector<ByteBuffer> &unreceived, bool restarted) {
-    std::vector<wire::System> messages;
-    std::unordered_set<std::string> watches;
-    for (const ByteBuffer &bytes : unreceived) {
-        wire::Record record;
-        wire::System message;
-        if (wire::RecordReader(bytes.view()).next(record) && wire::read_system(record.body, message) == nullptr) {
-            messages.push_back(message);
-            if (message.kind == wire::SystemKind::watch) {
-                watches.insert(RemoteDeathWatch::name(peer_.text + std::string(message.watchee),
-                                                      node_.text + std::string(message.watcher)));
+void SystemMessenger::end_session(Now now, bool repeats) {
+    const uint64_t acknowledged = sender_.last_acknowledged();
+    const std::vector<ByteBuffer> records = sender_.restart();
+    std::vector<wire::System> unacknowledged;
+    std::vector<RemoteDeathWatch::Watch> watches;
+    if (repeats) {
+        watches = death_watch_.take_unacknowledged(acknowledged);
+        for (const ByteBuffer &bytes : records) {
+            wire::Record record;
+            wire::System message;
+            if (wire::RecordReader(bytes.view()).next(record) && wire::read_system(record.body, message) == nullptr) {
+                unacknowledged.push_back(message);
             }
         }
     }
+    carry_out(now, death_watch_.lose(acknowledged));
     node_.hosted.stop_all(peer_);
-    node_.deployment.restart(peer_, now, messages);
-    carry_out(now, death_watch_.restart(watches, restarted));
-    update_heartbeats(now);
-}
-
-void SystemMessenger::lose_actors(Now now) {
-    carry_out(now, death_watch_.lose());
-    node_.deployment.forget_children_at(peer_);
-    node_.hosted.stop_all(peer_);
+    node_.deployment.restart(peer_, now, unacknowledged);
+    for (RemoteDeathWatch::Watch &again : watches) {
+        watch(now, std::move(again.watchee), std::move(again.watcher), {});
+    }
+    node_.watcher.forget(peer_.address);  // the silence of the last session does not count
     update_heartbeats(now);
 }
 

@@ -6,8 +6,6 @@
 #pragma once
 
 #include <optional>
-#include <string>
-#include <vector>
 
 #include "core/remote/peer/peer_settings.h"
 #include "core/remote/peer/reliable_delivery.h"
@@ -41,18 +39,15 @@ class SystemMessenger {
     void send_notices(Now now);
     void deliver_notices(Now now);
 
-    // The peer is another instance. unreceived: the messages that the previous instance has not acknowledged.
-    // restarted:
-    // if false, it is the same process, which has forgotten this node.
-    void restart(Now now, const std::vector<ByteBuffer> &unreceived, bool restarted);
+    // The session with the peer has ended, and with it the watches and the actors that one node has created for the
+    // other. repeats: the watches and creations that the peer has not acknowledged go to the next session instead.
+    void end_session(Now now, bool repeats);
 
     // Forgets what the peer has sent.
     void forget_received(Now now);
 
-    // The node is lost, with its actors.
-    void lose_actors(Now now);
-
     bool is_watching() const { return death_watch_.is_watching(); }
+    bool has_acknowledged_watches() const { return death_watch_.has_watches(sender_.last_acknowledged()); }
     bool is_flushed() const { return sender_.waiting() == 0 && !death_watch_.has_unsent(); }
     void close() { death_watch_.clear(); }
 
@@ -60,6 +55,8 @@ class SystemMessenger {
     void update_heartbeats(Now now);
 
   private:
+    void watch(Now now, Ref watchee, Ref watcher, const TraceContext &trace);
+    void hold_notice(Now now, RemoteRef &watcher, const SystemMessage &message);
     void receive_deployment(Now now, const wire::System &message);
     void carry_out(Now now, RemoteDeathWatch::Effects effects);
     void carry_out(Now now, RemoteDeathWatch::Deliver &deliver);

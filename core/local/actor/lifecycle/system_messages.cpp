@@ -10,9 +10,6 @@
 
 namespace motet {
 
-namespace {
-
-// Terminated goes through the mailbox, so that it comes after all that its subject has sent.
 void queue_terminated(Cell &cell, const SystemMessage &message) {
     if (is_ended_entity_of(cell, *message.subject) || cell.watches().get().announce(*message.subject)) {
         cell.deliver_unbounded(Envelope::certain(
@@ -20,6 +17,8 @@ void queue_terminated(Cell &cell, const SystemMessage &message) {
             message.subject.get(), message.trace));
     }
 }
+
+namespace {
 
 // An actor that is stopped before its first turn is never created, whether it has a trace or not.
 bool is_followed_by_stop(const SystemMessage &message) {

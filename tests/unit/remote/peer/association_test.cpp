@@ -252,6 +252,25 @@ TEST(Association, NewInstanceAfterResetIsUnconfirmed) {
     EXPECT_FALSE(association.is_confirmed());
 }
 
+TEST(Association, LostContactEndsOnlyTheSession) {
+    Association association = active(7);
+    EXPECT_EQ(kinds(association.lose_contact(at(0), "silent")),
+              (Kinds{Kind::reset, Kind::quarantined, Kind::disassociated, Kind::new_instance, Kind::new_session}));
+    EXPECT_EQ(association.state(), State::gated);
+    EXPECT_FALSE(association.has_session());
+    EXPECT_EQ(kinds(association.lose_contact(at(0), "still silent")), Kinds{});
+    EXPECT_TRUE(association.must_inform(at(599 * kSecond)));
+    EXPECT_FALSE(association.must_inform(at(600 * kSecond)));
+    Association calling = association;
+    EXPECT_EQ(kinds(association.hello(at(1), 7, 0, kThere)),
+              (Kinds{Kind::new_instance, Kind::associated, Kind::send_welcome}));
+    EXPECT_TRUE(association.has_session());
+    EXPECT_FALSE(association.must_inform(at(1)));
+    calling.wanted(at(1));
+    EXPECT_EQ(kinds(calling.welcome(at(2), 7)), (Kinds{Kind::new_instance, Kind::associated}));
+    EXPECT_TRUE(calling.has_session());
+}
+
 TEST(Association, QuarantineRejectsOnlyThatInstance) {
     Association association = active(7);
     EXPECT_EQ(kinds(association.quarantine(7, "removed")),
@@ -416,8 +435,9 @@ TEST(Association, IsGatedWithTheReasonWhenRefused) {
 
 TEST(Association, QuarantineByPeerGatesAndIsReported) {
     Association association = active(7);
-    EXPECT_EQ(kinds(association.rejected(at(0), wire::RejectCode::quarantined, "removed")),
-              (Kinds{Kind::reset, Kind::disassociated, Kind::quarantined_by_peer}));
+    EXPECT_EQ(
+        kinds(association.rejected(at(0), wire::RejectCode::quarantined, "removed")),
+        (Kinds{Kind::reset, Kind::disassociated, Kind::quarantined_by_peer, Kind::new_instance, Kind::new_session}));
     EXPECT_EQ(association.state(), State::gated);
 }
 

@@ -239,7 +239,10 @@ TEST(LargeMessages, HeldMessagesLetOthersPass) {
     while (lane.step()) {
     }
     EXPECT_EQ(lane.arrived, (std::vector<std::string>{"/user/a: 20000", "/user/b: 20002"}));
-    EXPECT_TRUE(lane.out.finished(lane.out.appended())) << "the news of an end does not wait for it";
+    lane.out.set_barrier(1, *make_counted<FakeTarget>("/user/sender"), "/user/a");
+    lane.out.set_barrier(2, *make_counted<FakeTarget>("/user/sender"), "/user/b");
+    EXPECT_EQ(lane.out.take_passed_barriers(), std::vector<uint64_t>{2});
+    EXPECT_FALSE(lane.out.is_empty());
     EXPECT_EQ(lane.out.release(kSecond - 1), kSecond);
     EXPECT_FALSE(lane.step());
     EXPECT_EQ(lane.out.release(kSecond), INT64_MAX);
@@ -247,6 +250,8 @@ TEST(LargeMessages, HeldMessagesLetOthersPass) {
     }
     EXPECT_EQ(lane.arrived.size(), 4u);
     EXPECT_EQ(lane.arrived.back(), "/user/a: 5");
+    EXPECT_EQ(lane.out.take_passed_barriers(), std::vector<uint64_t>{1});
+    EXPECT_TRUE(lane.out.is_empty());
 }
 
 TEST(LargeMessages, KeepSpaceForActorsWithLittleInTheQueue) {

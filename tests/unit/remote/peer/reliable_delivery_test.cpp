@@ -70,23 +70,23 @@ TEST(ReliableSender, GivesUpWhenAcknowledgementIsLate) {
     ReliableSender sender({.buffer = 2, .give_up = 10 * kSecond});
     add(sender, 0, 2);
     EXPECT_EQ(sender.give_up_reason(at(10 * kSecond - 1)), "");
-    EXPECT_EQ(sender.give_up_reason(at(10 * kSecond)), "system messages were not acknowledged for too long");
+    EXPECT_EQ(sender.give_up_reason(at(10 * kSecond)), "it has acknowledged none of 2 system messages for 10 s");
     EXPECT_EQ(sender.restart().size(), 2u);
     EXPECT_EQ(sender.next_sequence(), 1u);
     EXPECT_EQ(sender.give_up_reason(at(10 * kSecond)), "");
 }
 
-TEST(ReliableSender, GivesUpAfterBufferOverflow) {
+TEST(ReliableSender, AFullBufferCountsOnlyWithoutAcknowledgements) {
     ReliableSender sender({.buffer = 2});
-    add(sender, 0, 2);
-    EXPECT_EQ(sender.give_up_reason(at(0)), "");
-    sender.add(at(0), record(3));
-    sender.acknowledged(at(0), 2);
-    sender.add(at(0), record(3));  // would take the place of the one that was lost
-    EXPECT_EQ(sender.waiting(), 0u);
-    EXPECT_EQ(sender.give_up_reason(at(0)), "more than 2 system messages wait for acknowledgement");
-    EXPECT_EQ(sender.restart().size(), 0u);
-    EXPECT_EQ(sender.give_up_reason(at(0)), "");
+    add(sender, 0, 100);
+    for (Nanos second = 1; second <= 60; ++second) {
+        EXPECT_EQ(sender.give_up_reason(at(second * kSecond)), "");
+        sender.acknowledged(at(second * kSecond), static_cast<uint64_t>(second));
+    }
+    EXPECT_EQ(sender.give_up_reason(at(70 * kSecond - 1)), "");
+    EXPECT_EQ(sender.give_up_reason(at(70 * kSecond)), "it has acknowledged none of 40 system messages for 10 s");
+    EXPECT_EQ(sender.restart().size(), 40u);
+    EXPECT_EQ(sender.give_up_reason(at(70 * kSecond)), "");
 }
 
 TEST(ReliableSender, KeepsAWindow) {

@@ -25,8 +25,6 @@ Ref there(const std::string &name, uint64_t incarnation = 1) {
     return make_counted<Actor>("motet.tcp://S@there:1/user/" + name, incarnation);
 }
 
-Now time_at(Nanos time) { return {time, 0}; }
-
 constexpr uint8_t kExisted = wire::kExistenceConfirmed;
 
 using Lines = std::vector<std::string>;
@@ -37,9 +35,9 @@ std::string line(const RemoteDeathWatch::Deliver &deliver) {
     const SystemMessage &message = deliver.message;
     const std::string kind = message.kind == SystemKind::watch     ? "watch"
                              : message.kind == SystemKind::unwatch ? "unwatch"
-                             : message.address_terminated          ? "lost"
-                             : message.existence_confirmed         ? "terminated"
-                                                                   : "never existed";
+                             : message.address_terminated  ? (message.existence_confirmed ? "lost" : "never reached")
+                             : message.existence_confirmed ? "terminated"
+                                                           : "never existed";
     return name(deliver.receiver) + " gets: " + name(message.subject) + " " + kind;
 }
 std::string line(const RemoteDeathWatch::Send &send) {
@@ -63,89 +61,66 @@ Lines lines(const RemoteDeathWatch::Effects &effects) {
 TEST(RemoteDeathWatch, DeliversANoticeAfterTheLastMessages) {
     RemoteDeathWatch death_watch(10);
     const Ref watcher = here("watcher");
-    EXPECT_EQ(lines(death_watch.watch(there("worker"), watcher, {}, false)), Lines{"send: watcher watches worker"});
-    EXPECT_TRUE(death_watch.receive(time_at(0), {there("worker"), watcher, kExisted, {}, 5, 2}));
-    EXPECT_EQ(lines(death_watch.deliver_notices(time_at(1), 4, 2)), Lines{});
-    EXPECT_EQ(lines(death_watch.deliver_notices(time_at(1), 5, 1)), Lines{});
+    EXPECT_EQ(lines(death_watch.watch({there("worker"), watcher, 1}, {})), Lines{"send: watcher watches worker"});
+    death_watch.receive({there("worker"), watcher, kExisted, {}, 5, 2});
+    EXPECT_EQ(lines(death_watch.deliver_notices(4, 2)), Lines{});
+    EXPECT_EQ(lines(death_watch.deliver_notices(5, 1)), Lines{});
     EXPECT_TRUE(death_watch.is_watching());
-    EXPECT_EQ(lines(death_watch.deliver_notices(time_at(1), 5, 2)), Lines{"watcher gets: worker terminated"});
+    EXPECT_EQ(lines(death_watch.deliver_notices(5, 2)), Lines{"watcher gets: worker terminated"});
     EXPECT_FALSE(death_watch.is_watching());
-}
-
-TEST(RemoteDeathWatch, DeliversANoticeAtItsDeadlineWithoutTheMessages) {
-    RemoteDeathWatch death_watch(10);
-    const Ref watcher = here("watcher");
-    (void)death_watch.watch(there("worker"), watcher, {}, false);
-    EXPECT_EQ(death_watch.deadline(), INT64_MAX);
-    EXPECT_TRUE(death_watch.receive(time_at(kSecond), {there("worker"), watcher, kExisted, {}, 5, 0}));
-    const Nanos deadline = death_watch.deadline();
-    EXPECT_GT(deadline, kSecond);
-    EXPECT_EQ(lines(death_watch.deliver_notices(time_at(deadline - 1), 0, 0)), Lines{});
-    EXPECT_EQ(lines(death_watch.deliver_notices(time_at(deadline), 0, 0)), Lines{"watcher gets: worker terminated"});
-    EXPECT_EQ(death_watch.deadline(), INT64_MAX);
 }
 
 TEST(RemoteDeathWatch, NoticeEndsOnlyTheWatchOfItsIncarnation) {
     RemoteDeathWatch death_watch(10);
     const Ref watcher = here("watcher");
     const Ref any = here("any");
-    (void)death_watch.watch(there("worker", 7), watcher, {}, false);
-    (void)death_watch.watch(there("worker", 0), any, {}, false);
-    EXPECT_TRUE(death_watch.receive(time_at(0), {there("worker", 6), watcher, kExisted, {}, 0, 0}));
-    EXPECT_TRUE(death_watch.receive(time_at(0), {there("worker", 6), any, kExisted, {}, 0, 0}));
-    EXPECT_EQ(lines(death_watch.deliver_notices(time_at(0), 0, 0)), Lines{"any gets: worker terminated"});
+    (void)death_watch.watch({there("worker", 7), watcher, 1}, {});
+    (void)death_watch.watch({there("worker", 0), any, 2}, {});
+    death_watch.receive({there("worker", 6), watcher, kExisted, {}, 0, 0});
+    death_watch.receive({there("worker", 6), any, kExisted, {}, 0, 0});
+    EXPECT_EQ(lines(death_watch.deliver_notices(0, 0)), Lines{"any gets: worker terminated"});
     EXPECT_TRUE(death_watch.is_watching());
 }
 
 TEST(RemoteDeathWatch, UnwatchEndsTheWatchAndIsSentOnce) {
     RemoteDeathWatch death_watch(10);
     const Ref watcher = here("watcher");
-    (void)death_watch.watch(there("worker"), watcher, {}, false);
+    (void)death_watch.watch({there("worker"), watcher, 1}, {});
     EXPECT_EQ(lines(death_watch.unwatch(there("worker"), watcher, {})), Lines{"send: watcher unwatches worker"});
     EXPECT_EQ(lines(death_watch.unwatch(there("worker"), watcher, {})), Lines{});
     EXPECT_FALSE(death_watch.is_watching());
 }
 
-TEST(RemoteDeathWatch, WatchAtAQuarantinedNodeIsAnsweredAtOnce) {
+TEST(RemoteDeathWatch, LostContactConfirmsOnlyAcknowledgedWatches) {
     RemoteDeathWatch death_watch(10);
-    EXPECT_EQ(lines(death_watch.watch(there("worker"), here("watcher"), {}, true)), Lines{"watcher gets: worker lost"});
-    EXPECT_FALSE(death_watch.is_watching());
+    (void)death_watch.watch({there("old"), here("watcher"), 1}, {});
+    (void)death_watch.watch({there("new"), here("watcher"), 2}, {});
+    EXPECT_FALSE(death_watch.has_watches(0));
+    EXPECT_TRUE(death_watch.has_watches(1));
+    EXPECT_EQ(lines(death_watch.lose(1)), (Lines{"watcher gets: old lost", "watcher gets: new never reached"}));
+    EXPECT_EQ(lines(death_watch.lose(1)), Lines{});
 }
 
-TEST(RemoteDeathWatch, LostNodeNotifiesEveryWatcherOnce) {
+TEST(RemoteDeathWatch, UnacknowledgedWatchesCanGoToTheNextSession) {
     RemoteDeathWatch death_watch(10);
-    (void)death_watch.watch(there("worker"), here("watcher"), {}, false);
-    EXPECT_EQ(lines(death_watch.lose()), Lines{"watcher gets: worker lost"});
-    EXPECT_EQ(lines(death_watch.lose()), Lines{});
-}
-
-TEST(RemoteDeathWatch, RestartedNodeGetsOnlyUnreceivedWatches) {
-    RemoteDeathWatch death_watch(10);
-    const Ref watcher = here("watcher");
-    const Ref next = there("next");
-    (void)death_watch.watch(there("worker"), watcher, {}, false);
-    (void)death_watch.watch(next, watcher, {}, false);
-    Lines effects = lines(death_watch.restart({RemoteDeathWatch::name(next->full_path(), watcher->full_path())}, true));
-    std::sort(effects.begin(), effects.end());
-    EXPECT_EQ(effects, (Lines{"send: watcher watches next", "watcher gets: worker lost"}));
-    EXPECT_EQ(lines(death_watch.lose()), Lines{"watcher gets: next lost"});
-}
-
-TEST(RemoteDeathWatch, NodeThatHasForgottenThisOneGetsAllWatches) {
-    RemoteDeathWatch death_watch(10);
-    (void)death_watch.watch(there("worker"), here("watcher"), {}, false);
-    EXPECT_EQ(lines(death_watch.restart({}, false)), Lines{"send: watcher watches worker"});
-    EXPECT_TRUE(death_watch.is_watching());
-}
-
-TEST(RemoteDeathWatch, LimitsNoticesWithoutAWatch) {
-    RemoteDeathWatch death_watch(10);
-    int received = 0;
-    while (received < 100'000 &&
-           death_watch.receive(time_at(0), {there("worker"), here("watcher"), kExisted, {}, 1, 0})) {
-        ++received;
+    for (const uint64_t sequence : {1, 2, 3}) {
+        (void)death_watch.watch({there(std::to_string(sequence)), here("watcher"), sequence}, {});
     }
-    EXPECT_EQ(received, 1'024);
+    const std::vector<RemoteDeathWatch::Watch> again = death_watch.take_unacknowledged(1);
+    ASSERT_EQ(again.size(), 2u);
+    EXPECT_EQ(name(again[0].watchee) + name(again[1].watchee), "23");
+    EXPECT_EQ(lines(death_watch.lose(1)), Lines{"watcher gets: 1 lost"});
+}
+
+TEST(RemoteDeathWatch, KeepsNoNoticeWithoutAWatch) {
+    RemoteDeathWatch death_watch(10);
+    (void)death_watch.watch({there("worker"), here("watcher"), 1}, {});
+    for (int copy = 0; copy < 3; ++copy) {
+        death_watch.receive({there("worker"), here("watcher"), kExisted, {}, 1, 0});
+        death_watch.receive({there("other"), here("watcher"), kExisted, {}, 500, 0});
+    }
+    EXPECT_EQ(lines(death_watch.deliver_notices(1, 0)), Lines{"watcher gets: worker terminated"});
+    EXPECT_FALSE(death_watch.is_watching());
 }
 
 TEST(RemoteDeathWatch, LimitsTheWatchersOfOneNode) {
@@ -154,7 +129,7 @@ TEST(RemoteDeathWatch, LimitsTheWatchersOfOneNode) {
     EXPECT_EQ(lines(death_watch.add_watcher(worker, there("first"), {})), Lines{"worker gets: first watch"});
     EXPECT_EQ(lines(death_watch.add_watcher(worker, there("first"), {})), Lines{"worker gets: first watch"});
     EXPECT_EQ(lines(death_watch.add_watcher(worker, there("second"), {})),
-              (Lines{"refuse: second watches worker", "second gets: worker never existed"}));
+              (Lines{"refuse: second watches worker", "send: second is notified of worker"}));
     EXPECT_EQ(lines(death_watch.remove_watcher(worker, there("first"), {})), Lines{"worker gets: first unwatch"});
     EXPECT_EQ(lines(death_watch.add_watcher(worker, there("second"), {})), Lines{"worker gets: second watch"});
 }
@@ -166,30 +141,32 @@ TEST(RemoteDeathWatch, ForgottenWatchersNoLongerWatch) {
     EXPECT_EQ(lines(death_watch.forget_received()), Lines{});
 }
 
-// The numbers of its frames mean nothing to the next instance, whose notices would wait behind it.
-TEST(RemoteDeathWatch, NoticeOfAnEarlierInstanceIsDropped) {
+// The numbers of its frames mean nothing in the next session, whose notices would wait behind it.
+TEST(RemoteDeathWatch, NoticeWhoseMessagesAreMissingReportsALostContact) {
     RemoteDeathWatch death_watch(10);
     const Ref watcher = here("watcher");
-    EXPECT_TRUE(death_watch.receive(time_at(0), {there("worker", 1), watcher, kExisted, {}, 500, 0}));
-    EXPECT_EQ(lines(death_watch.forget_received()), Lines{});
-    EXPECT_EQ(death_watch.deadline(), INT64_MAX);
-    (void)death_watch.watch(there("other", 2), watcher, {}, false);
-    EXPECT_TRUE(death_watch.receive(time_at(1), {there("other", 2), watcher, kExisted, {}, 1, 0}));
-    EXPECT_EQ(lines(death_watch.deliver_notices(time_at(1), 1, 0)), Lines{"watcher gets: other terminated"});
+    (void)death_watch.watch({there("worker"), watcher, 1}, {});
+    death_watch.receive({there("worker"), watcher, kExisted, {}, 500, 0});
+    EXPECT_EQ(lines(death_watch.forget_received()), Lines{"watcher gets: worker lost"});
+    (void)death_watch.watch({there("other"), watcher, 1}, {});
+    death_watch.receive({there("other"), watcher, kExisted, {}, 1, 0});
+    EXPECT_EQ(lines(death_watch.deliver_notices(1, 0)), Lines{"watcher gets: other terminated"});
 }
 
-TEST(RemoteDeathWatch, SendsNoticesAfterLargeMessagesInOrder) {
+TEST(RemoteDeathWatch, SendsANoticeAfterItsLargeMessagesAndFrames) {
     RemoteDeathWatch death_watch(1);
     const Ref worker = here("worker");
     const Ref other = here("other");
     (void)death_watch.add_watcher(worker, there("watcher"), {});
-    death_watch.terminated(there("watcher"), {.kind = SystemKind::terminated, .subject = worker}, 3);
-    death_watch.terminated(there("watcher"), {.kind = SystemKind::terminated, .subject = other}, 2);
-    const auto sent = [](uint64_t count) { return [count](uint64_t after) { return after <= count; }; };
+    const uint64_t slow = death_watch.terminated(there("watcher"), {SystemKind::terminated, worker});
+    const uint64_t fast = death_watch.terminated(there("watcher"), {SystemKind::terminated, other});
+    const auto sent = [](uint64_t last) { return [last](uint64_t frame) { return frame <= last; }; };
+    death_watch.release(fast, 3);
     EXPECT_EQ(lines(death_watch.send_notices(sent(2))), Lines{});
+    EXPECT_EQ(lines(death_watch.send_notices(sent(3))), Lines{"send: watcher is notified of other"});
     EXPECT_TRUE(death_watch.has_unsent());
-    EXPECT_EQ(lines(death_watch.send_notices(sent(3))),
-              (Lines{"send: watcher is notified of worker", "send: watcher is notified of other"}));
+    death_watch.release(slow, 3);
+    EXPECT_EQ(lines(death_watch.send_notices(sent(3))), Lines{"send: watcher is notified of worker"});
     EXPECT_FALSE(death_watch.has_unsent());
     EXPECT_EQ(lines(death_watch.add_watcher(other, there("watcher"), {})), Lines{"other gets: watcher watch"});
 }

@@ -75,9 +75,9 @@ TEST(RemoteWatch, WatchersOfOneNodeAreLimited) {
         return a.spawn(name, [&a](Context &, const Envelope &envelope) {
             if (envelope.type() == types::terminated) {
                 const Bytes body = envelope.payload();
-                const ByteVector confirmed = encode_terminated(true, false);
-                a.journal.add(std::equal(body.begin(), body.end(), confirmed.begin(), confirmed.end()) ? "was there"
-                                                                                                       : "was not");
+                a.journal.add(std::ranges::equal(body, encode_terminated(true, false))   ? "stopped"
+                              : std::ranges::equal(body, encode_terminated(false, true)) ? "no contact"
+                                                                                         : "other");
             }
             return Code::OK;
         });
@@ -90,9 +90,9 @@ TEST(RemoteWatch, WatchersOfOneNodeAreLimited) {
     for (const std::string name : {"one", "two", "three"}) {
         spawn_watcher(name)->watch(*there);
     }
-    EXPECT_TRUE(a.journal.wait_for_line("was not"));
+    EXPECT_TRUE(a.journal.wait_for_line("no contact"));
     watched->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
-    EXPECT_EQ(a.journal.wait_for(3), (std::vector<std::string>{"was not", "was there", "was there"}));
+    EXPECT_EQ(a.journal.wait_for(3), (std::vector<std::string>{"no contact", "stopped", "stopped"}));
 }
 
 TEST(RemoteWatch, KilledOrMissingNodeNotifiesWatcher) {

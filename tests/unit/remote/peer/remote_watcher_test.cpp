@@ -53,6 +53,31 @@ TEST(RemoteWatcher, AlsoLosesANodeThatNeverAnswered) {
     EXPECT_NEAR(static_cast<double>(lost_at(watcher, 0)) / kSecond, 1.0 + 12.5, 0.2);
 }
 
+TEST(RemoteWatcher, ItsOwnPauseIsNoSilenceOfOthers) {
+    constexpr Nanos kPause = 500 * kSecond;
+    RemoteWatcher watcher({});
+    watcher.watch(at(0), kNode);
+    (void)watcher.tick(at(0));
+    watcher.answered(at(0), kNode);
+    for (Nanos now = kPause; now <= kPause + 10 * kSecond; now += kSecond) {
+        const RemoteWatcher::Outcome outcome = watcher.tick(at(now));
+        EXPECT_EQ(outcome.heartbeat, Addresses{kNode});
+        EXPECT_EQ(outcome.lost, Addresses{});
+    }
+    (void)watcher.tick(at(kPause + 11 * kSecond));
+    EXPECT_EQ(watcher.tick(at(kPause + 12 * kSecond)).lost, Addresses{kNode});
+}
+
+TEST(RemoteWatcher, MonitorsMembersWhileThisNodeIsRemoved) {
+    RemoteWatcher watcher({});
+    watcher.set_member(at(0), {kNode, 1}, true);
+    watcher.watch(at(0), kNode);
+    watcher.set_removed(true);
+    EXPECT_EQ(watcher.tick(at(500 * kSecond)).heartbeat, Addresses{kNode});
+    watcher.set_removed(false);
+    EXPECT_EQ(watcher.tick(at(501 * kSecond)).heartbeat, Addresses{});
+}
+
 TEST(RemoteWatcher, LeavesMembersToTheCluster) {
     RemoteWatcher watcher({});
     watcher.set_member(at(0), {kNode, 1}, true);

@@ -296,7 +296,7 @@ TEST(Remoting, EndedAssociationCountsEveryLostMessage) {
     between.cut();
     EXPECT_EQ(a.tell(little, "last"), Code::OK);
     EXPECT_TRUE(b.journal.wait_for_line("little: last"));
-    EXPECT_EQ(b.dead(Code::TRANSPORT), 5u);
+    EXPECT_TRUE(soon([&receiver = b] { return receiver.dead(Code::TRANSPORT) == 10; })) << "of both lanes";
     EXPECT_EQ(a.tell(large, much + "!"), Code::OK);
     EXPECT_TRUE(b.journal.wait_for_line("much: " + much + "!"));
     EXPECT_EQ(b.dead(Code::TRANSPORT), 10u);

@@ -47,7 +47,8 @@ const std::map<std::string, std::function<void(Association &)>> kInputs = {
     {"connection lost", [](Association &it) { it.link_lost(at(1), "cut"); }},
     {"shutdown notice", [](Association &it) { it.on_shutdown_notice(at(1), "bye"); }},
     {"unused", [](Association &it) { it.unused("nothing happens"); }},
-    {"quarantine", [](Association &it) { it.quarantine(kUid, "bad"); }},
+    {"contact lost", [](Association &it) { it.lose_contact(at(1), "silent"); }},
+    {"removed", [](Association &it) { it.quarantine(kUid, "bad"); }},
     {"timeout", [](Association &it) { it.tick(at(kLater)); }},
 };
 
