@@ -49,6 +49,9 @@ std::string name_blocking(System &system, const std::string &dispatcher) {
 }  // namespace
 
 Status Health::alive() const {
+    if (AvailableNodes::of(system_).peers().standing == Standing::downed) {
+        return {Code::INVALID_STATE, "the cluster has declared this node down, and admits it only after a restart"};
+    }
     const Nanos longest = system_.config().duration("health.stalled-after");
     for (const auto &[name, age] : system_.dispatchers().stall_times(system_.clock().now().mono)) {
         if (longest > 0 && age >= longest && name != "blocking" && name != "pinned") {
