@@ -97,6 +97,39 @@ TEST(ClusterSim, AllJoinAndAgree) {
     });
 }
 
+// The other seeds start before, while or after that majority founds the cluster.
+TEST(ClusterSim, AnyMajorityOfTheSeedsStartsOneCluster) {
+    for_seeds(3, 7, [](uint64_t seed, uint32_t nodes) {
+        NetworkSettings network;
+        network.loss = 0.05;
+        network.most_delay = 50 * kMillisecond;
+        for (const bool are_others_late : {true, false}) {
+            Trial run(seed, nodes, network);
+            std::vector<Address> &seeds = run.simulation.settings().seeds;
+            seeds.clear();
+            for (uint32_t slot = 0; slot < nodes; ++slot) {
+                seeds.push_back(run.simulation.address(slot));
+            }
+            run.invariants.expect_one_cluster(seeds);
+            run.invariants.never_down({0, 1, 2, 3, 4, 5, 6});
+            const std::vector<uint32_t> majority = run.random_side(nodes / 2 + 1);
+            for (const uint32_t slot : majority) {
+                run.simulation.start(slot);
+            }
+            if (are_others_late) {
+                EXPECT_TRUE(run.agree_within(30 * kSecond)) << run.simulation.picture();
+            }
+            for (const uint32_t slot : run.others(majority)) {
+                run.simulation.scheduler.after(static_cast<Nanos>(run.random.below(8 * kSecond)),
+                                               [&run, slot] { run.simulation.start(slot); });
+            }
+            run.simulation.scheduler.run_for(8 * kSecond);
+            EXPECT_TRUE(run.agree_within(30 * kSecond)) << run.simulation.picture();
+            expect_sound(run);
+        }
+    });
+}
+
 TEST(ClusterSim, LossAndDisorderCostNoMember) {
     for_seeds(2, 9, [](uint64_t seed, uint32_t nodes) {
         NetworkSettings network;

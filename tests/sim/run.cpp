@@ -264,7 +264,7 @@ class Run {
         const std::vector<Address> &seeds = simulation_.life(slot).machine->settings().seeds;
         const auto runs = [&](const Address &seed) { return simulation_.active(simulation_.slot_of(seed)); };
         const auto running = static_cast<size_t>(std::count_if(seeds.begin(), seeds.end(), runs));
-        return (runs(seeds.front()) && 2 * running > seeds.size()) || (!clusters().empty() && running > 0);
+        return 2 * running > seeds.size() || (!clusters().empty() && running > 0);
     }
 
     bool settled() const {

@@ -45,8 +45,8 @@ typedef struct motet_cluster_picture motet_cluster_state_t;
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_join(motet_system_t *system, const char *address);
 
 /* Joins a cluster through seed nodes. seeds: addresses with commas between them, as in cluster.seed-nodes. The first
- * one that replies and is a member admits this node. If this node is the first in the list and no other seed node has a
- * cluster, it starts a new one as soon as more than half of the seed nodes run.
+ * one that replies and is a member admits this node. If no seed node has a cluster, they start a new one as soon as
+ * more than half of them run.
  *
  * Errors: BAD_ADDRESS (the list is empty, an address is malformed or of another system name, or none can be resolved),
  * INVALID_STATE, CLOSED. Since 0.1.

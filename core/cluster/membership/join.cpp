@@ -18,19 +18,19 @@ constexpr Nanos kFailureAge = 30 * kSecond;  // a failure that lasts is repeated
 
 void JoinProcess::start(const Address &self, const std::vector<Address> &seeds, Now now) {
     self_ = self;
-    seeds_ = seeds;
-    contacts_.clear();
+    seeds_.clear();
     for (const Address &seed : seeds) {
-        if (!(seed == self) && !is_contact(seed)) {
-            contacts_.push_back(seed);
+        if (!std::ranges::contains(seeds_, seed)) {
+            seeds_.push_back(seed);
         }
     }
+    contacts_ = seeds_;
+    may_found_ = std::erase(contacts_, self) > 0;
     without_cluster_.clear();
     asked_by_.clear();
     refused_by_.clear();
     forgiven_.clear();
     lacks_reason_ = false;
-    may_found_ = !seeds.empty() && seeds.front() == self;
     discovers_ = false;
     phase_ = seeds.empty() ? Phase::idle : Phase::looking;
     started_ = found_from_ = next_attempt_ = now.mono;
@@ -83,7 +83,7 @@ size_t JoinProcess::without_cluster() const {
     }));
 }
 
-// A name can keep the address of a dead machine for ever, so a discovered node that is silent has no precedence.
+// The machine of an earlier seed may be gone for ever, so a seed has precedence only while it answers.
 bool JoinProcess::is_founder() const {
     const auto answers = [this](const Address &seed) { return without_cluster_.contains(seed); };
     return may_found_ && std::none_of(seeds_.begin(), std::find(seeds_.begin(), seeds_.end(), self_), answers);
@@ -93,7 +93,7 @@ JoinProcess::Effects JoinProcess::advance(Now now) {
     Effects effects;
     if (phase_ == Phase::asking && now.mono - asked_ >= settings_.join_timeout) {
         phase_ = Phase::looking;
-        next_attempt_ = now.mono;
+        found_from_ = next_attempt_ = now.mono;
     }
     if (!refused_by_.empty() && now.mono >= forgives_at_) {
         forgiven_ = std::exchange(refused_by_, {});
@@ -102,6 +102,11 @@ JoinProcess::Effects JoinProcess::advance(Now now) {
     std::erase_if(without_cluster_, [&](const auto &entry) {  // it may have ended, or found a cluster
         return now.mono - entry.second > kAnswerLasts * settings_.retry_interval;
     });
+    // Of two nodes that found a cluster at once, one ends. So any seed but the first founds one only after it has had
+    // a majority without the earlier seeds for the whole timeout.
+    if (may_found_ && !(seeds_.front() == self_) && (!is_founder() || without_cluster() < needed())) {
+        found_from_ = now.mono;
+    }
     const Nanos waited = now.mono - found_from_;
     const bool all_answered = without_cluster_.size() == contacts_.size();
     // A node that was refused by a cluster must not found another one beside it.
@@ -151,9 +156,17 @@ std::string JoinProcess::situation() const {
                  : forgiven_.contains(contact)          ? " has refused it before"
                                                         : " does not answer");
     }
-    if (phase_ == Phase::looking && may_found_ && refused_by_.empty() && without_cluster() < needed()) {
+    const bool is_looking = phase_ == Phase::looking && refused_by_.empty();
+    if (is_looking && may_found_ && without_cluster() < needed()) {
         text += "; a new cluster starts when " + std::to_string(needed()) + " of the " + std::to_string(seeds_.size()) +
                 (discovers_ ? " discovered nodes run" : " seed nodes run");
+    } else if (is_looking && may_found_ && !is_founder()) {
+        const auto answers = [this](const Address &seed) { return without_cluster_.contains(seed); };
+        text += "; this node waits for " + std::ranges::find_if(seeds_, answers)->text() +
+                " to start the cluster, because that is the first " + (discovers_ ? "discovered" : "seed") +
+                " node that answers";
+    } else if (is_looking && !may_found_ && !discovers_ && !without_cluster_.empty()) {
+        text += "; this node is not a seed node, so it waits for these to start the cluster";
     }
     return text.empty() ? "no node is left to ask" : text;
 }
@@ -163,10 +176,10 @@ std::string JoinProcess::reason_to_wait(Now now) const {
     if (!may_found_) {
         return discovers_ ? "the discovery must find it among at least " + std::to_string(settings_.required_contacts) +
                                 " nodes (cluster.discovery.required-contacts)"
-                          : "only the first seed node does that";
+                          : "only a seed node does that";
     }
     if (!is_founder()) {
-        return "a node with a lower address does that";
+        return discovers_ ? "a node with a lower address does that" : "an earlier seed node in the list does that";
     }
     if (!refused_by_.empty()) {
         return "a node that may have one has refused it";

@@ -27,7 +27,7 @@ class JoinProcess {
   public:
     explicit JoinProcess(const JoinSettings &settings) : settings_(settings) {}
 
-    // The first seed may found the cluster, if it has listened, and more than half of the seeds run and have none.
+    // Of the seeds that answer, the first may found the cluster, if it has listened, and more than half have none.
     void start(const Address &self, const std::vector<Address> &seeds, Now now);
     // Begins without contacts, which discovered() brings.
     void start_discovery(Now now);

@@ -62,7 +62,9 @@ void Joining::run(Now now) {
         node_.want(LookUp{});
     }
     if (effects.found) {
-        node_.explain(now, "this node starts a cluster, because it is the first seed node, and most of them have none");
+        node_.explain(
+            now,
+            "this node starts a cluster, because it is the first seed node that answers, and most of them have none");
         found_cluster(now);
     }
     for (const Address &seed : effects.hello) {

@@ -66,7 +66,7 @@ bool Seeds::lack_majority() const {
 // This never ends: a removed node that is alive must be notified of its removal, and a seed without a cluster must be
 // notified that there is one.
 //
-// - The first seed founds its own cluster if none contacts it within JoinSettings::listening. So a few members try the
+// - A seed can found its own cluster if none contacts it within JoinSettings::listening. So a few members try the
 //   seeds twice per second. Any other member tries them now and then, because its seeds may be different ones.
 // - One member of the whole cluster at a time tries the others.
 void Seeds::find_lost_nodes(Now now) {

@@ -101,7 +101,9 @@ TEST(JoinProcess, LongWaitIsLoggedWithItsReason) {
         EXPECT_EQ(complaints, second < 10 ? 0 : second < 70 ? 1 : 2);
     }
     join.has_none(kTwo, at(120));
-    EXPECT_EQ(join.situation(), kOne.text() + " does not answer, " + kTwo.text() + " has no cluster");
+    EXPECT_EQ(join.situation(),
+              kOne.text() + " does not answer, " + kTwo.text() +
+                  " has no cluster; this node is not a seed node, so it waits for these to start the cluster");
     join.offered(kOne, false, at(120));
     EXPECT_NE(join.situation().find("has not admitted it"), std::string::npos);
 }
@@ -121,7 +123,45 @@ TEST(JoinProcess, FailedConnectionIsNamedWhileItLasts) {
     EXPECT_FALSE(join.reaches_none());
 }
 
-TEST(JoinProcess, OthersNeverFoundAndAskAgain) {
+TEST(JoinProcess, LaterSeedFoundsWhenItHasHadAMajorityWithoutTheEarlierOnesForTheTimeout) {
+    JoinProcess join{{}};
+    join.start(kSelf, {kOne, kSelf, kTwo}, at(0));
+    EXPECT_FALSE(join.advance(at(100)).found);
+    EXPECT_TRUE(join.situation().ends_with("a new cluster starts when 2 of the 3 seed nodes run")) << join.situation();
+    for (Nanos second = 101; second <= 105; ++second) {
+        join.has_none(kTwo, at(second));
+        EXPECT_EQ(join.advance(at(second)).found, second == 105);
+    }
+}
+
+TEST(JoinProcess, SeedThatWasNotAdmittedInTimeAsksAgainBeforeItFounds) {
+    JoinProcess join{{}};
+    join.start(kSelf, {kOne, kSelf, kTwo}, at(0));
+    join.offered(kOne, false, at(0));
+    for (Nanos second = 5; second < 10; ++second) {
+        EXPECT_FALSE(join.advance(at(second)).found);
+        join.has_none(kTwo, at(second));
+    }
+}
+
+TEST(JoinProcess, SeedThatIsListedTwiceCountsOnce) {
+    JoinProcess join{{}};
+    join.start(kSelf, {kOne, kSelf, kSelf}, at(0));
+    EXPECT_FALSE(join.advance(at(100)).found);
+}
+
+TEST(JoinProcess, LaterSeedWaitsForAnEarlierOneThatAnswers) {
+    JoinProcess join{{}};
+    join.start(kSelf, {kOne, kSelf, kTwo}, at(0));
+    for (Nanos second = 0; second < 100; ++second) {
+        join.has_none(kOne, at(second));
+        join.has_none(kTwo, at(second));
+        EXPECT_FALSE(join.advance(at(second)).found);
+    }
+    EXPECT_TRUE(join.situation().contains("waits for " + kOne.text() + " to start the cluster")) << join.situation();
+}
+
+TEST(JoinProcess, SeedWithoutAMajorityNeverFoundsAndAsksAgain) {
     JoinProcess join{{}};
     join.start(kSelf, {kOne, kSelf}, at(0));
     EXPECT_EQ(join.advance(at(0)).hello, std::vector<Address>{kOne});
@@ -247,7 +287,9 @@ TEST(JoinProcess, ALowerAddressHasPrecedenceOnlyWhileItAnswers) {
     join.has_none(kTwo, at(10));
     EXPECT_FALSE(join.advance(at(10)).found);
     join.has_none(kTwo, at(13));
-    EXPECT_TRUE(join.advance(at(13)).found);
+    EXPECT_FALSE(join.advance(at(13)).found);
+    join.has_none(kTwo, at(15));
+    EXPECT_TRUE(join.advance(at(15)).found);
 }
 
 TEST(JoinProcess, RequiredContactsDoNotReplaceAMajority) {
