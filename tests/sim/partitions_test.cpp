@@ -338,6 +338,30 @@ TEST(Partitions, ACrashDoesNotStallThePartitionsOfHealthyNodes) {
     }));
 }
 
+// Partitions are to move from node 1 to node 3, just when node 2 crashes. Messages wait only until the crash is
+// noticed, although the move takes until node 2 can no longer act. Times are simulated.
+TEST(Partitions, AreServedByTheirHostUntilTheyCanMove) {
+    for (const uint64_t seed : sim_seeds()) {
+        SCOPED_TRACE("seed " + std::to_string(seed));
+        Bank bank(seed, {}, seed % 2 == 0 ? Bank::Properties() : kPerKey);
+        for (const uint8_t number : {2, 3, 4}) {
+            bank.set_share(number, 0);
+        }
+        bank.run_for(10 * kSecond);
+        bank.pay_in(50 * kMillisecond);
+        bank.run_for(kSecond);
+        bank.lose(2);
+        bank.set_share(3, 100, "0-5");
+        bank.run_for(30 * kSecond);
+        bank.close_counters(kSecond);
+        EXPECT_EQ(bank.spread().size(), 1u);
+        EXPECT_TRUE(bank.spread().contains(3));
+        EXPECT_EQ(std::ranges::count_if(bank.unhandled, [](const auto &each) { return each.first.first.first != 2; }),
+                  0);
+        EXPECT_LE(bank.longest_wait, 8 * kSecond);
+    }
+}
+
 // At no time do two actors run for one partition. At the end, all nodes can reach all partitions.
 void trouble(uint64_t seed, const Bank::Properties &properties, bool shares_change = false,
              const Bank::Settings &settings = {}) {
@@ -561,8 +585,8 @@ TEST(Partitions, AreOnlyWhereTheyAreDividedAsOnTheOldest) {
     testing::internal::CaptureStderr();
     bank.open_again(4, 7);
     const std::string log = testing::internal::GetCapturedStderr();
-    const std::string reason = "the partitions /user/bank are 7 by the key \"a\" here, but 6 on " +
-                               bank.nodes[1]->system().address().text() + ", which is older";
+    const std::string reason =
+        "/user/bank: partitions is 7 here, but 6 on " + bank.nodes[1]->system().address().text() + ", which is older";
     EXPECT_EQ(log.find(reason), log.rfind(reason)) << log;
     EXPECT_NE(log.find(reason), std::string::npos) << log;
     EXPECT_FALSE(bank.spread().contains(4));

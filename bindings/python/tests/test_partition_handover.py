@@ -222,7 +222,7 @@ def test_hanging_actor_holds_up_its_own_key_only(caplog):
     assert in_the_end == []
 
 
-def test_failed_singleton_is_reported_by_all_nodes():
+def test_singleton_without_retries_left_is_reported_by_all_nodes():
     class One(motet.Actor):
         def __init__(self):
             raise OSError("the database is not there")
@@ -231,7 +231,8 @@ def test_failed_singleton_is_reported_by_all_nodes():
             raise AssertionError
 
     async def story():
-        ones = [(await start(motet.singleton(One)))[1] for _ in range(3)]
+        props = motet.singleton(motet.Props(One).supervised(max_retries=2))
+        ones = [(await start(props))[1] for _ in range(3)]
         await asyncio.sleep(10)
         begin = asyncio.get_running_loop().time()
         for one in ones:

@@ -343,7 +343,27 @@ ClusterSnapshot Membership::snapshot(Now now) const {
     return snapshot;
 }
 
+static std::string describe_missing_members(const Members &members, const UpConditions &conditions) {
+    const auto describe = [](size_t found, size_t wanted, const std::string &which, const std::string &setting) {
+        return "the cluster has " + std::to_string(found) + " of the " + std::to_string(wanted) + " members" + which +
+               " that " + setting + " requires before any is up";
+    };
+    for (const auto &[role, wanted] : conditions.min_members_by_role) {
+        const auto has_role = [&role](const MemberRef &member) { return member->has_role(role); };
+        if (const auto found = static_cast<size_t>(std::count_if(members.begin(), members.end(), has_role));
+            found < wanted) {
+            return describe(found, wanted, " with the role \"" + role + "\"", "cluster.role." + role + ".min-members");
+        }
+    }
+    return members.size() < conditions.min_members
+               ? describe(members.size(), conditions.min_members, "", "cluster.min-members")
+               : "";
+}
+
 std::string Membership::hindrance(Now now) const {
+    if (!ended() && node_.own() && node_.own()->status == MemberStatus::joining) {
+        return describe_missing_members(state().members(), settings().up);
+    }
     if (node_.table() && !ended() && !node_.own()) {
         return "the node is not a member yet: " + table_.situation();
     }

@@ -112,12 +112,13 @@ Result<Ptr<Handover>> Handover::create(Ptr<System> system, Keeps keeps) {
 }
 
 void Handover::end(const std::string &partitions) {
+    layouts_.erase(partitions);
     const std::lock_guard lock(mutex_);
     rounds_.erase(partitions);
     mismatches_.erase(partitions);
 }
 
-void Handover::set_mismatch(const std::string &partitions, std::string text) {
+void Handover::set_mismatch(const std::string &partitions, std::string text, bool logs) {
     Ptr<System> system;
     std::optional<std::string> more;
     {
@@ -127,7 +128,7 @@ void Handover::set_mismatch(const std::string &partitions, std::string text) {
             return;
         }
         system = system_;
-        more = system->log().admit("mismatches", system->clock().mono());
+        more = logs ? system->log().admit("mismatches", system->clock().mono()) : std::nullopt;
         mismatches_[partitions] = text;
     }
     if (more) {
@@ -143,6 +144,16 @@ std::string Handover::mismatch() {
 static void ask(System &system, Cell &endpoint, const Address &node, Bytes question) {
     if (const Result<Ref> there = system.resolve(ActorPath{node, {"system", "handover"}}); there.ok()) {
         (void)there.value()->tell(types::handover_question, question, &endpoint, {});
+    }
+}
+
+void Handover::ask_about_layout(const Address &node, Bytes question) {
+    std::unique_lock lock(mutex_);
+    const Ptr<System> system = system_;
+    const Ptr<Cell> endpoint = endpoint_;
+    lock.unlock();
+    if (system) {
+        ask(*system, *endpoint, node, question);
     }
 }
 
@@ -210,6 +221,9 @@ std::optional<uint64_t> Handover::keeper_of(const std::string &partitions, size_
 void Handover::on_question(Context &context, Bytes question) {
     std::optional<HandoverMessage> message = decode_handover(question);
     if (!message) {
+        if (const std::optional<ByteVector> answer = layouts_.answer(question)) {
+            (void)context.reply(types::handover_answer, *answer);
+        }
         return;
     }
     if (const std::optional<Kept> keeps = keeps_(message->partitions, message->state)) {
@@ -225,8 +239,11 @@ void Handover::on_question(Context &context, Bytes question) {
 
 void Handover::on_answer(const Envelope &answer) {
     const std::optional<HandoverMessage> message = decode_handover(answer.payload());
+    if (!message) {
+        return layouts_.on_answer(answer.payload());
+    }
     const std::lock_guard lock(mutex_);
-    const auto found = message ? rounds_.find(message->partitions) : rounds_.end();
+    const auto found = rounds_.find(message->partitions);
     if (!system_ || found == rounds_.end()) {
         return;
     }

@@ -14,6 +14,7 @@
 
 #include "core/base/lock_check.h"
 #include "core/cluster/driver/cluster.h"
+#include "core/entity/handover/layouts.h"
 
 namespace motet {
 
@@ -47,8 +48,13 @@ class Handover final : public RefCounted {
 
     // Stores why this node has none of some partitions: it has another layout than the cluster. Empty: it
     // can have some. mismatch() returns one of these texts, or an empty one.
-    void set_mismatch(const std::string &partitions, std::string text);
+    void set_mismatch(const std::string &partitions, std::string text, bool logs);
     std::string mismatch();
+
+    Layouts &layouts() { return layouts_; }
+
+    // Sends a question of layouts().
+    void ask_about_layout(const Address &node, Bytes question);
 
     // Returns the answers if all nodes have answered for this state that they do not run the whole partition. Otherwise
     // returns nothing, and asks the remaining nodes. Can be called from any thread.
@@ -79,6 +85,7 @@ class Handover final : public RefCounted {
     void on_answer(const Envelope &answer);
 
     const Keeps keeps_;
+    Layouts layouts_;
 
     std::mutex mutex_;
     Ptr<System> system_ MOTET_GUARDED_BY(mutex_);

@@ -1,6 +1,7 @@
 #include "core/entity/partition/partition_host.h"
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 
 #include "core/entity/durable/durables.h"
@@ -9,6 +10,7 @@
 #include "core/entity/partition/partition_proxy.h"
 #include "core/entity/partition/partition_router.h"
 #include "core/entity/partition/report.h"
+#include "core/entity/partition/singleton_supervision.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 
@@ -19,12 +21,13 @@ namespace {
 // Without its quorum lease, a node cannot know that the others have not given its actors to another node.
 class QuorumLeaseGate final : public InputGate {
   public:
-    explicit QuorumLeaseGate(Ptr<Cluster> cluster) : cluster_(std::move(cluster)) {}
+    explicit QuorumLeaseGate(Ptr<Cluster> cluster, std::shared_ptr<const SingletonSupervision> singleton = nullptr)
+        : cluster_(std::move(cluster)), singleton_(std::move(singleton)) {}
     bool allows_handlers() const override { return cluster_->fencing_token() != 0; }
 
     std::string describe_wait(bool in_detail) const override {
         if (allows_handlers()) {
-            return {};
+            return singleton_ ? singleton_->describe_wait(in_detail) : "";
         }
         const std::string hindrance = in_detail ? cluster_->hindrance() : "";
         return (cluster_->term.has_table() ? "waits for a lease from the database" : "waits for the quorum lease") +
@@ -33,6 +36,7 @@ class QuorumLeaseGate final : public InputGate {
 
   private:
     const Ptr<Cluster> cluster_;
+    const std::shared_ptr<const SingletonSupervision> singleton_;
 };
 
 }  // namespace
@@ -68,8 +72,11 @@ Result<Ptr<Cell>> PartitionHost::spawn(const PartitionSettings &layout, Cell &pa
     const auto all = Ptr<PartitionHost>(this);
     const Ptr<Props> one = props.for_made();
     one->strategies[SpawnStage::distribution] = nullptr;
-    one->input_gate = std::make_shared<QuorumLeaseGate>(cluster);
     const std::string path = shared_path(ActorPath::parse(parent.path() + "/" + name.text()).value().local_text());
+    // The routees of a pool inherit these props, and the pool replaces them by its own rules.
+    const bool is_one_actor = layout.count == 0 && !one->strategies[SpawnStage::composition];
+    one->input_gate = std::make_shared<QuorumLeaseGate>(
+        cluster, is_one_actor ? SingletonSupervision::add_to(*one, system, path) : nullptr);
     const bool has_family = layout.count > 0 && !layout.is_automatic;
     const Ptr<durable::Durables> durables(
         layout.can_run && durable::find_durability(props) ? &durable::Durables::of(system) : nullptr);
@@ -397,7 +404,19 @@ std::string PartitionHost::explain_partition(const std::string &path, size_t num
             }
         }
     }
-    return partition && partition->waiting > 0 ? "its partition does not run: " + describe_cause(*partition) : "";
+    if (!partition || partition->waiting == 0) {
+        return {};
+    }
+    return (partition->allocator->of_singleton() ? "the singleton" : "its partition") +
+           (" does not run: " + describe_cause(*partition));
+}
+
+// The name of the proxy of a partition ends with its number.
+static size_t number_of_proxy(std::string_view path) {
+    const std::string_view digits = path.substr(path.find_last_not_of("0123456789") + 1);
+    size_t number = 0;
+    (void)std::from_chars(digits.data(), digits.data() + digits.size(), number);
+    return number;
 }
 
 std::string PartitionHost::explain_wait(const std::string &path, bool in_detail) {
@@ -414,7 +433,12 @@ std::string PartitionHost::explain_wait(const std::string &path, bool in_detail)
     if (own && own->term.has_table() && own->fencing_token() == 0) {
         return "its node " + QuorumLeaseGate(own).describe_wait(in_detail);
     }
-    return allocator && in_detail ? allocator->describe_missing_store() : "";
+    if (!allocator || !in_detail) {
+        return {};
+    }
+    const std::string store = allocator->describe_missing_store();
+    return !store.empty() ? store
+                          : explain_partition(allocator->path(), allocator->of_singleton() ? 0 : number_of_proxy(path));
 }
 
 std::vector<PartitionsReport> partition_reports(System &system) {

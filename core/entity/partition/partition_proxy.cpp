@@ -5,6 +5,7 @@
 #include "core/entity/handover/senders.h"
 #include "core/entity/handover/transfer_order.h"
 #include "core/entity/partition/proxy_machine.h"
+#include "core/entity/partition/singleton_supervision.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
@@ -48,6 +49,9 @@ class PartitionProxy final : public Behavior {
     bool has_lost_host() const { return session_.has_ended() || is_adrift(); }
     bool is_adrift() const;
     void subscribe(Context &context);
+    void on_terminated(Context &context);
+    void dismiss_senders(Context &context);
+    void note_absence(Context &context, const Cell *ended);
     void on_question(Context &context, const Envelope &question);
     void on_answer(Context &context, const Envelope &answer);
     void on_recall(Context &context, const Envelope &recall);
@@ -58,6 +62,7 @@ class PartitionProxy final : public Behavior {
     void add_to_backlog(Context &context, const Envelope &envelope);
     Machine::Backlog backlog(Context &context) const;
     void forget_ended(const View &view);
+    uint64_t reached_keeper() const;
     Machine::Facts facts(Context &context);
     void follow(Context &context);
     void apply(Context &context, Machine::Effects effects);
@@ -100,6 +105,7 @@ Code PartitionProxy::receive(Context &context, const Envelope &envelope) {
     switch (envelope.type()) {
     case types::pre_start:
         subscribe(context);
+        note_absence(context, nullptr);
         follow(context);
         return Code::OK;
     case types::post_restart:  // the restart has stopped the actor, and no Terminated reports that
@@ -113,15 +119,16 @@ Code PartitionProxy::receive(Context &context, const Envelope &envelope) {
         if (partition_->allocator->of_singleton()) {
             partition_->allocator->end();
         }
+        if (machine_.state() != Machine::State::finished) {
+            note_absence(context, &context.self());
+        }
         [[fallthrough]];
     case types::pre_restart:
+        dismiss_senders(context);
         context.self().stash().push_front(inherited_.list);
         return Code::OK;
     case types::terminated:
-        actor_ = nullptr;
-        (void)partition_->take_offer(inherited_.list);
-        partition_->reset();
-        apply(context, machine_.on_stopped(facts(context)));
+        on_terminated(context);
         return Code::OK;
     case types::partition_question:
         on_question(context, envelope);
@@ -176,6 +183,29 @@ void PartitionProxy::subscribe(Context &context) {
     }
 }
 
+void PartitionProxy::on_terminated(Context &context) {
+    const Ptr<Cell> ended = std::exchange(actor_, nullptr);
+    dismiss_senders(context);
+    (void)partition_->take_offer(inherited_.list);
+    partition_->reset();
+    apply(context, machine_.on_stopped(facts(context)));
+    note_absence(context, machine_.state() == Machine::State::finished ? ended.get() : nullptr);
+}
+
+// The state of the cluster does not tell other nodes that an actor which lingers has ended.
+void PartitionProxy::dismiss_senders(Context &context) {
+    if (machine_.state() == Machine::State::lingering) {
+        carry_out(context, Machine::Effect::recall);
+    }
+}
+
+// ended: the actor or this proxy, if the singleton ends with it.
+void PartitionProxy::note_absence(Context &context, const Cell *ended) {
+    if (partition_->allocator->of_singleton()) {
+        note_absent_singleton(context.system(), partition_->allocator->path(), ended ? end_reason_of(*ended) : "");
+    }
+}
+
 void PartitionProxy::follow(Context &context) {
     if (actor_ && partition_->take_offer(inherited_.list)) {
         update_holds(context);
@@ -197,10 +227,11 @@ void PartitionProxy::on_question(Context &context, const Envelope &question) {
     if (!asker || (actor_ && term_ != cluster_->term.number())) {
         return;
     }
-    if (machine_.confirms(mark, partition_->assignment()) && senders_.add(context, *cluster_, *asker)) {
+    const Assignment assignment = partition_->assignment();
+    if (machine_.confirms(mark, assignment) && senders_.add(context, *cluster_, *asker)) {
         has_had_senders_ = true;
         (void)context.reply(types::partition_answer, question.payload());
-    } else if (!actor_ && starter_->layout && machine_.owner() == machine_.self()) {
+    } else if (!actor_ && (starter_->layout || assignment.is_blocked) && machine_.owner() == machine_.self()) {
         if (const std::optional<UniqueAddress> keeper = partition_->allocator->keeper_of(partition_->number)) {
             (void)context.reply(types::partition_answer,
                                 HandoverMark{keeper->uid, mark.number, HandoverMark::kAskThere}.bytes());
@@ -232,7 +263,7 @@ void PartitionProxy::on_answer(Context &context, const Envelope &answer) {
 
 void PartitionProxy::ask_keeper(Context &context, const UniqueAddress &keeper) {
     if (machine_.route() == Machine::Route::wait && backlog(context) != Machine::Backlog::empty &&
-        !(keeper == machine_.self())) {
+        !machine_.has_host() && !(keeper == machine_.self())) {
         tell_proxy(context, keeper.address, types::partition_question, machine_.question_for(keeper));
     }
 }
@@ -354,6 +385,15 @@ void PartitionProxy::forget_ended(const View &view) {
     }
 }
 
+uint64_t PartitionProxy::reached_keeper() const {
+    const uint64_t uid = machine_.keeper().uid;
+    const auto reaches = [uid](const Membership &machine, Now) {
+        const View view = machine.view();
+        return can_answer(view, view.state.find(uid)) && view.reachable(uid);
+    };
+    return uid != 0 && uid != machine_.self().uid && cluster_->inspect(reaches) ? uid : 0;
+}
+
 ProxyMachine::Facts PartitionProxy::facts(Context &context) {
     partition_->rests_at = followed_ = 0;
     if (cluster_->term.uid() != machine_.self().uid) {
@@ -374,6 +414,7 @@ ProxyMachine::Facts PartitionProxy::facts(Context &context) {
             .is_void =
                 actor_hold_ && term_ != cluster_->term.number(),  // after the assignment, which may be of the next term
             .is_adrift = is_adrift(),
+            .reached_keeper = reached_keeper(),
             .grace_period = starter_->grace_period};
 }
 
@@ -389,7 +430,7 @@ void PartitionProxy::apply(Context &context, Machine::Effects effects) {
         }
         effects = machine_.on_started(facts(context));
     }
-    if (machine_.state() == Machine::State::lingering) {
+    if (machine_.state() == Machine::State::lingering && partition_->is_held_up.load()) {
         all_->note_lingering();
     }
     update_holds(context);
@@ -447,6 +488,9 @@ bool PartitionProxy::carry_out(Context &context, Machine::Effect effect) {
     case Machine::Effect::ask_owner:
         tell_proxy(context, machine_.owner().address, types::partition_question, machine_.question());
         break;
+    case Machine::Effect::ask_keeper:
+        ask_keeper(context, machine_.keeper());
+        break;
     case Machine::Effect::release:
         release(context);
         break;
@@ -476,7 +520,8 @@ void PartitionProxy::update_holds(Context &context) {
     if (!holds.leave) {
         leave_hold_.reset();
     }
-    const bool rests = holds == Machine::Holds() && backlog(context) == Machine::Backlog::empty && senders_.empty();
+    const bool rests = holds == Machine::Holds() && backlog(context) == Machine::Backlog::empty && senders_.empty() &&
+                       !machine_.sends_to_keeper();
     partition_->rests_at = rests ? followed_ : 0;
 }
 

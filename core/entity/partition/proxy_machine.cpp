@@ -19,9 +19,11 @@ ProxyMachine::Effects ProxyMachine::on_change(const Facts &facts) {
     const bool is_local = assignment.is_owned_by(self_) || (has_actor() && !facts.has_stragglers && !facts.is_void);
     Route route = is_local ? route_to_local(facts, effects) : route_to_others(facts, effects);
     if (!assignment.fits) {
-        route = Route::incompatible;
+        route = assignment.postponed > 0 ? Route::wait : Route::incompatible;
     } else if (assignment.over && is_singleton_) {
         route = Route::ended;
+    } else if (route == Route::wait) {
+        ask_keeper(facts, effects);
     }
     MOTET_ASSERT(route != Route::local || (has_actor() && !is_ending()));
     if (std::exchange(route_, route) != route || has_other_nodes) {
@@ -45,17 +47,20 @@ ProxyMachine::Effects ProxyMachine::on_change(const Facts &facts) {
 bool ProxyMachine::follow_nodes(const Facts &facts) {
     const UniqueAddress owner = facts.assignment.owner.value_or(UniqueAddress());
     const UniqueAddress successor = facts.assignment.successor.value_or(UniqueAddress());
-    const bool has_other_owner = !(std::exchange(owner_, owner) == owner);
+    const bool has_other_owner = !(owner_ == owner);
     const bool has_other_successor = !(std::exchange(successor_, successor) == successor);
     if (has_other_owner) {
+        keeper_ = host_.value_or(owner_);
+        owner_ = owner;
         question_ = facts.secret;
         owner_since_ = facts.now;
     }
     // The owner may still run the actor in an older state, and stop it for a state between that one and this one. Later
     // any state will do, because two nodes rarely have the same one while member data change all the time.
     question_state_ = facts.now - owner_since_ < kSpread ? facts.assignment.state : 0;
-    if (has_other_owner || !facts.assignment.reachable || facts.is_adrift) {
-        host_.reset();  // another instance can be at the address of an unreachable owner later
+    const bool reaches_host = sends_to_keeper() ? host_->uid == facts.reached_keeper : facts.assignment.reachable;
+    if (has_other_owner || !reaches_host || facts.is_adrift) {
+        host_.reset();  // another instance can be at the address of an unreachable host later
     }
     if (facts.hurries) {
         std::erase_if(transfers_, [this](const auto &entry) { return !(entry.first == successor_); });
@@ -81,8 +86,9 @@ void ProxyMachine::advance_actor(const Facts &facts, Effects &effects) {
         state_ = is_ending() ? state_ : State::running;  // a stop cannot be taken back
         return;
     }
-    if (state_ == State::running) {
-        state_ = State::outgoing;
+    const bool awaits_member = assignment.is_blocked && !assignment.leaves && !facts.hurries && !is_ending();
+    if (state_ == State::running || awaits_member) {
+        state_ = awaits_member ? State::lingering : State::outgoing;
         // A handler that begins at this moment gets its grace period too, and the move still ends within two of these.
         linger_until_ = facts.now + facts.grace_period - std::min(facts.grace_period / 4, 2 * kSecond);
     }
@@ -92,7 +98,8 @@ void ProxyMachine::advance_actor(const Facts &facts, Effects &effects) {
     } else if (state_ == State::lingering && facts.hurries) {
         effects.list.push_back(Effect::recall);  // there is no time to wait for the answers
     }
-    if ((state_ == State::outgoing && !assignment.keeps) || (state_ == State::lingering && !may_linger)) {
+    if ((state_ == State::outgoing && !assignment.keeps) ||
+        (state_ == State::lingering && !may_linger && !awaits_member)) {
         state_ = State::draining;
         deadline_ = facts.now + kPatience;
         stop_at_ = facts.now + kInFlight;
@@ -197,6 +204,18 @@ ProxyMachine::Route ProxyMachine::route_to_others(const Facts &facts, Effects &e
     return Route::wait;
 }
 
+// While no partition can start, the previous owner lingers, unless it had already stopped the actor.
+void ProxyMachine::ask_keeper(const Facts &facts, Effects &effects) const {
+    if (!facts.assignment.is_blocked || facts.backlog != Backlog::own || has_actor() || keeper_.uid == 0 ||
+        keeper_ == owner_ || !transfers_.empty() || facts.is_adrift) {
+        return;
+    }
+    if (facts.reached_keeper == keeper_.uid) {
+        effects.list.push_back(Effect::ask_keeper);
+    }
+    effects.check_in = effects.check_in > 0 ? std::min(effects.check_in, kAskAgain) : kAskAgain;
+}
+
 // A node that has ended cannot answer whether it holds the partition. From then on no actor starts until it is removed
 // and a quorum knows the next epoch. In a quick rolling restart the next node has ended by then. So each node stays
 // until all actors run.
@@ -248,6 +267,7 @@ ProxyMachine::Effects ProxyMachine::on_answer(const HandoverMark &mark, const Fa
         return {};
     }
     host_ = mark.node == owner_.uid ? owner_ : keeper_;
+    keeper_ = sends_to_keeper() ? keeper_ : UniqueAddress();
     return on_change(facts);
 }
 

@@ -33,7 +33,7 @@ class ProxyMachine {
         outgoing,   // another node is the owner, but some members still send messages here
         draining,   // all reachable members know that, and their last messages are on their way
         stopping,   // it stops after its running handlers and open calls
-        lingering,  // a busy entity holds up the move, so it serves the other keys again until that one has ended
+        lingering,  // a missing member or a busy entity holds up the move, so it serves all nodes again until then
         aborting,   // it stops after its present message, because the node has no more time
         finished,   // a singleton has stopped by itself, and never starts again
     };
@@ -65,6 +65,7 @@ class ProxyMachine {
         pass_on,         // forward only the inherited messages of the backlog to that proxy
         ask_arrival,     // send each of transfers() its secret; then call on_arrival()
         ask_owner,       // send question() to the proxy on owner(); then call on_answer()
+        ask_keeper,      // send question_for(keeper()) to the proxy on keeper(); then call on_answer()
         release,         // the backlog takes route()
         finish,          // stop this proxy
     };
@@ -84,9 +85,10 @@ class ProxyMachine {
         bool has_stragglers = false;  // only a few entities that do not stop are left here; the others may move
         bool has_senders = false;     // messages of other nodes can still be on their way to the actor
         uint64_t secret = 0;          // a new number that other nodes cannot guess
-        bool is_held_up = false;      // see State::lingering
+        bool is_held_up = false;      // a busy entity keeps the actor from stopping
         bool is_void = false;         // the actor is from an earlier term, so another node may have run it since
         bool is_adrift = false;       // this node may have been removed, in which case no member accepts its messages
+        uint64_t reached_keeper = 0;  // the uid of keeper(), if that is another member and reachable
         Nanos grace_period = 30 * kSecond;
     };
 
@@ -139,11 +141,15 @@ class ProxyMachine {
     // Returns whether another node has confirmed that the actor runs there. The route can lead there only later.
     bool has_host() const { return host_.has_value(); }
 
+    // Returns whether that node is a previous owner.
+    bool sends_to_keeper() const { return host_ && !(*host_ == owner_); }
+
     // Returns whether this node may send further messages to the actor on the node with this uid.
     bool sends_to(uint64_t node) const { return host_ && host_->uid == node; }
 
     const UniqueAddress &self() const { return self_; }
     const UniqueAddress &owner() const { return owner_; }
+    const UniqueAddress &keeper() const { return keeper_; }
     const UniqueAddress &host() const { return *host_; }  // REQUIRES: route() is owner
     const UniqueAddress &successor() const { return successor_; }
     HandoverMark question() const { return {owner_.uid, question_, question_state_}; }
@@ -161,6 +167,7 @@ class ProxyMachine {
     void ask_senders(Nanos now, Effects &effects);
     Route route_to_local(const Facts &facts, Effects &effects) const;
     Route route_to_others(const Facts &facts, Effects &effects);
+    void ask_keeper(const Facts &facts, Effects &effects) const;
     bool must_await_owner(const Facts &facts);
     void transfer(Effect how, const Facts &facts, Effects &effects);
 
@@ -180,7 +187,7 @@ class ProxyMachine {
     uint64_t question_ = 0;        // the secret of the question to the owner
     uint64_t question_state_ = 0;  // see HandoverMark::state
     Nanos owner_since_ = 0;
-    UniqueAddress keeper_;               // see question_for()
+    UniqueAddress keeper_;               // the previous owner, or the last node of question_for()
     std::optional<UniqueAddress> host_;  // the one of these two that has answered that the actor runs there
     UniqueAddress successor_;
     std::map<UniqueAddress, uint64_t> transfers_;

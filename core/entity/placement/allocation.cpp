@@ -229,6 +229,14 @@ static Nanos wait_for_lost_members(const Membership &machine, Now now) {
     return wait;
 }
 
+// A member that has never been Up is not asked in a handover.
+static bool misses_an_answer(const View &view) {
+    return std::ranges::any_of(view.unreachable, [&view](uint64_t uid) {
+        const Member *member = view.state.find(uid);
+        return member && !member->arriving();
+    });
+}
+
 // The node that runs the actor continues until no member sends it messages.
 Assignment Allocation::assignment(const Membership &machine, Now now, size_t partition) {
     const View view = machine.view();
@@ -236,8 +244,7 @@ Assignment Allocation::assignment(const Membership &machine, Now now, size_t par
     if (!own || machine.ended()) {
         return {.keeps = !machine.ended()};  // see Term::follow()
     }
-    const bool may_change = next_candidates_ || version_ != view.state.version();
-    const Nanos blocked = may_change ? wait_for_lost_members(machine, now) : 0;
+    const Nanos blocked = wait_for_lost_members(machine, now);
     follow(view.state, blocked > 0);
     const UniqueAddress *node = owner(partition);
     const bool is_own = node && *node == own->node;
@@ -252,6 +259,7 @@ Assignment Allocation::assignment(const Membership &machine, Now now, size_t par
         result.owner = *node;
         result.reachable = member && !member->gone() && view.reachable(node->uid);
         result.over = member && participation_.layout_at(*member) == Participation::kEnded;
+        result.is_blocked = !result.over && (blocked > 0 || misses_an_answer(view));
         result.awaits_start = own->status >= MemberStatus::leaving && !result.over && view.unreachable.empty() &&
                               !is_ending(view.state.members());
     }

@@ -40,6 +40,8 @@ struct Assignment {
     uint64_t state = 0;                      // a part of the fingerprint of the state of the cluster
     Nanos wait = 0;                          // on the owner: until it may begin; 0: now. Ask again after a wait
     Nanos postponed = 0;                     // the state has other owners, which apply after this time; ask again then
+    // No partition can start now, because a member is unreachable, or is lost and may still act.
+    bool is_blocked = false;
 
     bool is_owned_by(const UniqueAddress &node) const { return owner && *owner == node; }
 

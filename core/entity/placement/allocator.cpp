@@ -14,15 +14,11 @@ static std::string describe_layout(const PartitionSettings &of) {
            of.describe_placement();
 }
 
-// The position of the count, so that others can read it.
-static constexpr uint32_t kCountAt = 18;
-
-static uint32_t layout_for(int64_t count, std::string_view text) {
-    const uint64_t rest = stable_hash(text) % (1 << kCountAt);
-    return static_cast<uint32_t>(static_cast<uint64_t>(count) << kCountAt | rest | 1);
+uint32_t layout_of(const PartitionSettings &settings) {
+    constexpr uint32_t kCountAt = 18;
+    const uint64_t rest = stable_hash(describe_layout(settings)) % (1 << kCountAt);
+    return static_cast<uint32_t>(static_cast<uint64_t>(settings.count) << kCountAt | rest | 1);
 }
-
-uint32_t layout_of(const PartitionSettings &settings) { return layout_for(settings.count, describe_layout(settings)); }
 
 static std::vector<uint32_t> hashes_of_paths(const std::vector<std::string> &paths) {
     std::vector<uint32_t> hashes;
@@ -37,7 +33,7 @@ Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> hando
     : path_(std::move(path)), cluster_(std::move(cluster)), handover_(std::move(handover)),
       of_singleton_(of.count == 0), sends_only_(of.sends_only), is_automatic_(of.is_automatic), can_run_(of.can_run),
       durables_(std::move(durables)), release_names_(of.release), role_(of.role), family_(of.family),
-      text_(describe_layout(of)), participation_(Participation::in(path_, layout_for(of.count, text_))),
+      values_(of.shared_values()), participation_(Participation::in(path_, layout_of(of))),
       allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)),
       agreement_(static_cast<bool>(durables_)) {}
 
@@ -81,6 +77,9 @@ Status Allocator::publish() {
 }
 
 void Allocator::begin(Logger &log) {
+    if (!is_automatic_) {
+        handover_->layouts().set_own(path_, participation_.layout, values_);
+    }
     const std::string store = durables_ && durables_->awaited_tables(path_).empty() ? durables_->report().id : "";
     if (!store.empty()) {
         take_store(store);
@@ -170,8 +169,8 @@ Assignment Allocator::assignment(size_t number) {
     }
     if (agreement_.refused_by()) {
         result.owner.reset();
-        result.fits = result.keeps = result.reachable = result.over = result.awaits_start = false;
-        result.wait = 0;
+        result.fits = result.keeps = result.reachable = result.over = result.awaits_start = result.is_blocked = false;
+        result.wait = result.postponed = 0;
     }
     // An automatic sender is about to be replaced if the hosts have other settings, or if its own node has become one.
     // Its messages wait for that.
@@ -191,17 +190,26 @@ std::optional<durable::StoreMatch> Allocator::compare_store(durable::Durables &o
 }
 
 Assignment Allocator::assignment_of(size_t number) {
+    constexpr Nanos kUntilAnswer = 50 * kMillisecond;
     std::unique_lock lock(mutex_);
-    const Assignment now = assignment(number);
+    Assignment now = assignment(number);
     if (layout_ == Participation::kEnded) {
         return now;  // the records can belong to a later spawn
     }
     if (now.owner) {
         unowned_ = {};
     }
+    Layouts::Lookup theirs;
+    Address older;
+    if (const Member *member = now.fits || agreement_.refused_by() ? nullptr : allocation_.overruled_by()) {
+        const Nanos time = cluster_->inspect([](const Membership &, Now at) { return at.mono; });
+        theirs = handover_->layouts().look_up(path_, *participation_.layout_at(*member), time);
+        older = member->node.address;
+        now.postponed = theirs.is_pending ? kUntilAnswer : 0;
+    }
     std::string mismatch = now.fits                  ? ""
                            : agreement_.refused_by() ? describe_refusal(*agreement_.refused_by())
-                                                     : describe_mismatch(*allocation_.overruled_by());
+                                                     : describe_mismatch(*allocation_.overruled_by(), theirs);
     if (mismatch.empty() && agreement_.is_doubtful()) {  // a rolling restart must not go on meanwhile
         mismatch = path_ + " has the store " + durables_->report().name +
                    " here, but a member does not see what this node writes there, as if it were a copy; members need "
@@ -209,7 +217,7 @@ Assignment Allocator::assignment_of(size_t number) {
     }
     if (mismatch != mismatch_) {
         mismatch_ = std::move(mismatch);
-        handover_->set_mismatch(path_, mismatch_);
+        handover_->set_mismatch(path_, mismatch_, !theirs.is_pending);
     }
     if (layout_ && release_.number > 0) {
         release_.reach = std::max(release_.reach, allocation_.reach());
@@ -218,6 +226,9 @@ Assignment Allocator::assignment_of(size_t number) {
     const bool is_share_stale =
         layout_ && !of_singleton_ && !is_automatic_ && allocation_.drains() != is_offer_drained();
     lock.unlock();
+    if (!theirs.question.empty()) {
+        handover_->ask_about_layout(older, theirs.question);
+    }
     if (is_share_stale) {
         (void)publish_share(nullptr);
     }
@@ -286,14 +297,15 @@ std::string Allocator::mismatch() {
     return mismatch_;
 }
 
-std::string Allocator::describe_mismatch(const Member &older) const {
-    const uint32_t count = *participation_.layout_at(older) >> kCountAt;
-    const bool same_count = count == participation_.layout >> kCountAt;
-    return "the partitions " + path_ + " are " + text_ + " here, but " +
-           (same_count   ? "with another key, role, strategy, family or entities"
-            : count == 0 ? "a singleton"
-                         : std::to_string(count)) +
-           " on " + older.node.address.text() + ", which is older: this node has none until they are the same";
+std::string Allocator::describe_mismatch(const Member &older, const Layouts::Lookup &theirs) const {
+    std::string difference = describe_difference(values_, theirs.values);
+    if (difference.empty()) {
+        difference = theirs.is_pending
+                         ? "its properties here differ from those"
+                         : "its number of partitions, key, role, strategy or family here differs from that";
+    }
+    return path_ + ": " + difference + " on " + older.node.address.text() +
+           ", which is older; this node takes no part until they are the same";
 }
 
 std::string Allocator::describe_refusal(const ChosenStore &chosen) const {
@@ -358,6 +370,14 @@ std::string Allocator::describe_missing_owner() {
     }
     if (std::string store = describe_missing_store(); !store.empty()) {
         return store;
+    }
+    const auto has_role = [this](const Membership &machine, Now) {
+        return std::ranges::any_of(machine.state().members(), [this](const MemberRef &member) {
+            return takes_work(member->status) && member->has_role(role_);
+        });
+    };
+    if (!role_.empty() && !cluster_->inspect(has_role)) {
+        return "no member that is up has the role \"" + role_ + "\" in cluster.roles, which " + path_ + " needs";
     }
     std::string paths = family_.empty() ? path_ : "";
     for (const std::string &path : family_) {

@@ -37,7 +37,8 @@ class Allocator final : public RefCounted {
     // Sets how many partitions this node wants, and which ones. Errors: BAD_VALUE, TOO_LARGE, CLOSED.
     Status set_share(const Share &share);
 
-    // Returns the node that must run one of them, and what this node must do.
+    // Returns the node that must run one of them, and what this node must do. If this node does not fit, the result is
+    // postponed until it knows in which setting it differs, so that the first error already names that.
     Assignment assignment_of(size_t number);
 
     // Returns whether this node is the owner of some, although it has done all that a drain can do.
@@ -110,7 +111,7 @@ class Allocator final : public RefCounted {
     std::string describe_refusal(const ChosenStore &chosen) const;
     Assignment assignment(size_t number) MOTET_REQUIRES(mutex_);
     std::optional<durable::StoreMatch> compare_store(durable::Durables &own) MOTET_REQUIRES(mutex_);
-    std::string describe_mismatch(const Member &older) const;
+    std::string describe_mismatch(const Member &older, const Layouts::Lookup &theirs) const;
 
     const std::string path_;
     const Ptr<Cluster> cluster_;
@@ -123,7 +124,7 @@ class Allocator final : public RefCounted {
     const int64_t release_names_;
     const std::string role_;
     const std::vector<std::string> family_;
-    const std::string text_;  // the properties that must be equal on all nodes
+    const Layouts::Values values_;  // of the properties that must be equal on all nodes
     const Participation participation_;
     std::mutex mutex_;
     Allocation allocation_ MOTET_GUARDED_BY(mutex_);

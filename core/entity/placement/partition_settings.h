@@ -27,6 +27,12 @@ struct PartitionSettings {
 
     // Returns what decides where partitions run, as the end of a sentence. It is empty for the defaults.
     std::string describe_placement() const;
+
+    // Returns the values that must be equal on all nodes, in the order of the wire protocol.
+    std::vector<std::string> shared_values() const;
 };
+
+// Compares two results of shared_values(): 'partitions.key is "a" here, but "b"'. Empty: it knows no difference.
+std::string describe_difference(const std::vector<std::string> &own, const std::vector<std::string> &theirs);
 
 }  // namespace motet

@@ -616,8 +616,8 @@ bool DurableActor::opens_soon() const {
 }
 
 std::string DurableActor::describe_wait(bool in_detail) const {
-    if (!allows_handlers()) {
-        return outer_gate_->describe_wait(in_detail);
+    if (std::string outer = outer_gate_ ? outer_gate_->describe_wait(in_detail) : ""; !outer.empty()) {
+        return outer;
     }
     const StoreReport report = queue_.report();
     const std::string refusal = queue_.refusals()[id.path];

@@ -122,7 +122,7 @@ groups:
         expr: max by (job) (max_over_time(motet_problems{kind="failing"}[30s])) > 0
         for: 2m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.job }}: a method or task keeps failing or timing out; see motet stuck"}
+        annotations: {summary: "{{ $labels.job }}: a method or task keeps failing or timing out, or a singleton is down; see motet stuck"}
 
       # Remove this rule if your tasks poll with RetryAfter for long.
       - alert: MotetTasksPutOff

@@ -92,6 +92,49 @@ TEST_F(ProxyMachineTest, PartitionThatIsAlwaysHeldUpIsInterruptedWithinTwoGraceP
     EXPECT_EQ(all, (Effects{Effect::stop, Effect::report_slow, Effect::interrupt}));
 }
 
+TEST_F(ProxyMachineTest, PreviousOwnerServesAllNodesWhileTheMoveIsBlocked) {
+    start();
+    facts_.has_senders = true;
+    assign(2);
+    EXPECT_EQ(after(), (Effects{Effect::recall, Effect::find_senders}));
+    facts_.has_senders = false;
+    facts_.assignment.is_blocked = true;
+    EXPECT_EQ(after(100 * kSecond), Effects{});
+    EXPECT_EQ(machine_->route(), Route::local);
+    EXPECT_TRUE(machine_->confirms({node(1).uid, 7}, facts_.assignment));
+
+    facts_.assignment.is_blocked = false;
+    facts_.has_senders = true;
+    EXPECT_EQ(after(), (Effects{Effect::recall, Effect::find_senders}));
+    EXPECT_FALSE(machine_->confirms({node(1).uid, 7}, facts_.assignment));
+}
+
+TEST_F(ProxyMachineTest, NodeWithoutTimeEndsABlockedMoveAndTellsItsSenders) {
+    start();
+    assign(2);
+    facts_.assignment.is_blocked = facts_.has_senders = true;
+    EXPECT_EQ(after(), Effects{});
+    facts_.hurries = true;
+    EXPECT_EQ(after(), (Effects{Effect::recall, Effect::stop, Effect::abort}));
+}
+
+TEST_F(ProxyMachineTest, SenderUsesThePreviousOwnerOfABlockedMoveWhileItIsReachable) {
+    assign(2);
+    (void)after();
+    assign(3);
+    facts_.backlog = Backlog::own;
+    facts_.reached_keeper = 2;
+    EXPECT_EQ(after(), Effects{Effect::ask_owner});
+    facts_.assignment.is_blocked = true;
+    facts_.assignment.reachable = false;
+    EXPECT_EQ(after(), Effects{Effect::ask_keeper});
+    EXPECT_EQ(of(machine_->on_answer(machine_->question_for(machine_->keeper()), facts())), Effects{Effect::release});
+    EXPECT_TRUE(machine_->sends_to(2));
+    facts_.reached_keeper = 0;
+    EXPECT_EQ(after(), Effects{});
+    EXPECT_EQ(machine_->route(), Route::wait);
+}
+
 TEST_F(ProxyMachineTest, ActorOfAnEarlierTermIsAbortedEvenIfItsNodeIsTheOwnerAgain) {
     start();
     facts_.is_void = true;
@@ -309,6 +352,9 @@ TEST_F(ProxyMachineTest, MessagesWaitForAnOwnerButNotForALayout) {
     facts_.backlog = Backlog::own;
     EXPECT_EQ(after(), Effects{Effect::report_unowned});
     facts_.assignment.fits = false;
+    facts_.assignment.postponed = kSecond;
+    EXPECT_EQ(after(), Effects{});
+    facts_.assignment.postponed = 0;
     EXPECT_EQ(after(), Effects{Effect::release});
     EXPECT_EQ(machine_->route(), Route::incompatible);
 }
@@ -345,6 +391,7 @@ TEST_F(ProxyMachineTest, AnyOrderOfInputsKeepsTheRules) {
         facts_.now += static_cast<Nanos>(random.below(2 * Machine::kInFlight));
         facts_.backlog = static_cast<Backlog>(random.below(3));
         facts_.hurries = random.below(8) == 0;
+        facts_.assignment.is_blocked = random.below(4) == 0;
         facts_.has_senders = random.below(2) == 0;
         if (!machine_->transfers().empty() && random.below(2) == 0) {
             machine_->on_arrival(machine_->transfers().begin()->second);
@@ -359,6 +406,7 @@ TEST_F(ProxyMachineTest, AnyOrderOfInputsKeepsTheRules) {
         EXPECT_TRUE(!has(Effect::reacquire) || (is_owner && facts_.has_stragglers));
         EXPECT_TRUE(!has(Effect::stop) || (runs && !stops && !is_owner));
         EXPECT_TRUE(!has(Effect::stop) || !facts_.has_senders || facts_.hurries);
+        EXPECT_TRUE(!has(Effect::stop) || !facts_.assignment.is_blocked || facts_.assignment.leaves || facts_.hurries);
         stops = stops || has(Effect::stop);
         EXPECT_TRUE(!has(Effect::abort) || stops);
         EXPECT_TRUE(!(has(Effect::transfer) || has(Effect::pass_on)) || machine_->holds(Backlog::empty).older_messages);
@@ -372,7 +420,7 @@ TEST_F(ProxyMachineTest, AnyOrderOfInputsKeepsTheRules) {
         EXPECT_EQ(machine_->route() == Route::local, runs && !stops);
         reached.insert(machine_->state());
     }
-    EXPECT_EQ(reached.size(), 6u) << "all but finished";
+    EXPECT_EQ(reached.size(), 7u) << "all but finished";
 }
 
 }  // namespace
