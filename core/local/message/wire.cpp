@@ -393,6 +393,11 @@ static void put_envelope(uint8_t *at, const Envelope &envelope) {
     put_bytes(at, envelope.payload.data(), envelope.payload.size());
 }
 
+// The call is the last section, and the time is its first number.
+size_t bytes_from_time_left(const Envelope &ask) { return terms_size(ask.call) + ask.payload.size(); }
+
+void write_time_left(uint8_t *at, uint64_t time_left) { put<uint64_t>(at, time_left); }
+
 void write_envelope(ByteBuffer &out, const Envelope &envelope) {
     put_envelope(start_record(out, RecordKind::envelope, envelope_size(envelope) - kRecordHeaderSize), envelope);
 }

@@ -325,6 +325,10 @@ size_t count_asks(Bytes records);
 // Returns the size of a record with this envelope.
 size_t envelope_size(const Envelope &envelope);
 
+// Change the time of an ask that is already written. It begins this many bytes before the end of its record.
+size_t bytes_from_time_left(const Envelope &ask);
+void write_time_left(uint8_t *at, uint64_t time_left);
+
 // Returns whether a text is printable ASCII. A path or name in full must be, with 1 to max bytes.
 bool is_printable(std::string_view text);
 

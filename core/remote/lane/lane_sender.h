@@ -34,6 +34,7 @@ class LaneSender {
 
     // Returns the next frame that was not sent yet; nullptr: none was taken.
     const Frame *taken() const { return taken_ ? &*taken_ : nullptr; }
+    Frame *taken() { return taken_ ? &*taken_ : nullptr; }
     void take(Frame frame) { taken_ = std::move(frame); }
     void drop_taken() { taken_.reset(); }
 

@@ -125,6 +125,9 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
     const TraceContext &trace = message.trace != nullptr ? *message.trace : kNone;
     std::array<uint8_t, wire::kTraceSize> trace_bytes;
     const std::lock_guard lock(lock_);
+    if (is_closed_) {
+        return Code::CLOSED;
+    }
     if (message.payload.size() > settings_.max_frame) {
         return Code::TOO_LARGE;
     }
@@ -174,6 +177,7 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
     frame.head = head;
     const size_t before = frame.bytes.size();
     wire::write_envelope(frame.bytes, envelope);
+    frame.asks.add(message.sender, envelope, frame.bytes);
     count(frame, before, share);
     return Code::OK;
 }
@@ -181,7 +185,7 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
 // Returns what the next envelopes may have in common with this one; nothing if that is unlikely.
 std::optional<OutboundLane::Head> OutboundLane::head_of(const wire::Envelope &envelope, const TraceContext &trace) {
     if (!envelope.target.is_numbered() || !envelope.sender.is_numbered() || !envelope.selection.empty() ||
-        !envelope.hops.empty()) {
+        !envelope.hops.empty() || envelope.call.time_left > 0) {
         return std::nullopt;
     }
     return Head{envelope.target.number(), envelope.type.number(), envelope.has_sender, envelope.sender.number(), trace};
@@ -325,6 +329,43 @@ void OutboundLane::drop(const Frame *taken, const DropMessage &each) {
     for (const Dropped &message : messages) {
         each(message);
     }
+}
+
+void OutboundLane::close() {
+    const std::lock_guard lock(lock_);
+    is_closed_ = true;
+}
+
+OutboundLane::Withdrawn OutboundLane::withdraw(QueuedAsks::Which which, Frame *taken) {
+    Withdrawn withdrawn;
+    const std::lock_guard lock(lock_);
+    if (taken != nullptr) {
+        withdraw(which, *taken, withdrawn);
+        return withdrawn;
+    }
+    for (Frame &frame : frames_) {
+        withdraw(which, frame, withdrawn);
+    }
+    return withdrawn;
+}
+
+void OutboundLane::withdraw(QueuedAsks::Which which, Frame &frame, Withdrawn &withdrawn) {
+    if (!frame.asks.any(which)) {
+        return;
+    }
+    std::vector<Dropped> messages;
+    read_messages(frame.bytes.view(), frame.epoch, messages);
+    std::vector<Ref> removed;
+    ByteBuffer rest = frame.asks.remove(which, frame.bytes.view(), removed);
+    for (size_t i = 0; i < removed.size(); ++i) {
+        if (removed[i]) {
+            withdrawn.asks.emplace_back(std::move(messages[i])).ask = std::move(removed[i]);
+            --frame.messages;
+        }
+    }
+    queue_.resize(queue_.size() - (frame.bytes.size() - rest.size()));
+    withdrawn.memory.push_back(std::exchange(frame.bytes, std::move(rest)));
+    frame.trace = {};  // the envelope that had it may be gone
 }
 
 void OutboundLane::read(Bytes frame, const DropMessage &each) const {

@@ -20,6 +20,7 @@
 #include "core/base/spin_lock.h"
 #include "core/local/message/actor_ref.h"
 #include "core/local/message/wire.h"
+#include "core/remote/lane/queued_asks.h"
 #include "core/remote/lane/shared_buffer.h"
 
 namespace motet {
@@ -116,13 +117,14 @@ class OutboundLane {
         uint64_t messages = 0;     // that begin in it
         TraceContext trace;        // the last that was written into it
         std::optional<Head> head;  // of the last envelope in it
+        QueuedAsks asks;
     };
 
     // own: the text of this node's address, with which the paths of its actors begin.
     OutboundLane(const Settings &settings, std::string own)
         : settings_(settings), own_(std::move(own)), queue_(settings.buffer) {}
 
-    // Any thread. Returns OK, QUEUE_FULL or TOO_LARGE. first: set if the queue was empty before.
+    // Any thread. Returns OK, QUEUE_FULL, TOO_LARGE or CLOSED. first: set if the queue was empty before.
     Code append(const OutboundMessage &message, bool &first);
 
     // Appends an encoded record, with the results of append().
@@ -147,9 +149,21 @@ class OutboundLane {
         Bytes trace;
         std::string_view hops;
         Bytes payload;
+        Ref ask = {};  // the sender, if the message was withdrawn
     };
     using DropMessage = std::function<void(const Dropped &)>;
     void drop(const Frame *taken, const DropMessage &each);
+
+    // Refuses all further messages. A queued ask holds its target, and so would keep this lane in memory.
+    void close();
+
+    // Removes asks from a frame that was taken but not sent, or else from all frames that wait. A frame stays even if
+    // it is empty then, because other records may already wait for its sequence number.
+    struct Withdrawn {
+        std::vector<Dropped> asks;
+        std::vector<ByteBuffer> memory;  // to which they refer
+    };
+    Withdrawn withdraw(QueuedAsks::Which which, Frame *taken = nullptr);
 
     // Calls each for every message in a frame that was sent, but not for messages in pieces.
     void read(Bytes frame, const DropMessage &each) const;
@@ -193,6 +207,7 @@ class OutboundLane {
     wire::Name sender_name(const OutboundMessage &message) MOTET_REQUIRES(lock_);
     static std::string text_of(const Table &table, const wire::Name &name);
     void read_messages(Bytes frame, uint32_t epoch, std::vector<Dropped> &messages) const MOTET_REQUIRES(lock_);
+    void withdraw(QueuedAsks::Which which, Frame &frame, Withdrawn &withdrawn) MOTET_REQUIRES(lock_);
 
     const Settings settings_;
     const std::string own_;
@@ -203,6 +218,7 @@ class OutboundLane {
         queue_ MOTET_GUARDED_BY(lock_);           // the size of what waits, also in frames that are taken but not sent
     uint32_t round_ MOTET_GUARDED_BY(lock_) = 0;  // how often max_queued bytes were appended
     size_t filled_ MOTET_GUARDED_BY(lock_) = 0;   // bytes appended in this round
+    bool is_closed_ MOTET_GUARDED_BY(lock_) = false;
     uint32_t epoch_ MOTET_GUARDED_BY(lock_) = 1;
     Table types_ MOTET_GUARDED_BY(lock_);
     Table targets_ MOTET_GUARDED_BY(lock_);
