@@ -213,12 +213,14 @@ bool LargeSender::take(uint64_t after, OutboundLane::Frame &frame, Nanos reply_b
     wire::begin_frame(frame.bytes);
     frame.epoch = 1;  // names are in full, without tables
     frame.messages = open_[turn_].number == 0 ? 1 : 0;
-    write(open_[turn_], after, reply_by, frame.bytes);
+    frame.asks = {};
+    write(open_[turn_], after, reply_by, frame);
     return true;
 }
 
 // Writes the next piece of a message. The first piece describes the message.
-void LargeSender::write(Item &item, uint64_t after, Nanos reply_by, ByteBuffer &out) {
+void LargeSender::write(Item &item, uint64_t after, Nanos reply_by, OutboundLane::Frame &frame) {
+    ByteBuffer &out = frame.bytes;
     const Bytes payload = item.message.payload;
     const size_t most = std::min(settings_.max_frame, kPiece);
     if (item.number == 0) {
@@ -236,9 +238,11 @@ void LargeSender::write(Item &item, uint64_t after, Nanos reply_by, ByteBuffer &
         }
         const bool offers = !offer.empty() && head + offer.size() <= settings_.max_frame;
         item.reply_by = offers ? reply_by : 0;
+        item.is_offered = offers;
         item.sent = offers ? 0 : std::min(payload.size(), most - std::min(most, head));
         large.envelope.payload = payload.first(item.sent);
         wire::write_large(out, large);
+        frame.asks.add(item.message.sender, large.envelope, out);
         out.append(offers ? offer.view() : Bytes());
         return;
     }
@@ -259,6 +263,7 @@ void LargeSender::on_reply(const wire::OfferReply &reply) {
         if (item.number == reply.number && item.number != 0) {
             item.reply_by = 0;
             item.is_taken = reply.taken;
+            item.is_offered = reply.taken;
         }
     }
 }
@@ -270,12 +275,49 @@ void LargeSender::finish(size_t index) {
         const std::lock_guard lock(mutex_);
         count(item.path, size + item.baggage.size(), false);
     }
-    item.envelope->destroy();
+    if (item.envelope != nullptr) {
+        item.envelope->destroy();
+    }
     open_bytes_ -= size;
     open_.erase(open_.begin() + static_cast<ptrdiff_t>(index));
 }
 
-void LargeSender::drop(const std::function<void(Envelope *, const ActorRef &)> &each) {
+void LargeSender::withdraw(QueuedAsks::Which which, const DropMessage &each) {
+    std::list<Item> withdrawn;
+    {
+        const std::lock_guard lock(mutex_);
+        const auto take_from = [&](std::list<Item> &items) {
+            for (auto next = items.begin(); next != items.end();) {
+                if (const auto item = next++;
+                    item->message.call.time_left > 0 && QueuedAsks::includes(which, item->message.sender)) {
+                    withdrawn.splice(withdrawn.end(), items, item);
+                }
+            }
+        };
+        for (auto &[path, held] : held_) {
+            take_from(held.items);
+        }
+        take_from(waiting_);
+        for (const Item &item : withdrawn) {
+            count(item.path, item.message.payload.size() + item.baggage.size(), false);
+        }
+    }
+    for (const Item &item : withdrawn) {
+        each(item.envelope, *item.target);
+    }
+}
+
+void LargeSender::withdraw(OutboundLane::Frame &taken, const DropMessage &each) {
+    Item &item = open_[turn_];
+    item.sent = item.message.payload.size();
+    taken.bytes.clear();
+    wire::begin_frame(taken.bytes);
+    taken.messages = 0;
+    taken.asks = {};
+    each(std::exchange(item.envelope, nullptr), *item.target);
+}
+
+void LargeSender::drop(const DropMessage &each, const DropMessage &offered) {
     std::list<Item> waiting;
     const std::vector<Item> open = std::exchange(open_, {});
     open_bytes_ = 0;
@@ -292,7 +334,9 @@ void LargeSender::drop(const std::function<void(Envelope *, const ActorRef &)> &
         queue_.resize(0);
     }
     for (const Item &item : open) {
-        each(item.envelope, *item.target);
+        if (item.envelope != nullptr) {
+            (item.is_offered && offered ? offered : each)(item.envelope, *item.target);
+        }
     }
     for (const Item &item : waiting) {
         each(item.envelope, *item.target);

@@ -91,14 +91,24 @@ class LargeSender {
     uint64_t appended() const;
     bool finished(uint64_t appended) const;
 
-    // Removes everything that waits, and forgets which actors get large messages.
-    void drop(const std::function<void(Envelope *, const ActorRef &target)> &each);
+    using DropMessage = std::function<void(Envelope *, const ActorRef &target)>;
+
+    // Removes the asks that have not begun, also those that are held back.
+    void withdraw(QueuedAsks::Which which, const DropMessage &each);
+
+    // Removes the message whose first piece was taken as this frame, and makes the frame empty. sent() follows as
+    // usual.
+    void withdraw(OutboundLane::Frame &taken, const DropMessage &each);
+
+    // Removes everything that waits, and forgets which actors get large messages. offered: if set, it gets the messages
+    // that the peer may have taken from shared memory. The others have certainly not arrived.
+    void drop(const DropMessage &each, const DropMessage &offered = nullptr);
 
   private:
     struct Item {
         Ref target;
         std::string_view path;
-        Envelope *envelope;
+        Envelope *envelope;  // nullptr: it was withdrawn
         OutboundMessage message;
         std::string type;
         std::string hops;
@@ -108,6 +118,7 @@ class LargeSender {
         size_t sent = 0;
         Nanos reply_by = 0;  // of its offer; 0: it waits for no reply
         bool is_taken = false;
+        bool is_offered = false;  // and the peer has not declined it
         std::unique_ptr<ReservedBlock> memory =
             nullptr;  // so that a slow peer does not fill the limit of all mailboxes
     };
@@ -123,7 +134,7 @@ class LargeSender {
     void release(std::map<std::string, HeldMessages, std::less<>>::iterator held) MOTET_REQUIRES(mutex_);
     void begin_more();
     bool may_begin(const Item &item) const;
-    void write(Item &item, uint64_t after, Nanos reply_by, ByteBuffer &out);
+    void write(Item &item, uint64_t after, Nanos reply_by, OutboundLane::Frame &frame);
     void finish(size_t index);
     wire::Envelope describe(const Item &item, uint8_t *trace, std::string &sender) const;
 

@@ -126,6 +126,16 @@ TEST_F(Offers, TakenOfferNeedsNoPieces) {
     EXPECT_EQ(out.queued(), 0u);
 }
 
+TEST_F(Offers, UnansweredOfferMayHaveArrived) {
+    int offered = 0;
+    out.drop([](Envelope *, const ActorRef &) { FAIL() << "it counts as unread"; },
+             [&](Envelope *envelope, const ActorRef &) {
+                 envelope->destroy();
+                 ++offered;
+             });
+    EXPECT_EQ(offered, 1);
+}
+
 TEST_F(Offers, PiecesFollowARefusal) {
     out.on_reply({1, false});
     EXPECT_GT(send_all(), kElements);
