@@ -36,7 +36,8 @@
  *                 message is of a type that users may not send.
  *   TOO_LARGE     The message is larger than remote.max-message-size, on this node or the other one.
  *   QUEUE_FULL    Too many bytes wait to be sent to the node of the target; or too many large messages are incomplete.
- *   GATED         The node of the target cannot be reached at present.
+ *   GATED         The node of the target cannot be reached at present. An ask that has certainly not arrived there has
+ *                 this cause instead of the next two.
  *   QUARANTINED   The node of the target is quarantined.
  *   UNREACHABLE   The association with the node of the target ended before the message was sent.
  *   TRANSPORT     The message was lost with a broken connection between two nodes. The receiving node counts it. The

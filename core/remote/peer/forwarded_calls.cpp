@@ -84,6 +84,11 @@ void ForwardedCalls::sweep(Peer &any) {
     for (const Ref &call : open) {
         RemoteCalls::watch(*call->call());
     }
+    for (const auto &[ask, forward] : ended) {
+        if (forward.call->call()->result() != Code::OK) {
+            static_cast<Peer &>(*forward.receiver).queue.note_ended_ask();
+        }
+    }
 }
 
 void ForwardedCalls::close() {

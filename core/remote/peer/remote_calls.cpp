@@ -404,7 +404,12 @@ static void append_to_control(Peer &peer, void (*write)(ByteBuffer &, const Reco
     }
 }
 
-void Peer::update_call(const wire::CallUpdate &update) { append_to_control(*this, wire::write_call, update); }
+void Peer::update_call(const wire::CallUpdate &update) {
+    if (update.action == wire::CallAction::cancel || update.action == wire::CallAction::timeout) {
+        queue.note_ended_ask();
+    }
+    append_to_control(*this, wire::write_call, update);
+}
 
 void Peer::send_place(const wire::AskPlace &place) { append_to_control(*this, wire::write_place, place); }
 

@@ -61,15 +61,8 @@ bool RemoteRef::goes_in_pieces(size_t size) {
 }
 
 Code RemoteRef::give_up(Envelope *envelope, Code cause) {
-    if (peer_->queue.send_to_next_host(envelope, path_, cause)) {
-        return Code::OK;
-    }
-    const uint64_t limit = cause == Code::TOO_LARGE ? peer_->queue.large().settings().max_message : 0;
-    std::string why = peer_->queue.explain(cause);
-    if (cause == Code::UNREACHABLE) {
-        why = "no node answers at " + peer_->text;
-    }
-    return peer_->system->dead_letters().take(envelope, cause, *this, limit, why);
+    return peer_->queue.give_up(envelope, *this, cause,
+                                cause == Code::UNREACHABLE ? "no node answers at " + peer_->text : "");
 }
 
 // Records that the reply to an ask may come from this peer. Returns false if the peer is absent, so that the ask fails
@@ -90,7 +83,7 @@ bool RemoteRef::may_answer(const ActorRef *sender, bool counted) const {
     } else if (sender->call() && dynamic_cast<const RemoteRef *>(sender)) {
         peer_->node.forwarded.add(*sender, *peer_);
     }
-    return !ask || !peer_->absent;
+    return !peer_->absent;
 }
 
 Code RemoteRef::deliver(Envelope *envelope) {

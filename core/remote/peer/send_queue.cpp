@@ -6,6 +6,23 @@
 
 namespace motet {
 
+static bool is_way_lost(Code cause) {
+    return cause == Code::GATED || cause == Code::QUARANTINED || cause == Code::UNREACHABLE;
+}
+
+// Returns the cause of a message that the peer has not read. An ask fails with it, and may be repeated.
+static Code cause_of_unsent(const ActorRef *sender, Code cause) {
+    return is_way_lost(cause) && sender && sender->is_ask() ? Code::GATED : cause;
+}
+
+// Returns the cause of an ask that is taken out of the queue.
+static Code cause_of_withdrawn(const ActorRef &sender) {
+    const Code status = sender.call()->status();
+    return status == Code::OK ? Code::GATED : status == Code::TIMEOUT ? Code::TIMEOUT : Code::CANCELED;
+}
+
+constexpr std::string_view kAskHasEnded = "not sent: its ask has ended";
+
 SendQueue::SendQueue(Peer &peer, const PeerSettings &settings)
     : peer_(peer), lanes_{OutboundLane(settings.lane, peer.node.text), OutboundLane(settings.lane, peer.node.text),
                           OutboundLane(settings.lane, peer.node.text)},
@@ -126,23 +143,97 @@ void SendQueue::reset_tables() {
 }
 
 void SendQueue::drop(wire::Lane which, const OutboundLane::Frame *taken, Code cause) {
-    lane(which).drop(taken, [&](const OutboundLane::Dropped &message) { drop_message(message, cause); });
+    if (cause == Code::CLOSED) {
+        lane(which).close();
+    }
+    lane(which).drop(taken,
+                     [&](const OutboundLane::Dropped &message) { drop_message(message, cause, explain(cause)); });
 }
 
 void SendQueue::drop_large(Code cause) {
-    large_.drop([&](Envelope *envelope, const ActorRef &target) {
-        const std::string &path = static_cast<const RemoteRef &>(target).name();
-        if (!send_to_next_host(envelope, path, cause)) {
-            peer_.system->dead_letters().take(envelope, cause, target, 0, explain(cause));
+    const auto unsent = [&](Envelope *envelope, const ActorRef &target) {
+        (void)give_up(envelope, static_cast<const RemoteRef &>(target), cause);
+    };
+    const auto offered = [&](Envelope *envelope, const ActorRef &target) {
+        peer_.system->dead_letters().take(envelope, is_way_lost(cause) ? Code::UNREACHABLE : cause, target);
+    };
+    large_.drop(unsent, offered);
+}
+
+Code SendQueue::give_up(Envelope *unsent, const RemoteRef &target, Code cause, std::string_view why) {
+    if (send_to_next_host(unsent, target.name(), cause)) {
+        return Code::OK;
+    }
+    const uint64_t limit = cause == Code::TOO_LARGE ? large_.settings().max_message : 0;
+    return peer_.system->dead_letters().take(unsent, cause_of_unsent(unsent->sender(), cause), target, limit,
+                                             why.empty() ? explain(cause) : std::string(why));
+}
+
+// The dead letters follow later, because a subscriber to them could make this thread send the same frame.
+void SendQueue::before_sending(wire::Lane which, OutboundLane::Frame &frame) {
+    if (frame.asks.update_times(frame.bytes)) [[likely]] {
+        return;
+    }
+    if (which == wire::Lane::large) {
+        return large_.withdraw(frame, [this](Envelope *envelope, const ActorRef &target) {
+            const auto held = std::make_shared<ReturnedMessages>();
+            held->list.push_back(envelope);
+            peer_.node.io_tasks.post([target = hold(&target), held](Now) {
+                Envelope *const ask = std::exchange(held->list, {}).front();
+                target->system().dead_letters().take(ask, cause_of_withdrawn(*ask->sender()), *target, 0, kAskHasEnded);
+            });
+        });
+    }
+    const auto withdrawn =
+        std::make_shared<OutboundLane::Withdrawn>(lane(which).withdraw(QueuedAsks::Which::failed, &frame));
+    peer_.node.io_tasks.post([peer = Ptr<Peer>(&peer_), withdrawn](Now) {
+        for (const OutboundLane::Dropped &message : withdrawn->asks) {
+            peer->queue.drop_message(message, cause_of_withdrawn(*message.ask), kAskHasEnded);
         }
     });
 }
 
+// before_sending() alone would let failed asks fill the queue of a slow peer. A sweep reads the whole queue, so one
+// serves all the asks that end at about the same time.
+void SendQueue::note_ended_ask() {
+    constexpr Nanos kSweepDelay = 100 * kMillisecond;
+    if (queued() == 0 || is_sweep_due_.exchange(true)) {
+        return;
+    }
+    const auto due = [](RefCounted &object, int64_t, uint64_t) {
+        auto &of = static_cast<Peer &>(object);
+        of.node.io_tasks.post([peer = Ptr<Peer>(&of)](Now) {
+            peer->queue.is_sweep_due_ = false;
+            peer->queue.withdraw_asks(QueuedAsks::Which::failed, {});
+            peer->node.io_tasks.send_soon(*peer);  // for the senders and notices that have waited behind them
+        });
+    };
+    peer_.system->timers().schedule(sweep_, kSweepDelay, {due, Ptr<RefCounted>(&peer_)});
+}
+
+void SendQueue::refuse_asks(std::string_view why) { withdraw_asks(QueuedAsks::Which::failed_or_open, why); }
+
+// why: for the asks that are still open.
+void SendQueue::withdraw_asks(QueuedAsks::Which which, std::string_view why) {
+    for (OutboundLane &each : lanes_) {
+        const OutboundLane::Withdrawn withdrawn = each.withdraw(which);
+        for (const OutboundLane::Dropped &message : withdrawn.asks) {
+            const Code cause = cause_of_withdrawn(*message.ask);
+            drop_message(message, cause, cause == Code::GATED ? why : kAskHasEnded);
+        }
+    }
+    large_.withdraw(which, [&](Envelope *envelope, const ActorRef &target) {
+        const Code cause = cause_of_withdrawn(*envelope->sender());
+        (void)give_up(envelope, static_cast<const RemoteRef &>(target), cause,
+                      cause == Code::GATED ? why : kAskHasEnded);
+    });
+}
+
+// Takes an unread ask if its receiver has a next host. path: of the receiver, on the peer.
 // The message is delivered later, because the caller can hold locks, and its proxy may not know of the loss yet.
 bool SendQueue::send_to_next_host(Envelope *unsent, std::string_view path, Code cause) {
     const ActorRef *const sender = unsent->sender();
-    const bool is_way_lost = cause == Code::GATED || cause == Code::QUARANTINED || cause == Code::UNREACHABLE;
-    const Ref next = is_way_lost && sender && sender->awaits_answer()
+    const Ref next = is_way_lost(cause) && sender && sender->awaits_answer()
                          ? peer_.system->extensions().find_next_host(*unsent, path.substr(0, path.find('#')))
                          : Ref();
     if (!next) {
@@ -170,7 +261,7 @@ bool SendQueue::send_to_next_host(Envelope *unsent, std::string_view path, Code 
 void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code cause, bool is_unread) {
     uint64_t in_pieces = frame.messages;
     lane(which).read(frame.bytes->view(), [&](const OutboundLane::Dropped &message) {
-        drop_message(message, cause, is_unread);
+        drop_message(message, cause, explain(cause), is_unread);
         --in_pieces;
     });
     if (in_pieces > 0) {
@@ -178,17 +269,19 @@ void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code
     }
 }
 
-void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause, bool is_unread) {
+void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause, std::string_view why, bool is_unread) {
     System &system = *peer_.system;
     const Result<TypeId> type = system.types().learn(message.type);  // a peer may have chosen the name
-    const Result<Ref> sender = message.sender.empty() ? Result<Ref>(Ref()) : system.resolve(message.sender);
+    const Result<Ref> sender =
+        message.ask || message.sender.empty() ? Result<Ref>(message.ask) : system.resolve(message.sender);
     Envelope *envelope =
         Envelope::make(type.ok() ? type.value() : 0, message.payload, sender.ok() ? sender.value().get() : nullptr,
                        TraceContext::from_bytes(message.trace.data(), message.trace.size()));
     if (envelope != nullptr) {
         envelope->read_hops(message.hops);
         if (!is_unread || !send_to_next_host(envelope, message.target, cause)) {
-            system.dead_letters().take(envelope, cause, peer_.text + message.target, 0, explain(cause));
+            system.dead_letters().take(envelope, is_unread ? cause_of_unsent(envelope->sender(), cause) : cause,
+                                       peer_.text + message.target, 0, why);
         }
     } else {
         system.dead_letters().count(cause, 1);

@@ -1,6 +1,8 @@
 // SendQueue holds the outgoing data for one peer: frames for each lane, and large messages. It also has the senders
 // that wait until it is writable. While the peer cannot be reached, it refuses messages at once.
 //
+// An ask that fails while it waits here is never sent. One that is given up here fails with GATED, which is retriable.
+//
 // Any thread, unless stated otherwise.
 // Knows: limits, whether messages are refused. Must never know: connections.
 #pragma once
@@ -10,6 +12,7 @@
 #include <mutex>
 
 #include "core/base/lock_check.h"
+#include "core/local/dispatch/timers.h"
 #include "core/remote/lane/large_sender.h"
 #include "core/remote/lane/outbound_lane.h"
 #include "core/remote/lane/sent_frames.h"
@@ -19,6 +22,7 @@
 namespace motet {
 
 class Peer;
+class RemoteRef;
 
 class SendQueue {
   public:
@@ -49,7 +53,21 @@ class SendQueue {
     size_t queued() const;    // bytes
     bool has_frames() const;  // whether anything waits that is not large
 
+    // Makes a dead letter of a message that the peer has certainly not read, and returns its cause. But an ask waits
+    // instead if its receiver can move to another node, as an entity does; then the result is OK.
+    Code give_up(Envelope *unsent, const RemoteRef &target, Code cause, std::string_view why = {});
+
+    // Notes that an ask has ended which may still wait here. Its place in the queue is freed soon.
+    void note_ended_ask();
+
     // Thread of the transport.
+
+    // The frame is about to be sent for the first time. Gives its asks the time that they have left, and takes out
+    // those that have failed.
+    void before_sending(wire::Lane lane, OutboundLane::Frame &frame);
+
+    // Gives up the asks that wait. Other messages stay.
+    void refuse_asks(std::string_view why);
 
     // Sets why messages are refused; OK: they are accepted.
     void refuse(Code refusal);
@@ -76,13 +94,11 @@ class SendQueue {
     // Makes dead letters of a frame that was sent, but will not be acknowledged. is_unread: the peer has said so.
     void drop_sent(wire::Lane lane, const SentFrames::Frame &frame, Code cause, bool is_unread);
 
-    // Any thread. Takes an ask that the peer has certainly not read, if its receiver can move to another node, as an
-    // entity does. It then waits for that, instead of failing. path: of the receiver, on the peer.
-    bool send_to_next_host(Envelope *unsent, std::string_view path, Code cause);
-
   private:
     Code admit(const OutboundMessage &message);
-    void drop_message(const OutboundLane::Dropped &message, Code cause, bool is_unread = true);
+    void withdraw_asks(QueuedAsks::Which which, std::string_view why);
+    bool send_to_next_host(Envelope *unsent, std::string_view path, Code cause);
+    void drop_message(const OutboundLane::Dropped &message, Code cause, std::string_view why, bool is_unread = true);
 
     Peer &peer_;
     std::array<OutboundLane, wire::kLanes> lanes_;
@@ -90,6 +106,8 @@ class SendQueue {
     WritableWaiters waiters_;
     std::atomic<Code> refusal_{Code::OK};
     std::atomic<bool> wanted_{false};
+    std::atomic<bool> is_sweep_due_{false};
+    Timer sweep_;  // used only by the thread that has set is_sweep_due_
     mutable std::mutex reason_mutex_;
     std::string reason_ MOTET_GUARDED_BY(reason_mutex_);
 };
