@@ -129,8 +129,7 @@ static void a_node_that_is_not_there_is_told_by_the_ask(void) {
     motet_future_t *future = NULL;
     CHECK_OK(motet_ref_ask(nobody, motet_system_type(here, "test.Far"), NULL, 0, 500 * MOTET_MILLISECOND, &future));
     motet_error_t *error = motet_future_wait(future);
-    CHECK(motet_error_code(error) == MOTET_E_TIMEOUT || motet_error_code(error) == MOTET_E_GATED ||
-          motet_error_code(error) == MOTET_E_UNREACHABLE);
+    CHECK(motet_error_code(error) == MOTET_E_TIMEOUT || motet_error_code(error) == MOTET_E_GATED);
     motet_error_free(error);
     motet_future_free(future);
     motet_ref_free(nobody);

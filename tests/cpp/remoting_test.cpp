@@ -74,7 +74,7 @@ TEST(CppRemoting, AskEndsWhenNoNodeListens) {
             (void)here.ref(address + "/user/gone").ask<Text>(Text{question}, 1h).get();
             FAIL() << "answered";
         } catch (const motet::Error &error) {
-            EXPECT_EQ(error.code(), motet::Code::unreachable) << error.what();
+            EXPECT_EQ(error.code(), motet::Code::gated) << error.what();
             EXPECT_NE(std::string(error.what()).find("no node answers at " + address), std::string::npos)
                 << error.what();
         }

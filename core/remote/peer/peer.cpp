@@ -232,6 +232,7 @@ void Peer::on_link_lost(Now now, Lane lane, const std::string &reason, bool is_m
     apply(now, is_mistrusted ? association.link_mistrusted(now, reason) : association.link_lost(now, reason));
     if (association.state() == State::handshaking) {  // messages wait for the node to start, asks do not
         absent = true;
+        queue.refuse_asks("no node answers at " + text + ": " + reason);
         fail_calls(times_lost, "no node answers at " + text + ": " + reason, false);
     }
 }

@@ -195,6 +195,7 @@ PeerConnection::Sent PeerConnection::send_frame(Lane which) {
         frames_ += sent ? 1 : 0;
         return sent ? Sent::yes : Sent::not_now;
     }
+    queue_.before_sending(which, *sender.taken());
     const size_t size = sender.send(*node_.transport, node_.system.uid(), association_.uid());
     if (size == 0) {
         return Sent::not_now;
