@@ -20,7 +20,7 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, u
                        std::string_view why) noexcept {
     if (target.awaits_answer() && envelope->type() != types::failure) {  // the answer is lost, and no other will come
         const char *type = system_.types().name(envelope->type());
-        Ask::fail(&target, envelope->trace(), cause,
+        Ask::fail(&target, envelope->trace(), code_retriable(cause) ? Code::TRANSPORT : cause,  // its handler has run
                   "the answer, a " + std::string(type ? type : "message") + " of " +
                       std::to_string(envelope->payload().size()) + " bytes, was lost: " + reason(cause, limit, why),
                   envelope->sender());
