@@ -143,7 +143,8 @@ Code Call::send(TypeId type, Bytes payload, const ActorRef *sender, const TraceC
     const Code code = item ? deliver_item(item) : Code::NO_MEMORY;
     clear_congestion();
     if (code != Code::OK && status() == Code::OK) {
-        Ask::fail(&ref_, trace, code, std::string("an item of the stream was lost: ") + code_text(code), sender);
+        Ask::fail(&ref_, trace, code_retriable(code) ? Code::TRANSPORT : code,  // the handler has begun
+                  std::string("an item of the stream was lost: ") + code_text(code), sender);
     }
     return code == Code::QUEUE_FULL ? Code::TRANSPORT : code;  // it must not be sent again
 }
