@@ -15,8 +15,8 @@ void AvailableNodes::set(Nodes nodes, MemberPeers peers) {
     version_.fetch_add(1, std::memory_order_release);
 }
 
-void AvailableNodes::set(Nodes nodes) {
-    MemberPeers peers{nodes.empty() ? Standing::joining : Standing::up};
+void AvailableNodes::set(Nodes nodes, bool is_untrusted) {
+    MemberPeers peers{.standing = nodes.empty() ? Standing::joining : Standing::up, .is_untrusted = is_untrusted};
     for (const auto &[node, roles] : nodes) {
         peers.reachable[node.address] = node.uid;
     }

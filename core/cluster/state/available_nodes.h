@@ -36,6 +36,7 @@ struct MemberPeers {
     Uids reachable = {};    // and up
     Uids unreachable = {};  // and up
     Uids joining = {};
+    bool is_untrusted = false;  // this node is a client, and they do not give it the rights of a member
 };
 
 class AvailableNodes final : public Extension {
@@ -49,7 +50,7 @@ class AvailableNodes final : public Extension {
     // Replaces all at once, so a reader never misses both a node and its replacement.
     void set(Nodes nodes, MemberPeers peers);
     // For a client, which is not a member. These nodes are its peers.
-    void set(Nodes nodes);
+    void set(Nodes nodes, bool is_untrusted = false);
 
     Nodes all() const;
     MemberPeers peers() const;
