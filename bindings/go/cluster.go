@@ -266,7 +266,8 @@ func (c Cluster) once(holds func(event any) bool, call func()) error {
 }
 
 // WaitUp waits until this node is up and may act (see QuorumLease). If the node is up but may not act yet, it waits for
-// that too, but at most 2 s longer. It also waits until the tables of the rows that this node hosts exist.
+// that too, but at most 2 s longer. It also waits until the tables of the rows that this node hosts exist. A client
+// is up while it knows the members, and one of them answers.
 //
 // It returns an error if ctx ends first, if the cluster refuses the node, if a table cannot be used, or if the system
 // closes. If ctx has no deadline, it waits for 20 s.

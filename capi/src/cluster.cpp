@@ -8,6 +8,7 @@
 
 #include "capi/src/callback.h"
 #include "capi/src/objects.h"
+#include "core/base/config/cluster_use.h"
 #include "core/base/config/value.h"
 #include "core/cluster/driver/cluster.h"
 #include "core/cluster/state/event_body.h"
@@ -187,6 +188,9 @@ motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ns)
             if (Status ended = node->cluster()->wait_up(0); ended.code() == Code::JOIN_REFUSED) {
                 return ended;  // the refusal has closed it
             }
+        }
+        if (node && motet::is_cluster_client(node->system().config())) {
+            return node->wait_up(to_timeout(timeout_ns));
         }
         Result<Ptr<Cluster>> cluster = find_cluster(system);
         return cluster.ok() ? node->wait_up(to_timeout(timeout_ns)) : std::move(cluster.status());

@@ -12,6 +12,7 @@
 #include "core/base/version.h"
 #include "core/cluster/driver/cluster.h"
 #include "core/entity/durable/durables.h"
+#include "core/features/client/client_contact.h"
 #include "core/features/client/cluster_client.h"
 #include "core/features/client/receptionist.h"
 #include "core/features/contract/contracts.h"
@@ -509,6 +510,9 @@ Status Node::end(Nanos deadline) {
 }
 
 Status Node::wait_up(Nanos timeout) const {
+    if (!cluster_) {
+        return ClientContact::of(*system_)->wait_up(timeout);
+    }
     const Nanos begin = system_->clock().mono();
     if (Status up = cluster_->wait_up(timeout); !up.ok()) {
         return up;

@@ -40,7 +40,8 @@ class Node final : public RefCounted {
     Ptr<Cluster> cluster() const { return cluster_; }
 
     // Waits until it is up in its cluster, and the tables of the entities that it hosts exist. Negative: without limit.
-    // REQUIRES: it has a cluster(). Errors: those of Cluster::wait_up() and Durables::wait_for_tables().
+    // A client waits until it has its cluster. REQUIRES: it has a cluster(), or is a client. Errors: those of
+    // Cluster::wait_up(), ClientContact::wait_up() and Durables::wait_for_tables().
     Status wait_up(Nanos timeout) const;
 
     // Returns all other known nodes. For members, the suspicion is that of the cluster. Errors: INVALID_STATE (no

@@ -106,10 +106,12 @@ static void a_member_is_ready_from_when_it_is_up_until_it_ends(void) {
     motet_system_address(member, address, sizeof address);
     motet_system_t *client = start_system("remote.enabled", "on", "cluster.client.initial-contacts", address, NULL);
     CHECK_ERROR(MOTET_E_INVALID_STATE, "client", motet_system_check_ready(client));
+    CHECK_ERROR(MOTET_E_TIMEOUT, address, motet_cluster_wait_up(client, 0));
     CHECK_OK(motet_cluster_join(member, address));
     CHECK_OK(motet_cluster_wait_up(member, PATIENCE_NS));
     CHECK_OK(motet_system_check_ready(member));
-    CHECK_SOON(!fails(motet_system_check_ready(client), "client"));
+    CHECK_OK(motet_cluster_wait_up(client, PATIENCE_NS));
+    CHECK_OK(motet_system_check_ready(client));
     end_system(client);
 
     atomic_int checked = 0;

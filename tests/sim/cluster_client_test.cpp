@@ -189,6 +189,47 @@ TEST(ClusterClient, KnowsWhatMembersKnowAfterAllTroubles) {
     }
 }
 
+TEST(ClusterClient, IsUpAndReadyOnlyWhileAMemberAnswers) {
+    Office office(1);
+    ASSERT_TRUE(office.start_client({1}).ok());
+    const auto is_ready = [&] { return office.client->health().ready().ok(); };
+    const auto soon = [&](const std::function<bool()> &condition) {
+        return office.simulation.scheduler.run_until(office.simulation.scheduler.now().mono + 30 * kSecond, condition);
+    };
+    const Status early = office.client->wait_up(kSecond);
+    EXPECT_EQ(early.code(), Code::TIMEOUT);
+    EXPECT_TRUE(early.message().contains(Simulation::address(1, "Sim").text())) << early.message();
+    EXPECT_FALSE(is_ready());
+    office.open();
+    EXPECT_TRUE(office.client->wait_up(30 * kSecond).ok());
+    EXPECT_TRUE(is_ready());
+    ASSERT_TRUE(office.await_known(3, 30 * kSecond));
+
+    office.simulation.network.split({kClient}, {1});
+    EXPECT_FALSE(soon([&] { return !is_ready(); })) << "another member answers";
+    office.simulation.network.split({kClient}, {2, 3});
+    EXPECT_TRUE(soon([&] { return !is_ready(); }));
+    const Status alone = office.client->health().ready();
+    EXPECT_TRUE(alone.message().starts_with("no member of the cluster has answered this client for "));
+    EXPECT_EQ(office.client->wait_up(0).message(), alone.message());
+    EXPECT_TRUE(office.client->health().alive().ok());
+
+    office.run_for(120 * kSecond);
+    office.simulation.network.mend_all();
+    EXPECT_TRUE(office.client->wait_up(30 * kSecond).ok());
+    EXPECT_TRUE(office.client->close(30 * kSecond).ok());
+    EXPECT_EQ(office.client->wait_up(kSecond).code(), Code::CLOSED);
+}
+
+TEST(ClusterClient, SaysThatAMemberRefusesToListTheMembers) {
+    Office office(1, 1, {{"remote.untrusted-mode", "on"}});
+    office.open();
+    ASSERT_TRUE(office.start_client({1}).ok());
+    const Status refused = office.client->wait_up(20 * kSecond);
+    EXPECT_TRUE(refused.message().contains("does not list the members for a client")) << refused.message();
+    EXPECT_TRUE(office.known().empty());
+}
+
 TEST(ClusterClient, IsNotAMember) {
     Office office(1);
     const Result<Ptr<Node>> both = office.start_client({1}, {{"cluster.seed-nodes", "motet.tcp://Sim@10.0.0.1:7000"}});

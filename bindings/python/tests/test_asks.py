@@ -130,7 +130,7 @@ def test_an_ask_ends_when_no_node_answers_at_the_address():
         async with motet.System(MEMBER) as system:
             with pytest.raises(motet.Error, match="no node answers at motet.tcp://motet@10.0.0.9:2551") as ended:
                 await system.ref("motet.tcp://motet@10.0.0.9:2551/user/a").ask(Ping(), timeout=600)
-            assert ended.value.code is motet.Code.UNREACHABLE
+            assert ended.value.code is motet.Code.GATED and ended.value.retriable
 
     TestKit(1).run(story())
 
@@ -142,6 +142,25 @@ def test_an_ask_by_a_cluster_router_before_the_node_is_up_says_so():
             group = motet.group(routing.RoundRobin(), ["/user/echo"]).across_cluster()
             with pytest.raises(motet.Error, match="not up in its cluster yet"):
                 await second.spawn(group, "group").ask(Ping())
+
+    TestKit(1).run(story())
+
+
+def test_a_client_waits_until_it_is_up_and_then_learns_which_role_is_missing():
+    async def story():
+        async with motet.System({"log.level": "off", "cluster.roles": "web"}) as member:
+            member.cluster.join(member.address)
+            member.spawn(lambda context, ping: context.reply(ping), "echo")
+            async with motet.System({"log.level": "off", "cluster.client.initial-contacts": member.address}) as client:
+                group = motet.group(routing.RoundRobin(), ["/user/echo"])
+                echo = client.spawn(group.across_cluster())
+                with pytest.raises(motet.Error, match="wait until this client is up: no member") as early:
+                    await echo.ask(Ping())
+                assert early.value.retriable
+                await client.cluster.wait_up()
+                assert await echo.ask(Ping(1)) == Ping(1)
+                with pytest.raises(motet.Error, match="has this role of router.use-roles: gpu$"):
+                    await client.spawn(group.across_cluster(use_roles=["web", "gpu"])).ask(Ping())
 
     TestKit(1).run(story())
 

@@ -106,6 +106,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_on_removed(mot
  * tables of the rows that this node hosts exist (docs/rows.md). If one of them cannot be used, it fails with
  * INVALID_STATE and the reason.
  *
+ * A client of a cluster is up while it knows the members, and one of them answers (docs/health.md).
+ *
  * timeout_ns: the longest wait; negative: without limit. Do not call it in a handler. Errors: TIMEOUT,
  * JOIN_REFUSED (the message has the reason), INVALID_STATE, CLOSED (the system is closed, or the node is no longer a
  * member). Since 0.1.

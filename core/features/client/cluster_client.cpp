@@ -6,6 +6,7 @@
 #include "core/base/config/cluster_use.h"
 #include "core/cluster/state/available_nodes.h"
 #include "core/cluster/state/event_body.h"
+#include "core/features/client/client_contact.h"
 #include "core/features/client/protocol.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
@@ -26,16 +27,19 @@ constexpr size_t kOtherContacts = 3;  // asked in addition to the initial ones
 // last.
 class StatePublisher {
   public:
-    explicit StatePublisher(System &system) : nodes_(AvailableNodes::of(system)), events_(system.events()) {}
+    explicit StatePublisher(System &system)
+        : nodes_(AvailableNodes::of(system)), events_(system.events()), contact_(*ClientContact::of(system)) {}
 
-    void publish(AvailableNodes::Nodes nodes, ByteVector state) {
-        nodes_.set(std::move(nodes));
+    void publish(AvailableNodes::Nodes nodes, bool is_untrusted, ByteVector state) {
+        const bool has_members = !nodes.empty();
+        nodes_.set(std::move(nodes), is_untrusted);
         {
             const std::lock_guard lock(mutex_);
             state_ = state;
             ++version_;
         }
         events_.publish(types::cluster_state, state);
+        contact_.note_members(has_members);
     }
     void send_initial_state(const ActorRef &subscriber, TypeRange events) {
         events_.admit(events, subscriber);
@@ -59,6 +63,7 @@ class StatePublisher {
 
     AvailableNodes &nodes_;
     EventStream &events_;
+    ClientContact &contact_;
     mutable std::mutex mutex_;
     ByteVector state_ MOTET_GUARDED_BY(mutex_) = encode_state({});
     uint64_t version_ MOTET_GUARDED_BY(mutex_) = 1;
@@ -122,6 +127,8 @@ class ClusterClient final : public Behavior {
     void greet_members();
     void send(const Address &member, ClientQuestion question);
     bool handle_answer(const Envelope &envelope);
+    void set_untrusted(bool is_untrusted);
+    void publish(std::vector<UniqueAddress> fresh);
 
     Cell &self_;
     System &system_;
@@ -131,15 +138,17 @@ class ClusterClient final : public Behavior {
     const std::shared_ptr<TableContacts> table_;
     const ClientHooks hooks_;
     const std::shared_ptr<StatePublisher> publisher_;
-    AvailableNodes::Nodes nodes_;      // from the last answer
-    std::set<UniqueAddress> members_;  // the same, with those that are not available
-    std::optional<Address> contact_;   // the member that answers; none: several are asked
-    uint64_t search_ = 0;              // identifies valid answers
-    uint64_t asked_ = 0;               // counts the members of the table that were asked
-    uint64_t change_ = 0;              // the last received one
-    Nanos answered_at_ = 0;            // time of the last answer, or of the start of the search
+    AvailableNodes::Nodes nodes_;          // from the last answer
+    ByteVector state_ = encode_state({});  // the same, encoded
+    std::set<UniqueAddress> members_;      // the same, with those that are not available
+    std::optional<Address> contact_;       // the member that answers; none: several are asked
+    uint64_t search_ = 0;                  // identifies valid answers
+    uint64_t asked_ = 0;                   // counts the members of the table that were asked
+    uint64_t change_ = 0;                  // the last received one
+    Nanos answered_at_ = 0;                // time of the last answer, or of the start of the search
     Nanos next_greeting_ = 0;
-    bool warned_ = false;  // a warning that the search takes long was logged
+    bool is_untrusted_ = false;  // see MemberPeers
+    bool warned_ = false;        // a warning that the search takes long was logged
 };
 
 // Asks the contact for an answer, or searches for a new contact.
@@ -156,10 +165,8 @@ void ClusterClient::tick() {
         return ask(*contact_);
     }
     if (silent && !std::exchange(warned_, true)) {
-        system_.log().warning(
-            "cluster client: no member of the cluster answers; asking those of "
-            "cluster.client.initial-contacts or cluster.url again and again. With keys, they must open entities to "
-            "clients, or have /system/receptionist in remote.trusted-selection-paths");
+        const std::string why = ClientContact::of(system_)->why_not_up();
+        system_.log().warning("cluster client: " + (why.empty() ? "no member of the cluster answers" : why));
     }
     for (const Address &contact : initial_) {
         ask(contact);
@@ -219,15 +226,21 @@ bool ClusterClient::handle_answer(const Envelope &envelope) {
         return false;
     }
     const Address &member = *from;
+    if (answer->search == 0 && answer->untrusted == search_ && !contact_) {
+        ClientContact::of(system_)->note_refusal(member);
+        set_untrusted(true);
+    }
     if (answer->search != search_ || (contact_ && !(*contact_ == member))) {
         return true;  // too late: another member was faster
     }
     answered_at_ = system_.clock().mono();
+    ClientContact::of(system_)->note_answer();
     if (!contact_) {
         contact_ = member;
         system_.log().info("cluster client: " + member.text() + " provides the list of members");
     }
     if (answer->state.empty()) {
+        set_untrusted(answer->untrusted != 0);
         return true;
     }
     std::set<UniqueAddress> members;
@@ -252,14 +265,25 @@ bool ClusterClient::handle_answer(const Envelope &envelope) {
         greet_members();
         next_greeting_ = 0;  // again at the next tick, because the address of a restarted member may still be gated
     }
-    hooks_.expect(std::move(fresh), [publisher = publisher_, nodes = nodes_,
-                                     state = ByteVector(answer->state.begin(), answer->state.end())] {
-        publisher->publish(nodes, state);
-    });
+    state_.assign(answer->state.begin(), answer->state.end());
+    is_untrusted_ = answer->untrusted != 0;
+    publish(std::move(fresh));
     if (std::none_of(nodes_.begin(), nodes_.end(), [&](const auto &node) { return node.first.address == member; })) {
         lose_contact();  // it will leave
     }
     return true;
+}
+
+void ClusterClient::set_untrusted(bool is_untrusted) {
+    if (std::exchange(is_untrusted_, is_untrusted) != is_untrusted) {
+        publish({});
+    }
+}
+
+// fresh: the members that remoting must expect first.
+void ClusterClient::publish(std::vector<UniqueAddress> fresh) {
+    hooks_.expect(std::move(fresh), [publisher = publisher_, nodes = nodes_, is_untrusted = is_untrusted_,
+                                     state = state_] { publisher->publish(nodes, is_untrusted, state); });
 }
 
 }  // namespace
@@ -291,6 +315,7 @@ Result<SetContacts> open_cluster_client(System &system, ClientHooks hooks) {
     if (!parsed.ok()) {
         return std::move(parsed.status());
     }
+    system.extensions().add(make_counted<ClientContact>(system));
     const auto publisher = std::make_shared<StatePublisher>(system);
     system.events().set_subscribe_hook(types::cluster_state, [publisher](const Ref &subscriber, TypeRange events) {
         publisher->send_initial_state(*subscriber, events);

@@ -33,7 +33,7 @@ struct StateMembers {
 };
 
 struct UnchangedAnswer {
-    static constexpr std::string_view names[] = {"search", "change"};
+    static constexpr std::string_view names[] = {"search", "change", "untrusted"};
 };
 
 void limit_problems(std::vector<ClientProblem> &problems) {
@@ -69,7 +69,8 @@ std::optional<ClientQuestion> decode_question(Bytes body) {
 }
 
 ByteVector encode_answer(const ClientAnswer &answer) {
-    return answer.state.empty() ? encode_body<UnchangedAnswer>(answer.search, answer.change) : encode_fields(answer);
+    return answer.state.empty() ? encode_body<UnchangedAnswer>(answer.search, answer.change, answer.untrusted)
+                                : encode_fields(answer);
 }
 
 std::optional<AvailableNodes::Nodes> decode_available(Bytes state, std::set<UniqueAddress> *members) {

@@ -39,9 +39,13 @@ struct ClientAnswer {
     uint64_t change = 0;
     Bytes state;  // as in an event; empty: unchanged
 
-    static constexpr std::string_view names[] = {"search", "change", "state"};
+    // The search of the question, if the client lacks the rights of a member. If it may not even list the members, this
+    // is the only field that is set.
+    uint64_t untrusted = 0;
+
+    static constexpr std::string_view names[] = {"search", "change", "state", "untrusted"};
     static constexpr size_t kRequired = 2;
-    auto fields(auto use) { return use(search, change, state); }
+    auto fields(auto use) { return use(search, change, state, untrusted); }
 };
 
 // Both keep only a few short problems, of the kinds that concern the cluster.

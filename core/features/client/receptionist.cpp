@@ -62,12 +62,17 @@ class Receptionist final : public Behavior {
         return std::max(kGather, static_cast<Nanos>(bytes / kBytesPerMillisecond) * kMillisecond);
     }
 
+    // Returns ClientAnswer::untrusted.
+    static uint64_t if_untrusted(const ActorRef &sender, uint64_t search) {
+        const auto *asker = dynamic_cast<const RemoteRef *>(&sender);
+        return asker && asker->peer().is_member ? 0 : search;
+    }
+
     // A client cannot know which members serve it, so a question to the wrong one is not an offense. It needs the list
     // to find entities, so a node that opens some also gives it the list.
-    bool may_list_members(const ActorRef &sender) const {
+    bool lists_members_for_all() const {
         System &system = self_.system();
-        const auto *asker = dynamic_cast<const RemoteRef *>(&sender);
-        return (asker && asker->peer().is_member) || system.extensions().entities()->is_open_to_clients({}) ||
+        return system.extensions().entities()->is_open_to_clients({}) ||
                std::ranges::count(system.config().list("remote.trusted-selection-paths"), "/system/receptionist") > 0;
     }
 
@@ -92,7 +97,12 @@ class Receptionist final : public Behavior {
             return Code::OK;
         }
         show_problems(*from, question->problems);
-        if (question->search == 0 || !may_list_members(*envelope.sender())) {
+        if (question->search == 0) {
+            return Code::OK;
+        }
+        const uint64_t untrusted = if_untrusted(*envelope.sender(), question->search);
+        if (untrusted != 0 && !lists_members_for_all()) {
+            (void)context.reply(types::client_answer, encode_answer({.untrusted = untrusted}));
             return Code::OK;
         }
         refresh();
@@ -104,8 +114,8 @@ class Receptionist final : public Behavior {
             clients_[node] = {question->search, hold(envelope.sender()), self_.system().clock().mono() + kRemembered};
         }
         const bool has_changed = question->change != change_;
-        (void)context.reply(types::client_answer,
-                            encode_answer({question->search, change_, has_changed ? Bytes(state_) : Bytes()}));
+        (void)context.reply(types::client_answer, encode_answer({question->search, change_,
+                                                                 has_changed ? Bytes(state_) : Bytes(), untrusted}));
         return Code::OK;
     }
 
@@ -136,7 +146,8 @@ class Receptionist final : public Behavior {
             refresh();
         }
         for (const auto &[node, client] : clients_) {
-            (void)client.ref->tell(types::client_answer, encode_answer({client.search, change_, state_}), &self_, {});
+            const ClientAnswer answer{client.search, change_, state_, if_untrusted(*client.ref, client.search)};
+            (void)client.ref->tell(types::client_answer, encode_answer(answer), &self_, {});
         }
     }
 

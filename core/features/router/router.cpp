@@ -6,6 +6,7 @@
 #include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/cluster/state/available_nodes.h"
+#include "core/features/client/client_contact.h"
 #include "core/features/router/protocol.h"
 #include "core/features/router/race.h"
 #include "core/local/actor/ask/ask.h"
@@ -28,6 +29,15 @@ class Depth {
     static thread_local int depth_;
 };
 thread_local int Depth::depth_ = 0;
+
+// REQUIRES: no member has all the roles.
+std::string describe_missing_roles(const AvailableNodes &members, const std::vector<std::string> &roles) {
+    std::vector<std::string> missing = roles;
+    std::erase_if(missing, [&](const std::string &role) { return !members.with({role}).empty(); });
+    const char *what = missing.empty() ? "all these roles" : missing.size() == 1 ? "this role" : "these roles";
+    return std::string("no member that is up and reachable has ") + what +
+           " of router.use-roles: " + joined(missing.empty() ? roles : missing);
+}
 
 }  // namespace
 
@@ -265,11 +275,14 @@ std::string Router::why_missing(const Cell &router) const {
     if (settings_.cluster) {
         const AvailableNodes &members = AvailableNodes::of(router.system());
         if (members.all().empty()) {
+            const ClientContact *client = ClientContact::of(router.system());
+            if (const std::string why = client ? client->why_not_up() : ""; !why.empty()) {
+                return "wait until this client is up: " + why;
+            }
             return "this node is not up in its cluster yet, and knows no routees: wait until it is up";
         }
         if (const std::set<Address> fit = members.with(settings_.use_roles); fit.empty()) {
-            return "no member that is up and reachable has the roles of router.use-roles: " +
-                   joined(settings_.use_roles);
+            return describe_missing_roles(members, settings_.use_roles);
         } else if (!settings_.allow_local_routees && fit == std::set{router.system().address()}) {
             return "only this node could have them, and router.allow-local-routees is off";
         }
@@ -288,13 +301,14 @@ Code Router::refuse(Envelope *envelope, Cell &router) const {
     // After STOPPED, the engine itself repeats a call with an idempotency key. An earlier copy of it may have run.
     const Code code = is_closed || envelope->type() == types::post ? Code::STOPPED : Code::NOT_BEGUN;
     const std::string why = is_closed ? "the router stops, or has stopped" : why_missing(router);
-    const std::string text = router.public_path() + ": there are no routees" + (why.empty() ? "" : "; " + why);
+    const std::string reason = "there are no routees" + (why.empty() ? "" : "; " + why);
+    const std::string text = router.public_path() + ": " + reason;
     if (settings_.logic == Logic::scatter_gather || settings_.logic == Logic::tail_chopping) {
         Race::fail(*envelope, code, text, router);
     } else {
         Ask::fail(*envelope, code, text, &router);
     }
-    return router.system().dead_letters().take(envelope, Code::STOPPED, router);
+    return router.system().dead_letters().take(envelope, Code::STOPPED, router, 0, reason);
 }
 
 }  // namespace motet

@@ -1,6 +1,7 @@
 #include "core/node/manage/health.h"
 #include "core/cluster/state/available_nodes.h"
 #include "core/entity/durable/durables.h"
+#include "core/features/client/client_contact.h"
 
 #include <algorithm>
 
@@ -78,8 +79,8 @@ Status Health::ready() const {
                 "the node is not up in a cluster; " +
                     (hindrance.empty() ? "set cluster.enabled = off if it needs none" : hindrance)};
     }
-    if (part_ == Part::client && nodes.empty()) {
-        return {Code::INVALID_STATE, "no member of the cluster that this node is a client of has answered"};
+    if (std::string why = part_ == Part::client ? ClientContact::of(system_)->why_not_up() : ""; !why.empty()) {
+        return {Code::INVALID_STATE, std::move(why)};
     }
     if (std::string hindrance = hindrance_(); !hindrance.empty()) {
         return {Code::INVALID_STATE, std::move(hindrance)};

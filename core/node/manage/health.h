@@ -28,7 +28,7 @@ class Health {
 
     // Returns INVALID_STATE if the node should get no work. It shuts down, is not an up member, may not act, does not
     // reach half of the members, has divided the partitions in another way than the others, lacks its store, or has a
-    // problem.
+    // problem. A client needs a recent answer of a member instead of a membership.
     Status ready() const;
 
     // Returns whether it is normal that the node is not ready, as in each rolling update.

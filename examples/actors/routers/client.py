@@ -32,10 +32,9 @@ async def main():
         shop.spawn(sell, "till")
         settings = {"log.level": "error", "cluster.client.initial-contacts": shop.address}
         async with motet.System(settings) as street:
+            await street.cluster.wait_up()
             tills = motet.group(routing.RoundRobin(), ["/user/till"]).across_cluster()
             till = street.spawn(tills)
-            while not (await till.ask(motet.router.GetRoutees())).routees:
-                await asyncio.sleep(0.01)
             print((await till.ask(Order("bread"))).text)
 
 

@@ -100,7 +100,7 @@ class Cluster {
     // Waits until this node is up and may act (motet/quorum_lease.hpp). If the node is up but may not act yet, the call
     // waits for that too, but at most 2 s longer. It also waits until the tables of the rows that this node hosts
     // exist. Do not call it in a handler. Throws Code::timeout; join_refused with the reason; invalid_state if a
-    // table cannot be used; or closed.
+    // table cannot be used; or closed. A client is up while it knows the members, and one of them answers.
     void wait_up(std::chrono::milliseconds timeout = std::chrono::seconds(20)) const {
         detail::check(motet_cluster_wait_up(system_, Duration(timeout).nanoseconds()));
     }

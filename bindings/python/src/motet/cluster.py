@@ -123,7 +123,7 @@ class Cluster:
 
         If the node is up but may not act yet, the call waits for that too, but at most 2 s longer. Raises
         motet.TimeoutError after timeout seconds, or the reason if the cluster refused the node or a table cannot be
-        used.
+        used. A client is up while it knows the members, and one of them answers.
         """
         deadline = asyncio.get_running_loop().time() + timeout
         while True:

@@ -66,7 +66,7 @@ public final class Cluster {
     /**
      * Waits until this node is up and may act (see {@link #quorumLease}). If the node is up but may not act yet, the
      * call waits for that too, but at most 2 s longer. It also waits until the tables of the rows that this node
-     * hosts exist. Do not call it in a handler.
+     * hosts exist. A client is up while it knows the members, and one of them answers. Do not call it in a handler.
      *
      * <p>Fails with a {@link MotetException.Timeout} after this time, and at once if the cluster refuses the node, a
      * table cannot be used, or the system closes. An interrupt ends the wait with a
