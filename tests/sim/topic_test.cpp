@@ -7,6 +7,7 @@
 #include "core/local/actor/ask/ask.h"
 #include "core/local/message/body.h"
 #include "core/local/message/scanner.h"
+#include "core/remote/peer/remote_ref.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
@@ -273,7 +274,7 @@ TEST(Topics, NoSubscriberIsADeadLetterOnRequest) {
     }
     EXPECT_EQ(cluster.dead_letters(1), 2u);
     EXPECT_EQ(cluster.failure(1, "/topics/news", cluster.text_type, {}),
-              "STOPPED ask to motet.tcp://Sim@10.0.0.1:2551/topics/news: no actor is subscribed to it");
+              "NOT_BEGUN ask to motet.tcp://Sim@10.0.0.1:2551/topics/news: no actor is subscribed to it");
 }
 
 TEST(Topics, FullMailboxDoesNotAffectOthers) {
@@ -312,6 +313,44 @@ TEST(Topics, InvalidPathOfAnotherNodeHasNoActor) {
     Topics cluster(1);
     const std::string path = Simulation::address(2, "Sim").text() + "/topics/news;requierd";
     EXPECT_EQ(cluster.failure(1, path, cluster.text_type, {}).find("STOPPED"), 0u);
+}
+
+TEST(Topics, AskIsRetriableOnlyIfNoSubscriberHasBegunIt) {
+    Topics cluster(1);
+    cluster.subscribe(1, "/topics/news").outcome = Code::FAILED;
+    cluster.subscribe(2, "/topics/news");
+    cluster.simulation.network.split({1}, {2});
+    const Ref other = cluster.at(1, Simulation::address(2, "Sim").text() + "/user");
+    SendQueue &queue = static_cast<RemoteRef &>(*other).peer().queue;
+    queue.large().hold("/topics/news;local", INT64_MAX);
+    cluster.simulation.scheduler.after(kSecond, [&] { queue.refuse_asks("a test"); });
+    EXPECT_TRUE(cluster.failure(1, "/topics/news", cluster.text_type, {}).starts_with("FAILED"));
+    EXPECT_EQ(cluster.system(1).dead_letters().counts()[Code::GATED], 1u);
+}
+
+TEST(Topics, ClientWithoutTheRightsOfAMemberIsToldThatItCannotSubscribe) {
+    for (const char *trusted : {"/topics/news", "/topics/news, /system/receptionist"}) {
+        Topics cluster(1, 1, {{"remote.untrusted-mode", "on"}, {"remote.trusted-selection-paths", trusted}});
+        cluster.start_client(10);
+        const Ptr<Cell> actor = cluster.spawn_reader(10).actor;
+        for (const TypeId type : {types::subscribe, types::watch_listing, types::unsubscribe}) {
+            const std::string error = cluster.failure(10, "/topics/news", type, Topics::request(*actor));
+            EXPECT_TRUE(error.starts_with("UNTRUSTED") && error.contains("rights of a client")) << error;
+        }
+    }
+}
+
+TEST(Topics, ClientWithoutTheRightsOfAMemberUsesOnlyTrustedTopics) {
+    Topics cluster(
+        1, 1,
+        {{"remote.untrusted-mode", "on"}, {"remote.trusted-selection-paths", "/topics/news, /system/receptionist"}});
+    Reader &reader = cluster.subscribe(1, "/topics/news");
+    reader.outcome = Code::FAILED;
+    cluster.start_client(10);
+    EXPECT_TRUE(cluster.failure(10, "/topics/news", cluster.text_type, {}).starts_with("FAILED"));
+    EXPECT_EQ(reader.texts.size(), 1u);
+    EXPECT_TRUE(cluster.failure(10, "/topics/other", cluster.text_type, {}).starts_with("UNTRUSTED"));
+    EXPECT_TRUE(cluster.failure(10, "/topics/other", types::get_listing, {}).starts_with("UNTRUSTED"));
 }
 
 TEST(Topics, ClientsPublishAndSubscribe) {

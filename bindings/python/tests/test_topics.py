@@ -3,7 +3,7 @@
 import pytest
 
 import motet
-from motet.testkit import Probe
+from motet.testkit import Probe, TestKit
 
 
 @motet.message("test.News")
@@ -69,3 +69,24 @@ async def test_a_client_publishes_and_reads_the_load():
                 pass
             for metric, least in ("cpu", 0), ("memory", 1):
                 assert least <= (await load.ask(motet.load.GetLoads(metric), 60)).values[member.address] <= 100
+
+
+def test_a_client_without_the_rights_of_a_member_is_told_what_it_may_not_do():
+    async def story():
+        guarded = {"remote.untrusted-mode": True, "remote.trusted-selection-paths": "/system/receptionist"}
+        async with motet.System({"log.level": "off", **guarded}) as member:
+            member.cluster.join(member.address)
+            async with motet.System({"log.level": "off", "cluster.client.initial-contacts": member.address}) as client:
+                await client.cluster.wait_up()
+                actor = client.spawn(lambda context, message: None)
+                for attempt in (
+                    lambda: client.topic("news").subscribe(actor),
+                    lambda: client.service("tills").add(actor),
+                    lambda: anext(client.service("tills").changes()),
+                    lambda: client.replicated_map("prices").put("bread", News("250")),
+                ):
+                    with pytest.raises(motet.Error, match="only the rights of a client") as refused:
+                        await attempt()
+                    assert refused.value.code is motet.Code.UNTRUSTED
+
+    TestKit(1).run(story())

@@ -2,7 +2,7 @@
  * cluster. They exist on every node, and are not spawned. They have these paths:
  *
  *   /topics/NAME           A message goes to each subscriber without a group, and to one subscriber of each group.
- *                          Without subscribers it is dropped, and an ask fails with STOPPED.
+ *                          Without subscribers it is dropped, and an ask fails with NOT_BEGUN.
  *   /topics/NAME;required  The same topic, but a message without subscribers is a dead letter with the cause STOPPED.
  *   /services/NAME         A message goes to one of the subscribers: an ask to that with the fewest open ones, and a
  * tell to each in turn. Without subscribers it is a dead letter with the cause STOPPED.
@@ -26,8 +26,11 @@
  *   MALFORMED   The payload has no actor.
  *   INVALID     The actor is on another node, or the group is not accepted.
  *   STOPPED     The actor has stopped.
+ *   UNTRUSTED   This node has only the rights of a client.
  *   TOO_LARGE   The subscriptions of this node would take more than 8 MiB.
  *   QUEUE_FULL  100,000 changes wait for other members, or this node has 100,000 watches.
+ *
+ * If a WatchListing fails that is not an ask, its sender gets a MOTET_TYPE_FAILURE.
  *
  * docs/topics.md has the guarantees.
  *

@@ -25,6 +25,7 @@ bool Copies::follow() {
     }
     MemberPeers peers = available_.peers();
     standing_ = peers.standing;
+    is_untrusted_ = peers.is_untrusted;
     if (is_excluded()) {
         peers.reachable.clear();
     }

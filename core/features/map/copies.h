@@ -39,6 +39,7 @@ class Copies {
     size_t count() const;
 
     bool is_client() const { return is_client_; }
+    bool is_untrusted() const { return is_untrusted_; }            // see MemberPeers
     bool is_alone() const { return is_alone_; }                    // the settings of this node allow no cluster
     const std::map<uint64_t, Ref> &refs() const { return refs_; }  // the copies by the uids of their nodes
     bool joined() const { return joined_; }                        // this node is a member or a client of a cluster
@@ -62,6 +63,7 @@ class Copies {
     const uint64_t secret_;  // known only to the asked nodes, so that no other node can answer for them
     uint64_t version_ = 0;   // of the last list of nodes
     bool joined_ = false;
+    bool is_untrusted_ = false;
     Standing standing_ = Standing::alone;
     std::map<Address, uint64_t> nodes_;  // reachable nodes, with their uids
     std::map<uint64_t, int> asked_;      // nodes without a known copy, and how often they were asked

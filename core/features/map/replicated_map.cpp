@@ -65,7 +65,9 @@ class ReplicatedMap final : public Behavior {
     void update_peers();
     void exchange(Context &context, const Envelope &envelope);
     bool ready() const { return !copies_.joined() || replica_.complete(); }
-    bool can_serve(TypeId type) const { return DataRequests::handles(type) ? data_.ready() : ready(); }
+    bool can_serve(TypeId type) const {
+        return copies_.is_untrusted() || (DataRequests::handles(type) ? data_.ready() : ready());
+    }
 
     void serve(Context &context, const Envelope &envelope);
     Status handle_read(Context &context, const Envelope &envelope);
@@ -289,6 +291,8 @@ void ReplicatedMap::serve(Context &context, const Envelope &envelope) {
     const Status done =
         is_lost
             ? Status(Code::CLOSED, "this node was declared down or not admitted, so a change would reach no other copy")
+        : copies_.is_untrusted() ? Status(Code::UNTRUSTED, "this node has only the rights of a client, so it gets no "
+                                                           "copy of a replicated map; ask the map of a member")
         : DataRequests::handles(envelope.type()) ? data_.serve(context, envelope)
         : envelope.type() == types::put_entry    ? put(context, envelope)
                                                  : handle_read(context, envelope);

@@ -48,12 +48,13 @@ class DirectoryActor final : public Behavior {
         TraceContext trace;
     };
 
-    bool is_ready() const { return standing_ != Standing::joining && directory_.is_ready(); }
+    bool is_ready() const { return standing_ != Standing::joining && (is_untrusted_ || directory_.is_ready()); }
     void follow_members();
     void receive_update(Context &context, const Envelope &envelope);
     void forget(const ActorRef &stopped);
     void work();
     void handle(TopicTable::Queued queued);
+    void refuse_subscriptions();
     Status serve(const std::string &topic, const Envelope &request);
     Status change(const std::string &topic, const Envelope &request);
     Status watch(const std::string &topic, const Envelope &request);
@@ -70,6 +71,7 @@ class DirectoryActor final : public Behavior {
     Listings listings_;
     uint64_t nodes_version_ = 0;
     Standing standing_ = Standing::alone;
+    bool is_untrusted_ = false;  // the members exchange no subscriptions with this client
     std::optional<Address> relay_;
     std::map<std::string, std::set<std::string>> topics_of_;  // by the actors that subscribe to them or watch them
     std::deque<PendingReply> replies_;
@@ -118,6 +120,7 @@ void DirectoryActor::follow_members() {
     }
     MemberPeers peers = AvailableNodes::of(system_).peers();
     standing_ = peers.standing;
+    is_untrusted_ = peers.is_untrusted;
     if (standing_ == Standing::failed) {
         topic_table_->close(system_);
     }
@@ -128,6 +131,9 @@ void DirectoryActor::follow_members() {
     if (is_client_ && !members.empty() && !(relay_ && members.contains(*relay_))) {
         relay_ = std::next(members.begin(), static_cast<ptrdiff_t>(system_.secret_number() % members.size()))->first;
         topic_table_->set_relay(*relay_);
+    }
+    if (is_untrusted_) {
+        peers = {};
     }
     directory_.set_members(std::move(peers.reachable), std::move(peers.unreachable), std::move(peers.joining));
 }
@@ -155,6 +161,9 @@ void DirectoryActor::work() {
     if (topic_table_->has_queued()) {
         directory_.activate();
     }
+    if (is_untrusted_) {
+        refuse_subscriptions();
+    }
     if (is_ready()) {
         topic_table_->set_unknown(directory_.unknown());
         for (TopicTable::Queued &queued : topic_table_->take(kEnvelopesPerTurn)) {
@@ -181,14 +190,35 @@ void DirectoryActor::handle(TopicTable::Queued queued) {
     if (queued.envelope->type() >= types::first_user) {
         update_subscribers();
         (void)topic_table_->publish(system_, queued.topic, std::move(queued.envelope));
+    } else if (is_untrusted_ && relay_ && queued.envelope->type() == types::get_listing) {
+        if (const Result<Ref> there = system_.resolve(relay_->text() + queued.topic.text()); there.ok()) {
+            (void)there.value()->deliver(queued.envelope.release());
+        }
     } else if (const Status served = serve(queued.topic.name, *queued.envelope); !served.ok()) {
         const std::string why = std::string(system_.types().name(queued.envelope->type())) + ": " + served.message();
         const std::string target = system_.address().text() + queued.topic.name;
+        // WatchListing is mostly told, and its sender would wait for ever for the first Listing.
+        if (const Envelope &request = *queued.envelope;
+            request.type() == types::watch_listing && request.sender() && !request.sender()->is_ask()) {
+            (void)hold(request.sender())
+                ->tell(types::failure, encode_failure(served.code(), why), nullptr, request.trace());
+        }
         system_.dead_letters().take(queued.envelope.release(), served.code(), target, 0, why);
     }
 }
 
+// Does not wait until the directory is ready, because a client that may not list the members never is.
+void DirectoryActor::refuse_subscriptions() {
+    for (TopicTable::Queued &queued : topic_table_->take_subscriptions()) {
+        handle(std::move(queued));
+    }
+}
+
 Status DirectoryActor::serve(const std::string &topic, const Envelope &request) {
+    if (is_untrusted_ && TopicTable::is_subscription(request.type())) {
+        return Status(Code::UNTRUSTED, "this node has only the rights of a client, which cannot subscribe to a topic, "
+                                       "offer a service, or watch their listings; do that on a member");
+    }
     switch (request.type()) {
     case types::subscribe:
     case types::unsubscribe:

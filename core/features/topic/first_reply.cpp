@@ -60,10 +60,13 @@ Code FirstReply::ask_remote(const Envelope &question, ActorRef &receiver) {
     return Code::OK;
 }
 
-// A later reply goes to the ask too, and is a dead letter there.
+// A later reply goes to the ask too, and is a dead letter there. The caller may retry only if no receiver has begun
+// the message, so a retriable failure never replaces another kind.
 Code FirstReply::deliver(Envelope *envelope) {
     const bool is_failure = envelope->type() == types::failure;
+    const bool is_retriable = is_failure && code_retriable(decode_failure(envelope->payload()).code());
     bool passes = true;
+    ByteVector earlier;
     std::vector<Ptr<Ask>> needless;
     {
         const std::lock_guard lock(mutex_);
@@ -71,11 +74,17 @@ Code FirstReply::deliver(Envelope *envelope) {
         open_ = passes || open_ == 0 ? 0 : open_ - 1;
         if (passes) {
             needless.swap(remote_asks_);
+            earlier.swap(final_failure_);
+        } else if (!is_retriable) {
+            final_failure_.assign(envelope->payload().begin(), envelope->payload().end());
         }
     }
     if (!passes) {
         envelope->destroy();
         return Code::OK;
+    }
+    if (is_retriable && !earlier.empty()) {
+        std::exchange(envelope, Envelope::certain(types::failure, earlier, nullptr, envelope->trace()))->destroy();
     }
     answered();
     for (const Ptr<Ask> &other : needless) {

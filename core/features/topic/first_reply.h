@@ -35,6 +35,7 @@ class FirstReply final : public ActorRef {
     std::mutex mutex_;
     size_t open_ MOTET_GUARDED_BY(mutex_);  // copies that have not failed; 0 after a reply
     std::vector<Ptr<Ask>> remote_asks_ MOTET_GUARDED_BY(mutex_);
+    ByteVector final_failure_ MOTET_GUARDED_BY(mutex_);  // the last one that is not retriable; empty: none
 };
 
 }  // namespace motet

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/cluster/state/available_nodes.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -72,6 +73,7 @@ Code TopicTable::publish(System &system, const TopicPath &topic, OwnedEnvelope e
         return Code::OK;
     }
     const std::string target = system.address().text() + topic.name;
+    Ask::fail(*envelope, Code::NOT_BEGUN, "ask to " + target + ": no actor is subscribed to it", nullptr);
     return system.dead_letters().take(envelope.release(), Code::STOPPED, target, 0, "no actor is subscribed to it");
 }
 
@@ -89,6 +91,7 @@ Code TopicTable::enqueue(System &system, const TopicPath &topic, OwnedEnvelope &
     const bool publishes = envelope->type() >= types::first_user;
     queue.envelopes.push_back({topic, std::move(envelope)});
     has_unpublished_ = has_unpublished_ || publishes;
+    has_subscriptions_ = has_subscriptions_ || (closes && !publishes);
     queue.bytes += size;
     is_used_.store(true, std::memory_order_relaxed);
     if (closes) {
@@ -142,6 +145,26 @@ void TopicTable::close(System &system) {
 bool TopicTable::has_queued() const {
     const std::lock_guard lock(mutex_);
     return !ordered_.envelopes.empty() || !questions_.envelopes.empty();
+}
+
+bool TopicTable::is_subscription(TypeId type) { return type < types::first_user && closes_topic_table(type); }
+
+// Each enqueue() after this wakes the actor, although messages may still wait.
+std::vector<TopicTable::Queued> TopicTable::take_subscriptions() {
+    std::vector<Queued> taken;
+    const std::lock_guard lock(mutex_);
+    is_woken_ = false;
+    if (std::exchange(has_subscriptions_, false)) {
+        for (Queued &queued : std::exchange(ordered_.envelopes, {})) {
+            if (is_subscription(queued.envelope->type())) {
+                ordered_.bytes -= queued_size(*queued.envelope);
+                taken.push_back(std::move(queued));
+            } else {
+                ordered_.envelopes.push_back(std::move(queued));
+            }
+        }
+    }
+    return taken;
 }
 
 std::vector<TopicTable::Queued> TopicTable::take(size_t most) {

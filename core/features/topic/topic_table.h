@@ -71,6 +71,10 @@ class TopicTable final : public RefCounted {
     bool has_queued() const;
     std::vector<Queued> take(size_t most);
 
+    // Takes only the requests Subscribe, Unsubscribe and WatchListing.
+    std::vector<Queued> take_subscriptions();
+    static bool is_subscription(TypeId type);
+
     // Notes that the actor waits for other nodes. No sender waits for it until the next take().
     void pause();
 
@@ -108,9 +112,10 @@ class TopicTable final : public RefCounted {
     std::string relay_ MOTET_GUARDED_BY(mutex_);  // an address; empty: none
     std::set<Address> unknown_ MOTET_GUARDED_BY(mutex_);
     Queue ordered_ MOTET_GUARDED_BY(mutex_);
-    Queue questions_ MOTET_GUARDED_BY(mutex_);               // taken after ordered_, so they see earlier changes
-    std::thread::id taker_ MOTET_GUARDED_BY(mutex_);         // the last thread of the actor; none while it pauses
-    bool has_unpublished_ MOTET_GUARDED_BY(mutex_) = false;  // also while the actor handles what it has taken
+    Queue questions_ MOTET_GUARDED_BY(mutex_);                 // taken after ordered_, so they see earlier changes
+    std::thread::id taker_ MOTET_GUARDED_BY(mutex_);           // the last thread of the actor; none while it pauses
+    bool has_unpublished_ MOTET_GUARDED_BY(mutex_) = false;    // also while the actor handles what it has taken
+    bool has_subscriptions_ MOTET_GUARDED_BY(mutex_) = false;  // some were queued since take_subscriptions()
     std::shared_ptr<void> hold_ MOTET_GUARDED_BY(mutex_);
     bool is_behind_ MOTET_GUARDED_BY(mutex_) = false;
     std::condition_variable caught_up_;
