@@ -30,6 +30,12 @@ class Depth {
 };
 thread_local int Depth::depth_ = 0;
 
+void shuffle_racers(std::vector<Ref> &racers, Random random) {
+    for (size_t i = racers.size(); i > 1; --i) {
+        std::swap(racers[i - 1], racers[random.below(i)]);
+    }
+}
+
 // REQUIRES: no member has all the roles.
 std::string describe_missing_roles(const AvailableNodes &members, const std::vector<std::string> &roles) {
     std::vector<std::string> missing = roles;
@@ -231,10 +237,7 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
     }
     const bool in_turn = settings_.logic == Logic::tail_chopping;
     if (in_turn) {
-        Random random = Random::keyed(seed_, races_.fetch_add(1, std::memory_order_relaxed));
-        for (size_t i = racers.size(); i > 1; --i) {
-            std::swap(racers[i - 1], racers[random.below(i)]);
-        }
+        shuffle_racers(racers, Random::keyed(seed_, races_.fetch_add(1, std::memory_order_relaxed)));
     }
     return Race::start(envelope, std::move(racers), settings_.within, in_turn ? settings_.interval : 0, hold(&router));
 }
