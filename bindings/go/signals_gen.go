@@ -108,14 +108,14 @@ const (
 	ConsistencyAll Consistency = "all"
 )
 
-// Terminated reports that a watched actor has stopped, or its node was lost. A watcher that does not handle this
-// message fails.
+// Terminated reports that a watched actor has stopped, or contact with its node was lost. A watcher that does not
+// handle this message fails.
 type Terminated struct {
 	// Ref is the watched actor.
 	Ref *Ref `msgpack:"-"`
-	// ExistenceConfirmed reports whether it existed when the watch began.
+	// ExistenceConfirmed reports whether it is known to have existed when the watch began.
 	ExistenceConfirmed bool `msgpack:"existence_confirmed"`
-	// AddressTerminated reports whether its whole node was lost.
+	// AddressTerminated reports whether only contact with its node was lost, so that it may still run.
 	AddressTerminated bool `msgpack:"address_terminated"`
 }
 
@@ -126,7 +126,7 @@ type Stopped struct {
 	Ref *Ref `msgpack:"-"`
 	// ExistenceConfirmed reports whether it existed at the time of the request.
 	ExistenceConfirmed bool `msgpack:"existence_confirmed"`
-	// AddressTerminated reports whether its whole node was lost.
+	// AddressTerminated reports whether only contact with its node was lost, so that it may still run.
 	AddressTerminated bool `msgpack:"address_terminated"`
 }
 
@@ -306,10 +306,12 @@ type Disassociated struct{ RemotingDetails }
 // AssociationError reports that a handshake has failed, or this node has refused one.
 type AssociationError struct{ RemotingDetails }
 
-// Quarantined reports that this node no longer exchanges messages with that instance of another node.
+// Quarantined reports that this node has ended its session with another one, because contact was lost or the cluster
+// has removed that node.
 type Quarantined struct{ RemotingDetails }
 
-// ThisSystemQuarantined reports that another node no longer exchanges messages with this instance.
+// ThisSystemQuarantined reports that another node has ended its session with this one, because contact was lost or the
+// cluster has removed this node.
 type ThisSystemQuarantined struct{ RemotingDetails }
 
 // RemotingShutDown reports that remoting has ended together with its system. This event is only in the log, because all

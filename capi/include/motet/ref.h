@@ -77,7 +77,7 @@ MOTET_API int32_t motet_ref_tell(const motet_ref_t *target, MOTET_NULLABLE const
  *   STOPPED                             the actor has stopped
  *   TOO_LARGE                           a message of this size is never accepted
  *   QUEUE_FULL                          100,000 callers wait already
- *   GATED, QUARANTINED                  the node cannot be reached at present; or never again
+ *   GATED, QUARANTINED                  the node cannot be reached at present; or its cluster has removed it
  *   CLOSED, INVALID, NO_MEMORY, FORKED  see motet/error.h
  *
  * Since 0.1.

@@ -33,11 +33,11 @@
  */
 #define MOTET_TYPE_POST_RESTART 4
 
-/* A watched actor has stopped, or its node was lost. A watcher that does not handle this message fails.
+/* A watched actor has stopped, or contact with its node was lost. A watcher that does not handle this message fails.
  *
  *   (sender)             the watched actor
- *   existence_confirmed  boolean: whether it existed when the watch began
- *   address_terminated   boolean: whether its whole node was lost
+ *   existence_confirmed  boolean: whether it is known to have existed when the watch began
+ *   address_terminated   boolean: whether only contact with its node was lost, so that it may still run
  */
 #define MOTET_TYPE_TERMINATED 5
 
@@ -45,7 +45,7 @@
  *
  *   (sender)             the stopped actor
  *   existence_confirmed  boolean: whether it existed at the time of the request
- *   address_terminated   boolean: whether its whole node was lost
+ *   address_terminated   boolean: whether only contact with its node was lost, so that it may still run
  */
 #define MOTET_TYPE_STOPPED 15
 
@@ -235,10 +235,12 @@
 /* A handshake has failed, or this node has refused one. Payload: RemotingEvent. */
 #define MOTET_TYPE_ASSOCIATION_ERROR 42
 
-/* This node no longer exchanges messages with that instance of another node. Payload: RemotingEvent. */
+/* This node has ended its session with another one, because contact was lost or the cluster has removed that node.
+ * Payload: RemotingEvent. */
 #define MOTET_TYPE_QUARANTINED 44
 
-/* Another node no longer exchanges messages with this instance. Payload: RemotingEvent. */
+/* Another node has ended its session with this one, because contact was lost or the cluster has removed this node.
+ * Payload: RemotingEvent. */
 #define MOTET_TYPE_THIS_SYSTEM_QUARANTINED 45
 
 /* Remoting has ended together with its system. This event is only in the log, because all actors have stopped. Payload:

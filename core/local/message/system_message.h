@@ -62,7 +62,7 @@ struct SystemMessage {
     Code code = Code::OK;
     std::string text;
     bool existence_confirmed = true;  // terminated: the actor existed when the watch began
-    bool address_terminated = false;  // terminated: its whole node was lost
+    bool address_terminated = false;  // terminated: only contact with its node was lost
     bool is_logged = false;           // failed: its restart needs no further line
     FailedAt at = FailedAt::work;     // failed
     int64_t delay = 0;                // failed, restart: nanoseconds between the old instance and the new one

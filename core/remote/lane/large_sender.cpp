@@ -38,6 +38,7 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
         return Code::TOO_LARGE;  // its names alone do not fit in a frame
     }
     item.memory = envelope->heavy() ? std::make_unique<ReservedBlock>(size) : nullptr;
+    item.actors = Barriers::between(message.sender != nullptr ? message.sender->incarnation() : 0, path);
     const size_t bytes = size + item.baggage.size();
     const std::lock_guard lock(mutex_);
     const auto known = targets_.find(std::string(path));
@@ -48,7 +49,7 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
     add_target(path);
     count(path, bytes);
     item.count = ++appended_;
-    barriers_.add(actors_of(item), item.count);
+    barriers_.add(item.actors, item.count);
     waiting_.push_back(std::move(item));
     return Code::OK;
 }
@@ -134,8 +135,10 @@ bool LargeSender::is_empty() const {
            std::ranges::all_of(held_, [](const auto &held) { return held.second.items.empty(); });
 }
 
-Barriers::Actors LargeSender::actors_of(const Item &item) {
-    return Barriers::between(item.message.sender != nullptr ? item.message.sender->incarnation() : 0, item.path);
+// A message was sent or withdrawn.
+void LargeSender::forget(const Item &item) {
+    count(item.path, item.message.payload.size() + item.baggage.size(), false);
+    barriers_.remove(item.actors, item.count);
 }
 
 void LargeSender::set_barrier(uint64_t id, const ActorRef &sender, std::string_view path) {
@@ -283,8 +286,7 @@ void LargeSender::finish(size_t index) {
     const size_t size = item.message.payload.size();
     {
         const std::lock_guard lock(mutex_);
-        count(item.path, size + item.baggage.size(), false);
-        barriers_.remove(actors_of(item), item.count);
+        forget(item);
     }
     if (item.envelope != nullptr) {
         item.envelope->destroy();
@@ -310,7 +312,7 @@ void LargeSender::withdraw(QueuedAsks::Which which, const DropMessage &each) {
         }
         take_from(waiting_);
         for (const Item &item : withdrawn) {
-            count(item.path, item.message.payload.size() + item.baggage.size(), false);
+            forget(item);
         }
     }
     for (const Item &item : withdrawn) {

@@ -118,6 +118,7 @@ class LargeSender {
         std::string hops;
         std::string baggage;
         uint64_t count;       // of append()
+        Barriers::Actors actors = {};
         uint32_t number = 0;  // on the wire; 0: has not begun
         size_t sent = 0;
         Nanos reply_by = 0;  // of its offer; 0: it waits for no reply
@@ -133,7 +134,7 @@ class LargeSender {
     };
 
     bool look_up(std::string_view path, TargetCache &cache) const;
-    static Barriers::Actors actors_of(const Item &item);
+    void forget(const Item &item) MOTET_REQUIRES(mutex_);
     void add_target(std::string_view path) MOTET_REQUIRES(mutex_);
     void count(std::string_view path, size_t size, bool more = true) MOTET_REQUIRES(mutex_);
     void release(std::map<std::string, HeldMessages, std::less<>>::iterator held) MOTET_REQUIRES(mutex_);

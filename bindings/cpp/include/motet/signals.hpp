@@ -57,11 +57,11 @@ struct PostRestart {
     MOTET_DEFAULTS(code, error)
 };
 
-// A watched actor has stopped, or its node was lost. A watcher that does not handle this message fails.
+// A watched actor has stopped, or contact with its node was lost. A watcher that does not handle this message fails.
 //
 //   ref                  the watched actor
-//   existence_confirmed  whether it existed when the watch began
-//   address_terminated   whether its whole node was lost
+//   existence_confirmed  whether it is known to have existed when the watch began
+//   address_terminated   whether only contact with its node was lost, so that it may still run
 struct Terminated {
     Ref ref;
     bool existence_confirmed = false;
@@ -81,7 +81,7 @@ struct Terminated {
 //
 //   ref                  the stopped actor
 //   existence_confirmed  whether it existed at the time of the request
-//   address_terminated   whether its whole node was lost
+//   address_terminated   whether only contact with its node was lost, so that it may still run
 struct Stopped {
     Ref ref;
     bool existence_confirmed = false;
@@ -400,10 +400,10 @@ struct Disassociated : RemotingEvent {};
 // A handshake has failed, or this node has refused one.
 struct AssociationError : RemotingEvent {};
 
-// This node no longer exchanges messages with that instance of another node.
+// This node has ended its session with another one, because contact was lost or the cluster has removed that node.
 struct Quarantined : RemotingEvent {};
 
-// Another node no longer exchanges messages with this instance.
+// Another node has ended its session with this one, because contact was lost or the cluster has removed this node.
 struct ThisSystemQuarantined : RemotingEvent {};
 
 // Remoting has ended together with its system. This event is only in the log, because all actors have stopped.

@@ -55,11 +55,13 @@ class AssociationError(RemotingEvent):
 
 
 class Quarantined(RemotingEvent):
-    """This node no longer exchanges messages with that instance of another node."""
+    """This node has ended its session with another one, because contact was lost or the cluster has removed that node.
+    """
 
 
 class ThisSystemQuarantined(RemotingEvent):
-    """Another node no longer exchanges messages with this instance."""
+    """Another node has ended its session with this one, because contact was lost or the cluster has removed this node.
+    """
 
 
 class RemotingShutDown(RemotingEvent):

@@ -60,13 +60,16 @@ class PostRestart(Signal):
 
 @dataclass(frozen=True, slots=True)
 class Terminated(Signal):
-    """A watched actor has stopped, or its node was lost. A watcher that does not handle this message fails."""
+    """A watched actor has stopped, or contact with its node was lost.
+
+    A watcher that does not handle this message fails.
+    """
 
     #: The watched actor.
     ref: ActorRef
-    #: Whether it existed when the watch began.
+    #: Whether it is known to have existed when the watch began.
     existence_confirmed: bool = False
-    #: Whether its whole node was lost.
+    #: Whether only contact with its node was lost, so that it may still run.
     address_terminated: bool = False
 
 
@@ -78,7 +81,7 @@ class Stopped(Signal):
     ref: ActorRef
     #: Whether it existed at the time of the request.
     existence_confirmed: bool = False
-    #: Whether its whole node was lost.
+    #: Whether only contact with its node was lost, so that it may still run.
     address_terminated: bool = False
 
 

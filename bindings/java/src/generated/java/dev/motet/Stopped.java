@@ -7,6 +7,6 @@ package dev.motet;
  *
  * @param ref the stopped actor
  * @param existenceConfirmed whether it existed at the time of the request
- * @param addressTerminated whether its whole node was lost
+ * @param addressTerminated whether only contact with its node was lost, so that it may still run
  */
 public record Stopped(ActorRef ref, boolean existenceConfirmed, boolean addressTerminated) implements Signal {}
