@@ -11,6 +11,7 @@
 namespace motet {
 
 Stash::~Stash() {
+    forget_refused();
     while (Envelope *message = pop()) {
         message->destroy();
     }
@@ -42,8 +43,8 @@ Code Stash::push(Envelope *message) {
     const int64_t own_capacity = owner_.props().stash_capacity;
     if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
         !owner_.inbox().weigh(*message, stash_limit(owner_, *message, size_))) {
-        message->destroy();
-        has_overflowed_ = true;
+        forget_refused();
+        refused_ = message;
         return Code::MAILBOX_FULL;
     }
     hold_ask(*message);
@@ -51,6 +52,12 @@ Code Stash::push(Envelope *message) {
     messages_.push_back(message);
     ++size_;
     return Code::OK;
+}
+
+void Stash::forget_refused() {
+    if (Envelope *refused = std::exchange(refused_, nullptr)) {
+        refused->destroy();
+    }
 }
 
 void Stash::keep(Envelope *message) {
@@ -106,13 +113,19 @@ int64_t Stash::unstash_all() {
     } else {
         owner_.inbox().push_front(messages_);
     }
-    has_overflowed_ = false;
+    forget_refused();
     return std::exchange(size_, 0);
 }
 
 bool is_stash_overflow(Cell &cell, Code code) {
     const ColdState *cold = cell.state().cold_if_any();
-    return cold && cold->stash && cold->stash->take_overflow() && code == Code::MAILBOX_FULL && !cell.output_gate();
+    if (!cold || !cold->stash || !cold->stash->refused()) {
+        return false;
+    }
+    if (code != Code::MAILBOX_FULL || cell.output_gate()) {
+        cold->stash->forget_refused();
+    }
+    return cold->stash->refused() != nullptr;
 }
 
 // The handler has begun, so its caller must not get MAILBOX_FULL, which is retriable.
@@ -120,7 +133,11 @@ void drop_overflow(Cell &cell, const Envelope &message) {
     const std::string why =
         "the stash is full, with " + std::to_string(cell.stash().size()) + " messages; see the property stash-capacity";
     Ask::fail(message, Code::FAILED, cell.public_path() + ": " + why, &cell);
-    cell.system().dead_letters().take(message.certain_copy(), Code::MAILBOX_FULL, cell, 0, why);
+    const Envelope *refused = cell.stash().refused();
+    const bool is_original = !refused || refused->type() == message.type();  // only that one has its hops
+    Envelope *lost = (is_original ? message : *refused).certain_copy();
+    cell.stash().forget_refused();
+    cell.system().dead_letters().take(lost, Code::MAILBOX_FULL, cell, 0, why);
 }
 
 }  // namespace motet

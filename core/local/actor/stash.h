@@ -24,8 +24,10 @@ class Stash {
     // Errors: MAILBOX_FULL, INVALID_STATE (it is a lifecycle signal), NO_MEMORY (message is nullptr).
     Code push(Envelope *message);
 
-    // Returns whether push() has refused a message for lack of room, since the last call or unstash.
-    bool take_overflow() { return std::exchange(has_overflowed_, false); }
+    // Returns the last message that push() has refused for lack of room; nullptr if there is none since the last
+    // unstash.
+    const Envelope *refused() const { return refused_; }
+    void forget_refused();
 
     // Appends a message that has waited in the mailbox, also beyond the limits.
     void keep(Envelope *message);
@@ -49,7 +51,7 @@ class Stash {
     Cell &owner_;
     EnvelopeList messages_;
     int64_t size_ = 0;
-    bool has_overflowed_ = false;
+    Envelope *refused_ = nullptr;
 };
 
 // Called when a handler has ended with this code. Returns whether it has only passed on the error of the full stash.
@@ -57,7 +59,8 @@ class Stash {
 // same, because it must forget what the dropped step has changed.
 bool is_stash_overflow(Cell &cell, Code code);
 
-// Makes a dead letter of the message that has not fitted.
+// Makes a dead letter of the message that has not fitted. message: the one that the handler has got, which can be only
+// the tick of a timer whose message a binding keeps.
 void drop_overflow(Cell &cell, const Envelope &message);
 
 }  // namespace motet
