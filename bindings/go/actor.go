@@ -98,7 +98,9 @@ type Context struct {
 	streams bool
 	// inMethod is true if the message is the call of a method.
 	inMethod bool
-	sender   *cell
+	// inLastHook is true in PreRestart and PostStop.
+	inLastHook bool
+	sender     *cell
 	// envelope is the message that is being handled; nil after the handler has returned.
 	envelope *envelope
 	// record is the delivery, unless the message is direct. It is valid while envelope is set.

@@ -168,7 +168,10 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	}
 	waiting := beginWait(ctx)
 	defer waiting.end()
-	if stepOf(ctx, actorOf(ctx)) == nil {
+	// A last hook names its actor instead of a call, so that the ask fails at once if the target waits for its end.
+	hook, _ := ctx.Value(handlerKey{}).(*Context)
+	inLastHook := hook != nil && hook.inLastHook && hook.cell.self.system == r.system
+	if !inLastHook && stepOf(ctx, actorOf(ctx)) == nil {
 		left := l.timeout
 		if l.within != nil {
 			left = min(left, inherited)
@@ -179,6 +182,9 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	}
 	return r.question(ctx, message, l, func(q question, correlation uint64) error {
 		waiting.isFor(correlation)
+		if inLastHook {
+			q.within = hook.cell.self.handle
+		}
 		code := raw.Dispatcher_ask(r.system.dispatcher, q.target, correlation, q.number, q.data, q.timeout, q.within, q.trace)
 		return codeError(code, func() string { return fmt.Sprintf("asking %s with %s", r.publicPath(), nameOf(message)) })
 	})

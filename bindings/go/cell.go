@@ -239,6 +239,7 @@ func (c *cell) preStart(ctx *Context) error {
 // endInstance ends a failed instance. There is none if New has panicked.
 func (c *cell) endInstance(ctx *Context) error {
 	defer c.end()
+	ctx.inLastHook = true
 	if hook, ok := c.instance.(PreRestarter); ok {
 		return hook.PreRestart(ctx, c.reason(ctx))
 	}
@@ -257,6 +258,7 @@ func (c *cell) restart(ctx *Context) error {
 
 func (c *cell) stop(ctx *Context) error {
 	defer c.retire()
+	ctx.inLastHook = true
 	return c.postStop(ctx)
 }
 

@@ -27,7 +27,7 @@ const (
 type access uint8
 
 const (
-	byRef access = iota + 1 // through its own reference
+	byRef access = iota + 1 // through its own reference, or that of its path
 	byKey                   // through that of its singleton or entity
 )
 
@@ -205,7 +205,11 @@ func (r *Ref) receiver(message any) (*cell, access) {
 	if number == 0 {
 		return nil, byKey
 	}
-	return s.cell(number), byKey
+	c := s.cell(number)
+	if c != nil && c.inbox.access == byRef { // the present actor of a path
+		return c, byRef
+	}
+	return c, byKey
 }
 
 // cellAt returns the cell of an actor that accepts direct messages. It returns noCell for any other reference, and nil

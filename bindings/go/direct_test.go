@@ -153,6 +153,58 @@ func TestWhichMessagesAreDirect(t *testing.T) {
 	}
 }
 
+func TestRefOfAPathFollowsItWithDirectMessages(t *testing.T) {
+	system, ctx, received := local(t), within(t), make(chan any, 1)
+	var byPath *Ref
+	for range 2 {
+		till, err := system.Spawn(Func(into(received)), "till")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if byPath == nil {
+			byPath = mustRef(t, system, "/user/till")
+		}
+		tell(t, ctx, byPath, newParcel())
+		next(t, received) // it has started
+		tell(t, ctx, byPath, newParcel())
+		wantWay(t, "a path", next(t, received).(parcel), true)
+		if err := till.GracefulStop(ctx, PoisonPill{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// farewell asks its parent in PostStop.
+type farewell chan any
+
+func (f farewell) Receive(ctx *Context, message any) error { f <- message; return nil }
+
+func (f farewell) PostStop(ctx *Context) error {
+	// The engine would find the cycle only after this time.
+	limited, cancel := context.WithTimeout(ctx, 900*time.Millisecond)
+	defer cancel()
+	_, err := Ask[text](limited, ctx.Parent(), text{"goodbye"})
+	f <- err
+	return nil
+}
+
+func TestAskOfALastHookToTheWaitingParentFailsAtOnce(t *testing.T) {
+	received := make(chan any, 1)
+	parent := spawnWith(t, local(t), nil, func(ctx *Context, message any) error {
+		child, err := ctx.Spawn(Props{New: func() Actor { return farewell(received) }}, "")
+		if err != nil {
+			return err
+		}
+		return child.Tell(ctx, message)
+	})
+	tell(t, within(t), parent, text{"begin"})
+	next(t, received)
+	tell(t, within(t), parent, PoisonPill{})
+	if err, _ := next(t, received).(error); !errors.Is(err, ErrInvalidState) {
+		t.Errorf("%v", err)
+	}
+}
+
 func TestDirectTellChecksAndCopiesAsEncodedTell(t *testing.T) {
 	system, ctx := local(t), within(t)
 	received := make(chan any, 4)

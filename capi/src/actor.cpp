@@ -11,6 +11,7 @@
 #include "core/classes/method_run.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/remote_family.h"
 #include "core/node/modules.h"
 
 using motet::ActorRef;
@@ -230,8 +231,8 @@ motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *p
 motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, const char *name,
                                const uint8_t *trace, size_t trace_size, motet_ref_t **out) {
     return guard({{"parent", parent}, {"props", props}}, [&]() -> Status {
-        Cell *cell = to_cell(parent);
-        if (cell == nullptr) {
+        const Ptr<Cell> cell = to_actor(parent);
+        if (!cell) {
             return not_of_this_node(parent);
         }
         return spawn_below(*cell, props, name, trace, trace_size, out);
@@ -240,8 +241,8 @@ motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *p
 
 motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name, motet_ref_t **out) {
     return guard({{"parent", parent}, {"name", name}, cleared(out)}, [&]() -> Status {
-        const Cell *cell = to_cell(parent);
-        if (cell == nullptr) {
+        const Ptr<Cell> cell = to_actor(parent);
+        if (!cell) {
             return not_of_this_node(parent);
         }
         Ptr<Cell> child = cell->children().find(name);
@@ -255,19 +256,19 @@ motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name, mote
 
 motet_error_t *motet_ref_parent(const motet_ref_t *actor, motet_ref_t **out) {
     return guard({{"actor", actor}, cleared(out)}, [&]() -> Status {
-        const Cell *cell = to_cell(actor);
-        if (cell == nullptr || cell->parent() == nullptr) {
+        const Ptr<Cell> cell = to_actor(actor);
+        if (!cell || cell->parent() == nullptr) {
             return {Code::INVALID, to_ref(actor)->public_full_path() + " has no parent on this node"};
         }
-        *out = to_handle(motet::Ref(cell->parent()));
+        *out = to_handle(motet::Ref(parent_for_program(*cell)));
         return {};
     });
 }
 
 int64_t motet_ref_children(const motet_ref_t *parent, motet_ref_t **out, size_t capacity) {
     return guard_number([&]() -> int64_t {
-        const Cell *cell = parent == nullptr ? nullptr : to_cell(parent);
-        if (cell == nullptr || (out == nullptr && capacity > 0)) {
+        const Ptr<Cell> cell = to_actor(parent);
+        if (!cell || (out == nullptr && capacity > 0)) {
             return MOTET_E_INVALID;
         }
         std::vector<Ptr<Cell>> children = cell->children().all();
@@ -280,8 +281,8 @@ int64_t motet_ref_children(const motet_ref_t *parent, motet_ref_t **out, size_t 
 
 int32_t motet_ref_watch(const motet_ref_t *watcher, const motet_ref_t *target) {
     return guard_number([&]() -> int32_t {
-        Cell *cell = watcher == nullptr ? nullptr : to_cell(watcher);
-        if (cell == nullptr || target == nullptr || !to_ref(target)->lasting_path().empty()) {
+        const Ptr<Cell> cell = to_actor(watcher);
+        if (!cell || target == nullptr || !to_ref(target)->lasting_path().empty()) {
             return MOTET_E_INVALID;
         }
         if (cell->stopped()) {
@@ -294,8 +295,8 @@ int32_t motet_ref_watch(const motet_ref_t *watcher, const motet_ref_t *target) {
 
 int32_t motet_ref_unwatch(const motet_ref_t *watcher, const motet_ref_t *target) {
     return guard_number([&]() -> int32_t {
-        Cell *cell = watcher == nullptr ? nullptr : to_cell(watcher);
-        if (cell == nullptr || target == nullptr) {
+        const Ptr<Cell> cell = to_actor(watcher);
+        if (!cell || target == nullptr) {
             return MOTET_E_INVALID;
         }
         cell->unwatch(*to_ref(target));
@@ -308,7 +309,8 @@ const motet_ref_t *motet_context_self(const motet_context_t *context) {
 }
 
 const motet_ref_t *motet_context_parent(const motet_context_t *context) {
-    return context == nullptr ? nullptr : to_handle(static_cast<const ActorRef *>(context->context.self().parent()));
+    return context == nullptr ? nullptr
+                              : to_handle(static_cast<const ActorRef *>(parent_for_program(context->context.self())));
 }
 
 motet_system_t *motet_context_system(const motet_context_t *context) {

@@ -8,6 +8,7 @@
 #include "capi/src/gate.h"
 #include "core/base/thread.h"
 #include "core/local/actor/ask/continuations.h"
+#include "core/local/actor/ask/wait_graph.h"
 
 using motet::Code;
 using motet::Envelope;
@@ -121,6 +122,11 @@ motet_error_t *motet_ref_ask(const motet_ref_t *target, motet_type_t type, const
             return Future::ask(to, type, to_bytes(data, size), {timeout_ns, motet::CurrentCall::get()},
                                motet::CurrentTrace::get());
         };
+        if (const motet::Cell *asker = motet::LastHook::actor()) [[unlikely]] {
+            if (const motet::Ref refuser = motet::WaitGraph::refuser_for(*asker, *to_ref(target))) {
+                return give(ask(*refuser), out);
+            }
+        }
         return give(ask_through_gate(*to_ref(target), ask), out);
     });
 }

@@ -157,7 +157,7 @@ motet_error_t *motet_cluster_subscribe(motet_system_t *system, const motet_ref_t
         if (Status local = check_subscriber(node.value()->system(), subscriber); !local.ok()) {
             return local;
         }
-        cluster.value()->subscribe_with_events(*to_cell(subscriber));
+        cluster.value()->subscribe_with_events(*to_actor(subscriber));
         return {};
     });
 }

@@ -67,7 +67,9 @@ uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *a
 int32_t motet_direct_is_proxy(const motet_ref_t *target) {
     return guard_or(0, [&] {
         const motet::Cell *cell = motet::Cell::from(as_ref(target));
-        return (cell != nullptr ? cell->is_proxy() : motet::EntityRef::from(as_ref(target)) != nullptr) ? 1 : 0;
+        const bool is_lasting =
+            motet::EntityRef::from(as_ref(target)) || motet::Selection::of_exact_path(as_ref(target));
+        return (cell != nullptr ? cell->is_proxy() : is_lasting) ? 1 : 0;
     });
 }
 
@@ -86,7 +88,14 @@ uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t
             key = size > 0 ? std::string_view(escaped) : entity->escaped_key();
             proxy = entity->group().next_receiver(key);
         }
-        motet::Cell *first = motet::Cell::from(entity != nullptr ? proxy.get() : to_ref(target));
+        if (motet::Selection::of_exact_path(to_ref(target))) {
+            const motet::Ptr<motet::Cell> actor = to_actor(target);
+            if (!actor || !actor->is_proxy()) {
+                return actor && !actor->stopped() ? direct_number(actor.get(), Access::by_ref, dispatcher) : 0;
+            }
+            proxy = actor;
+        }
+        motet::Cell *first = motet::Cell::from(entity != nullptr || proxy ? proxy.get() : to_ref(target));
         return first == nullptr ? 0
                                 : direct_number(motet::find_receiver(*first, key).get(), Access::by_proxy, dispatcher);
     });

@@ -5,6 +5,7 @@
 #include "capi/src/objects.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"
 
 using motet::Code;
@@ -243,8 +244,10 @@ int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *
         if (const int32_t code = question_code(target, type, data, size, timeout_ms, trace, trace_size)) {
             return code;
         }
-        return to_number(found.replies().ask(*to_ref(target), correlation, type, to_bytes(data, size),
-                                             {from_milliseconds(timeout_ms), to_ref(within)},
+        const motet::Cell *asker = to_cell(within);
+        const motet::Ref refuser = asker ? motet::WaitGraph::refuser_for(*asker, *to_ref(target)) : motet::Ref();
+        return to_number(found.replies().ask(refuser ? *refuser : *to_ref(target), correlation, type,
+                                             to_bytes(data, size), {from_milliseconds(timeout_ms), to_ref(within)},
                                              to_trace(trace, trace_size)));
     });
 }

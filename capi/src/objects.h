@@ -17,6 +17,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/props.h"
+#include "core/local/actor/selection.h"
 #include "core/local/message/actor_ref.h"
 #include "core/node/node.h"
 
@@ -122,6 +123,11 @@ template <typename Actor> Status give(Result<Ptr<Actor>> ref, motet_ref_t **out)
 
 // Returns the cell of a ref; nullptr if it is not an actor of this process.
 inline Cell *to_cell(const motet_ref_t *ref) { return Cell::from(to_ref(ref)); }
+
+// Does the same for a ref that a program may have made from a path; see Selection::actor_of().
+inline Ptr<Cell> to_actor(const motet_ref_t *ref) {
+    return ref == nullptr ? Ptr<Cell>() : Selection::actor_of(*to_ref(ref));
+}
 
 inline Bytes to_bytes(const uint8_t *data, size_t size) { return {data, data == nullptr ? 0 : size}; }
 // Limits a time to wait, so that a deadline does not overflow. A negative one stays negative.

@@ -21,6 +21,9 @@ using namespace motet::capi;
 
 // Returns the receiver whose queue can refuse a message to a target. An entity without a host refuses none.
 static motet::Ref first_receiver(const motet_ref_t *target) {
+    if (motet::Ptr<motet::Cell> actor = to_actor(target)) {
+        return actor;
+    }
     const motet::EntityRef *entity = motet::EntityRef::from(to_ref(target));
     return entity != nullptr ? entity->group().next_receiver(entity->escaped_key()) : motet::Ref(to_ref(target));
 }
@@ -134,7 +137,7 @@ int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t 
 
 int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t size, const motet_ref_t *actor) {
     return guard_number([&]() -> int32_t {
-        if (target == nullptr || actor == nullptr || to_cell(actor) == nullptr) {
+        if (target == nullptr || !to_actor(actor)) {
             return MOTET_E_INVALID;
         }
         const auto tell = [target = motet::Ref(to_ref(target)), actor = motet::Ref(to_ref(actor))](Code code) {
@@ -156,8 +159,8 @@ int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t size, const 
 
 int32_t motet_ref_stop(const motet_ref_t *ref, const uint8_t *trace, size_t trace_size) {
     return guard_number([&]() -> int32_t {
-        motet::Cell *cell = ref == nullptr ? nullptr : to_cell(ref);
-        if (cell == nullptr || cell->tree().is_system_actor() || !is_trace(trace, trace_size)) {
+        const motet::Ptr<motet::Cell> cell = to_actor(ref);
+        if (!cell || cell->tree().is_system_actor() || !is_trace(trace, trace_size)) {
             return MOTET_E_INVALID;
         }
         cell->deliver_system(new motet::SystemMessage{

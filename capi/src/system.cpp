@@ -12,6 +12,7 @@
 #include "capi/src/send.h"
 #include "core/base/thread.h"
 #include "core/local/dispatch/event_loop.h"
+#include "core/remote/peer/aliases.h"
 
 using motet::Code;
 using motet::Node;
@@ -30,13 +31,26 @@ struct EndSystem {
     }
 };
 
+// Programs also get the references in their messages in this way.
+Result<motet::Ref> ref_of_path(motet::System &system, std::string_view text) {
+    Result<motet::ActorPath> path = motet::ActorPath::parse(text);
+    Result<motet::Ref> ref = path.ok() ? system.resolve(path.value()) : std::move(path.status());
+    if (!ref.ok()) {
+        return ref;
+    }
+    const bool is_elsewhere = path.value().address && !system.is_own(*path.value().address);
+    const motet::Aliases *aliases = is_elsewhere ? system.extensions().find<motet::Aliases>() : nullptr;
+    return aliases ? aliases->replace(std::move(ref.value()))
+                   : motet::Selection::follow(std::move(ref.value()), path.value());
+}
+
 motet_error_t *with_events(motet_system_t *system, const motet_ref_t *subscriber, const char *event, bool subscribe) {
     return on_node(system, {{"event", event}, {"subscriber", subscriber}}, [&](Node &node) -> Status {
         motet::System &its_system = node.system();
         if (Status local = check_subscriber(its_system, subscriber); !local.ok()) {
             return local;
         }
-        const motet::Cell *actor = to_cell(subscriber);
+        const Ptr<motet::Cell> actor = to_actor(subscriber);
         Result<std::vector<motet::TypeRange>> events = motet::EventStream::named(its_system.types(), event);
         if (!events.ok()) {
             return std::move(events.status());
@@ -112,8 +126,8 @@ Result<Ptr<Node>> motet::capi::find_node(const motet_system_t *system) {
 }
 
 Status motet::capi::check_subscriber(const motet::System &system, const motet_ref_t *subscriber) {
-    const motet::Cell *actor = to_cell(subscriber);
-    if (actor == nullptr || &actor->system() != &system) {
+    const Ptr<motet::Cell> actor = to_actor(subscriber);
+    if (!actor || &actor->system() != &system) {
         return {Code::INVALID, "subscriber " + to_ref(subscriber)->public_full_path() +
                                    " is not an actor of this system; only these receive its events"};
     }
@@ -278,7 +292,7 @@ motet_error_t *motet_system_report_health(motet_system_t *system, const char *pa
 
 motet_error_t *motet_system_ref(motet_system_t *system, const char *path, motet_ref_t **out) {
     return on_node(system, {cleared(out), {"path", path}},
-                   [&](Node &node) -> Status { return give(node.system().resolve(path), out); });
+                   [&](Node &node) -> Status { return give(ref_of_path(node.system(), path), out); });
 }
 
 motet_error_t *motet_system_subscribe(motet_system_t *system, const motet_ref_t *subscriber, const char *event) {

@@ -63,6 +63,9 @@ static Object running_loop() {
 
 Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *message, PyObject *timeout, PyObject *asker,
                       PyObject *within, PyObject *trace) {
+    if (within == asker && within != Py_None) {  // a last hook, whose target may wait for its end
+        return none();
+    }
     const int64_t nanoseconds = direct_timeout(timeout);
     const int64_t inherited = time_left(within);
     const Ask *outer = inherited < 0 ? nullptr : as_ask(within);

@@ -124,6 +124,24 @@ def test_other_targets_get_a_copy():
     run_local(main, **{"actor.mailbox.newest.overflow": "drop-oldest"})
 
 
+def test_the_reference_of_a_path_follows_it_with_direct_messages():
+    async def main(system):
+        seen, note, probe = [], Note(), Probe(system)
+        system.spawn(motet.Props(Recorder, seen), "till")
+        by_path = system.ref("/user/till")
+        for _ in range(2):
+            assert await by_path.ask(Note("ask")) == Note("answer")
+            assert await arrives(by_path, seen, note) is note
+            assert by_path != await system.resolve("/user/till")
+            probe.watch(by_path)
+            by_path.stop()
+            assert (await probe.expect(motet.Terminated)).ref == by_path
+            assert by_path.tell(note) is Code.STOPPED
+            system.spawn(motet.Props(Recorder, seen), "till")
+
+    run_local(main)
+
+
 def test_a_sender_of_another_system_makes_a_copy():
     async def main(system):
         seen, note = [], Note()
@@ -297,10 +315,10 @@ def test_only_a_recorded_trace_makes_a_copy(export, tmp_path):
 
 def send_mixed(system, target, word, count, seed):
     """Sends numbered messages, each by a way that the seed chooses."""
-    choices, by_path = random.Random(seed), system.ref("/user/target")
+    choices, others = random.Random(seed), {0: system.ref("/user/targe?"), 2: system.ref("/user/target")}
     for number in range(count):
         way = choices.randrange(8)
-        assert (by_path if way == 0 else target).tell(Note(word, number, LARGE if way == 1 else b"")) is Code.OK
+        assert others.get(way, target).tell(Note(word, number, LARGE if way == 1 else b"")) is Code.OK
 
 
 @pytest.mark.parametrize("waits", [False, True])

@@ -137,6 +137,9 @@ MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_system_type_name(const
  *   "/user/worker-?"               a selection: a path with '*', '?' or "..". A message to it goes to every actor that
  *                                  matches, if any
  *
+ * A path without an incarnation ("#17") gives a reference that follows the path: each message goes to the actor that is
+ * there at that time. It is not equal to the reference of any one actor; motet_system_resolve() returns that.
+ *
  * Free the reference with motet_ref_free(). Errors: BAD_NAME, BAD_ADDRESS, CLOSED. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_ref(motet_system_t *system, const char *path,

@@ -54,8 +54,9 @@ struct HandoverState {
     int64_t returned = 0;                    // messages, to its parent
 };
 
-// Of the last restart.
+// Of the last restart, and of the failures that have led to it.
 struct RestartState {
+    FailureHistory failures;
     Status reason;
     Nanos pause = 0;
     std::unique_ptr<Timer> timer;  // ends the pause
@@ -75,7 +76,8 @@ struct ColdState : Pooled {
     std::unique_ptr<LockedMailbox> locked_mailbox;  // of an actor whose mailbox is not plain
     Ptr<EntityGroup> entities;                      // see Props
     Gates gates;                                    // an actor with a gate of its own has a locked mailbox
-    bool is_proxy = false;                          // see Props
+    RemoteFamily remote_family;                     // this and the next: see Props
+    bool is_proxy = false;
 
     std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
 
@@ -97,7 +99,6 @@ struct ColdState : Pooled {
     std::string explanation;             // of the failure that the running handler is about to return
     Envelope *failed_message = nullptr;  // until the actor is restarted or resumed
     RestartState restart;
-    FailureHistory failures;
     std::string end_reason;  // describes the failure that stopped the actor; constant once the mailbox is closed
 
     // While its input gate holds its messages back.
@@ -110,8 +111,7 @@ struct ColdState : Pooled {
 
 class ActorState {
   public:
-    ActorState(const Props &props, bool is_entity)
-        : lifecycle_(props.run_elsewhere() || props.outlasts_pause), is_entity_(is_entity) {}
+    ActorState(const Props &props, bool is_entity) : lifecycle_(props.run_elsewhere()), is_entity_(is_entity) {}
 
     ActorLifecycle &lifecycle() { return lifecycle_; }
     const ActorLifecycle &lifecycle() const { return lifecycle_; }

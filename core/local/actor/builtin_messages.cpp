@@ -9,6 +9,7 @@
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/polled/checkout.h"
+#include "core/local/actor/remote_family.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -51,6 +52,9 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
         return nullptr;
     }
     if (type != types::kill && controls_actor(type) && is_for_behavior(cell)) {
+        return message;
+    }
+    if ((type == types::kill || type == types::catch_up_mark) && stand_in_of(cell)) {
         return message;
     }
     switch (type) {

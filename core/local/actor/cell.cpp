@@ -9,6 +9,7 @@
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/proxy.h"
+#include "core/local/actor/remote_family.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/local/actor/turn.h"
@@ -24,8 +25,8 @@ namespace {
 Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &props, const Cell *parent) {
     const bool is_bounded = is_plain && settings.capacity > 0 && settings.capacity < Mailbox::kNoBound;
     return {is_bounded ? static_cast<uint32_t>(settings.capacity) : Mailbox::kNoBound, settings.size,
-            props.make_routing || props.is_proxy || props.entities || !is_plain, props.run_elsewhere(),
-            parent && entities_below(*parent)};
+            props.make_routing || props.is_proxy || props.entities || props.remote_family.stand_in || !is_plain,
+            props.run_elsewhere(), parent && entities_below(*parent)};
 }
 
 Code refuse(Cell &cell, Envelope *envelope, Code cause) {
@@ -158,11 +159,12 @@ Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dis
     : dispatcher_(dispatcher), inbox_(make_inbox(mailbox, mailbox.plain(system.mailboxes().size()), props, parent)),
       system_(system), state_(props, inbox_.is_entity()), tree_(parent, std::move(name)),
       incarnation_(system.secret_number()), props_(&props) {
-    if (inbox_.is_diverted() || !parent) [[unlikely]] {
+    if (inbox_.is_diverted() || !parent || props.remote_family.parent) [[unlikely]] {
         auto cold = std::make_unique<ColdState>();
         cold->system = Ptr<System>(parent ? nullptr : &system);
         cold->routing = props.make_routing ? props.make_routing() : nullptr;
         cold->gates = props.make_gates ? props.make_gates(*this) : Gates{props.input_gate, nullptr};
+        cold->remote_family = props.remote_family;
         cold->is_proxy = props.is_proxy;
         cold->entities = props.entities;
         cold->locked_mailbox =

@@ -6,6 +6,7 @@
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/actor/remote_family.h"
 #include "core/local/actor/turn.h"
 
 namespace motet {
@@ -47,6 +48,8 @@ Ptr<Props> Props::for_maker() const {
     auto maker = make_counted<Props>();
     maker->supervision.max_retries = supervision.max_retries;
     maker->supervision.within = supervision.within;
+    maker->supervision.elsewhere = supervision.elsewhere;
+    maker->remote_family = remote_family;
     if (polled_number != 0) {
         maker->polled = polled;
         maker->polled_number = polled_number;
@@ -56,6 +59,8 @@ Ptr<Props> Props::for_maker() const {
 
 Ptr<Props> Props::for_made() const {
     Ptr<Props> made = copy();
+    made->supervision.elsewhere = nullptr;
+    made->remote_family = {};
     if (polled_number != 0) {  // otherwise their maker was made itself
         made->polled_props = std::exchange(made->polled_number, 0);
     }

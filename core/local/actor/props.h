@@ -24,8 +24,10 @@ class Context;
 class EntityGroup;
 class InputGate;
 class PolledDispatcher;
+class StandIn;
 struct Gates;
 struct Props;
+struct RemoteParent;
 
 // What an actor does with its messages. One instance serves one actor between two restarts.
 class Behavior : public Pooled {
@@ -85,6 +87,12 @@ class Routing {
     virtual void close(Cell &router) = 0;
 };
 
+// For one actor that stands for a child on another node, or whose parent is on one; see remote_family.h.
+struct RemoteFamily {
+    Ptr<StandIn> stand_in;
+    Ptr<RemoteParent> parent;
+};
+
 // All that a copy of props gets.
 struct PropsFields {
     // Begins a new cache line, because the reference count changes often.
@@ -104,10 +112,9 @@ struct PropsFields {
     Supervision supervision;
     int64_t stash_capacity = 0;  // above 0: instead of what is configured
     Ptr<EntityGroup> entities;   // its children are the entities of this group; mostly nullptr
+    RemoteFamily remote_family;
     // A parent stops it after its other children. While the system closes, it first handles their last messages.
     bool stops_last = false;
-    // Its instance stands for an actor on another node, and must stop that one. So it gets PostStop in a backoff too.
-    bool outlasts_pause = false;
     bool is_proxy = false;                 // see proxy.h
     bool is_from_program = false;          // see has_program_handlers()
     bool is_metered = false;               // by the monitor, as all with the handlers of a program are; see MonitorTag

@@ -1,6 +1,7 @@
 #include "core/local/actor/selection.h"
 
 #include <algorithm>
+#include <mutex>
 #include <unordered_set>
 
 #include "core/local/actor/cell.h"
@@ -16,7 +17,63 @@ Selection::Selection(System &system, std::vector<std::string> elements, uint64_t
     : system_(&system), elements_(std::move(elements)), incarnation_(incarnation),
       hop_(std::any_of(elements_.begin(), elements_.end(), is_step) ? make_counted<Hop>(path()) : Ptr<Hop>()) {}
 
+Selection::~Selection() = default;
+
+const Selection *Selection::of_exact_path(const ActorRef *ref) {
+    const auto *selection = ref && typeid(*ref) == typeid(Selection) ? static_cast<const Selection *>(ref) : nullptr;
+    return selection && !selection->hop_ ? selection : nullptr;
+}
+
+Ref Selection::follow(Ref resolved, const ActorPath &path) {
+    Cell *const actor = Cell::from(resolved.get());
+    if (!actor || path.incarnation != 0) {
+        return resolved;
+    }
+    auto selection = make_counted<Selection>(actor->system(), path.elements, 0);
+    {
+        const std::lock_guard lock(selection->lock_);
+        selection->actor_ = Ptr<Cell>(actor);
+    }
+    return selection;
+}
+
+Ptr<Cell> Selection::actor_of(ActorRef &ref) {
+    const Selection *selection = of_exact_path(&ref);
+    Ptr<Cell> present = selection ? selection->present_actor() : Ptr<Cell>();
+    return present ? present : last_actor_of(ref);
+}
+
+Ptr<Cell> Selection::last_actor_of(ActorRef &ref) {
+    const Selection *selection = of_exact_path(&ref);
+    return selection ? selection->last_actor() : Ptr<Cell>(Cell::from(&ref));
+}
+
+Ptr<Cell> Selection::last_actor() const {
+    const std::lock_guard lock(lock_);
+    return actor_;
+}
+
+// An actor closes its mailbox before it frees its name, so one that has not stopped is still the right one.
+Ptr<Cell> Selection::present_actor() const {
+    if (Ptr<Cell> last = last_actor(); last && !last->stopped()) {
+        return last;
+    }
+    const std::vector<Ref> found = lookup(*system_, elements_);
+    if (found.empty() || (incarnation_ != 0 && found[0]->incarnation() != incarnation_)) {
+        return {};
+    }
+    const Ptr<Cell> present(Cell::from(found[0].get()));
+    Ptr<Cell> former = present;  // freed after the lock is released
+    const std::lock_guard lock(lock_);
+    std::swap(actor_, former);
+    return present;
+}
+
 std::vector<Ref> Selection::receivers() const {
+    if (!hop_) {
+        const Ptr<Cell> actor = present_actor();
+        return actor ? std::vector<Ref>{actor} : std::vector<Ref>();
+    }
     std::vector<Ref> found = lookup(*system_, elements_);
     std::erase_if(found, [this](const Ref &ref) { return incarnation_ != 0 && ref->incarnation() != incarnation_; });
     return found;
@@ -53,13 +110,15 @@ std::vector<Ref> Selection::lookup(System &system, const std::vector<std::string
 }
 
 Code Selection::deliver(Envelope *envelope) {
+    if (!hop_) {
+        const Ptr<Cell> actor = present_actor();
+        return actor ? actor->deliver(envelope) : system_->dead_letters().take(envelope, Code::STOPPED, *this);
+    }
     const std::vector<Ref> receivers = this->receivers();
     if (receivers.empty()) {
         return system_->dead_letters().take(envelope, Code::STOPPED, *this);
     }
-    if (hop_) {
-        envelope->pass(hop_);
-    }
+    envelope->pass(hop_);
     Code code = Code::OK;
     for (size_t i = 0; i + 1 < receivers.size(); ++i) {
         if (Envelope *copy = envelope->copy()) {

@@ -1,9 +1,12 @@
 #include "core/local/actor/turn.h"
 
+#include <optional>
+
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/builtin_messages.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
@@ -212,7 +215,12 @@ inline bool handle_usual_message(Cell &cell, Envelope &message) {
         if (gate) {
             gate->begin(message);
         }
+        std::optional<LastHook> hook;
+        if (is_last_hook(message->type())) [[unlikely]] {
+            hook.emplace(cell);
+        }
         const Code code = run_behavior(cell, *message);
+        hook.reset();
         apply_outcome(cell, message, code, cell.state().take_explanation());
     } else if (is_signal(message->type())) {
         apply_outcome(cell, message, Code::OK, {});

@@ -7,11 +7,13 @@
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
+#include "core/local/actor/remote_family.h"
 #include "core/local/actor/selection.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/follow.h"
 #include "core/local/message/post.h"
 #include "core/remote/lane/shared_payload.h"
+#include "core/remote/peer/aliases.h"
 #include "core/remote/peer/hold_requests.h"
 #include "core/remote/peer/remoting_node.h"
 
@@ -101,7 +103,7 @@ wire::Problem FrameReader::read_definition(wire::Lane which, const wire::Record 
     } else if (record.kind == static_cast<uint8_t>(RecordKind::define_target)) {
         defined = lane.define_target(define.number, define.text);
     } else {
-        Ref sender = find_sender(define.text);
+        Ref sender = node_.deployment.aliases().replace(find_sender(define.text));
         if (!sender) {
             return "definition: a sender that is not a path";
         }
@@ -151,7 +153,7 @@ Ref FrameReader::find_sender(const wire::Envelope &envelope, const Ask *answered
         terms.client = client_;  // only a member may say whose stream it forwards
     }
     return envelope.sender.is_ask() ? sink_.ask(envelope.sender.ask(), terms)
-                                    : find_sender(envelope.sender.text(), terms);
+                                    : node_.deployment.aliases().replace(find_sender(envelope.sender.text(), terms));
 }
 
 Ref FrameReader::find_sender(std::string_view path, const wire::CallTerms &terms) {
@@ -171,7 +173,7 @@ Ref FrameReader::find_sender(std::string_view path, const wire::CallTerms &terms
         return sink_.actor(parsed.value());
     }
     parsed.value().address = parsed.value().address.value_or(address_);
-    return resolve_from_peer(node_.system, parsed.value());
+    return Selection::follow(resolve_from_peer(node_.system, parsed.value()), parsed.value());
 }
 
 // Returns the number of a type that the peer names. A name that is unknown here gets a number only if an actor takes
@@ -284,6 +286,14 @@ static RemoteCalls::Page page_asked_by(const Envelope &envelope) {
     return cursor && cursor->continues ? RemoteCalls::Page::further : RemoteCalls::Page::first;
 }
 
+// Returns whether a message comes from the proxy of a remote child to the child itself, or the other way. Both are one
+// reference here; see Aliases.
+static bool is_from_its_double(const Envelope &envelope, const Ref &target) {
+    const Cell *actor = envelope.sender() == target.get() ? Cell::from(target.get()) : nullptr;
+    return actor &&
+           (envelope.type() == types::flush ? remote_parent_of(*actor) != nullptr : stand_in_of(*actor) != nullptr);
+}
+
 // Delivers a message if the peer may send it. path: of the target. lane: has its baggage; none for a large message.
 void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane) {
     // Only this thread writes the counter. An atomic addition would wait until the envelope has reached the cache.
@@ -306,6 +316,9 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
         }
         if (path.starts_with(kAskPrefix) && deliver_to_stream(envelope, *target)) {
             return;
+        }
+        if (envelope->type() == types::flush && is_from_its_double(*envelope, target)) [[unlikely]] {
+            return HostedActors::catch_up(*Cell::from(target.get()), envelope);
         }
         const bool heavy = envelope->heavy();
         target->deliver(envelope);
@@ -358,6 +371,9 @@ std::string_view FrameReader::why_untrusted(const Envelope &envelope, const Ref 
     // fails in a first test, and not only in production.
     if (rights_ != Rights::client) {
         return calls_itself_client_ ? node_.trust.why_closed(type, envelope.payload(), path) : "";
+    }
+    if (type == types::flushed && is_from_its_double(envelope, target)) {
+        return "";  // this node has asked for it
     }
     // find_sender() has replaced a sender that the client may not name by the root of the client.
     const bool has_open_sender = !sender || (sender != target.get() && sender->path() != text_ + "/");

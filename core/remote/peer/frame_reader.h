@@ -144,6 +144,7 @@ class FrameReader {
     Ref find_target(std::string_view path) const;
 
     // Returns the actor that the peer names as a sender. A path from "/" belongs to the peer; a full path, to any node.
+    // It ignores Aliases, because death watch needs the actor on the other node.
     Ref find_sender(std::string_view path, const wire::CallTerms &terms = {});
 
   private:

@@ -4,8 +4,10 @@
 
 #include "core/base/text.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/lifecycle/catch_up.h"
+#include "core/local/actor/remote_family.h"
 #include "core/local/actor/spawn/actor_types.h"
-#include "core/local/message/decode.h"
+#include "core/remote/peer/aliases.h"
 #include "core/remote/peer/deployment_messages.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remoting_node.h"
@@ -53,8 +55,9 @@ void HostedActors::on_create(Peer &peer, Now now, const wire::System &message) {
         node_.log.warn("refused creations", "refused to create " + std::string(message.watchee) + " for " + peer.text +
                                                 ": " + created.message());
     }
-    deployment_message::send_report(peer, now, {message.watchee, message.watcher, trace},
-                                    created.ok() ? "created" : "refused", created);
+    deployment_message::send(
+        peer, now, wire::SystemKind::report, {message.watchee, message.watcher, trace},
+        deployment_message::encode_report({created.ok() ? "created" : "refused", created.code(), created.message()}));
 }
 
 Status HostedActors::may_create(const Peer &peer, const std::string &type) const {
@@ -75,27 +78,27 @@ Status HostedActors::may_create(const Peer &peer, const std::string &type) const
     return {};
 }
 
-namespace {
-
-struct CreateFields {
-    std::string type;
-    Bytes arguments;
-
-    static constexpr std::string_view names[] = {"type", "arguments"};
-    auto fields(auto use) { return use(type, arguments); }
-};
-
-}  // namespace
+// Returns the ref of an actor of the peer; none if this is not a path on its node.
+static Ref actor_of_peer(Peer &peer, std::string_view path) {
+    return path.starts_with('/') && !path.contains("://") ? peer.receiver.reader().find_sender(path) : Ref();
+}
 
 Status HostedActors::create(Peer &peer, const wire::System &message) {
     const std::string path(message.watchee);
-    const auto fields = decode<CreateFields>(message.content);
+    const std::optional<deployment_message::Creation> fields = deployment_message::decode_creation(message.content);
     const Result<ActorPath> parsed = ActorPath::parse(path);
-    if (!fields || !parsed.ok() || parsed.value().elements.size() != 3 ||
-        parsed.value().elements[1] != deployment_message::kGuardian || !parsed.value().exact()) {
+    const auto parent = make_counted<RemoteParent>();
+    parent->stand_in = actor_of_peer(peer, message.watcher);
+    if (fields) {
+        const std::string_view above = message.watcher.substr(0, message.watcher.rfind('/'));
+        parent->actor =
+            node_.deployment.aliases().replace(actor_of_peer(peer, fields->parent.empty() ? above : fields->parent));
+    }
+    if (!parent->actor || !parent->stand_in || !parsed.ok() || parsed.value().elements.size() != 3 ||
+        parsed.value().elements[1] != kRemoteGuardian || !parsed.value().exact()) {
         return {Code::MALFORMED, "the request is not well formed"};
     }
-    const auto &[type, arguments] = *fields;
+    const std::string &type = fields->type;
     if (Status may = may_create(peer, type); !may.ok()) {
         return may;
     }
@@ -107,30 +110,41 @@ Status HostedActors::create(Peer &peer, const wire::System &message) {
         return {Code::BAD_VALUE, "the type " + type + " is durable or runs tasks, so no other node can create it"};
     }
     props->type = type;
-    props->arguments = std::make_shared<const ByteVector>(arguments.begin(), arguments.end());
+    props->arguments = std::make_shared<const ByteVector>(fields->arguments.begin(), fields->arguments.end());
+    props->remote_family.parent = parent;
+    if (!props->strategies[SpawnStage::composition]) {  // for a pool, it would be that of the routees
+        props->supervision.backoff = fields->backoff;
+    }
     props->supervision.elsewhere = [this, held = Ptr<Peer>(&peer), path,
-                                    proxy = std::string(message.watcher)](Cell &child, const SystemMessage &failure) {
-        on_failure(held, path, proxy, child, failure);
+                                    proxy = std::string(message.watcher)](Cell &, const SystemMessage &failure) {
+        on_failure(held, path, proxy, failure);
     };
     Result<Ptr<Cell>> made = node_.system.spawner().spawn_from(SpawnStage::composition, *guardian(), props,
                                                                ActorName::of(parsed.value().elements[2]));
     if (made.ok()) {
         actors_[&peer][path] = made.value();
+        node_.deployment.aliases().add(*parent->stand_in, made.value());
     }
     return made.ok() ? Status() : Status(made.status().code(), made.status().message());
 }
 
 // Leaves the decision about a failure to the parent. Called on the thread of the guardian.
-void HostedActors::on_failure(const Ptr<Peer> &peer, const std::string &path, const std::string &proxy, Cell &child,
+void HostedActors::on_failure(const Ptr<Peer> &peer, const std::string &path, const std::string &proxy,
                               const SystemMessage &failure) {
-    const bool ends = failure.at == FailedAt::start || failure.at == FailedAt::kill;
-    if (ends) {
-        child.deliver_system(SystemMessage::certain({.kind = SystemKind::stop, .subject = {}, .trace = failure.trace}));
-    }
-    node_.io_tasks.post([peer, path, proxy, event = std::string(ends ? "refused" : "failed"), code = failure.code,
-                         text = failure.text, trace = failure.trace](Now now) {
-        deployment_message::send_report(*peer, now, {path, proxy, trace}, event, {code, text});
+    ByteVector content = deployment_message::encode_report(deployment_message::Notice::of("failed", failure));
+    node_.io_tasks.post([peer, path, proxy, content = std::move(content), trace = failure.trace](Now now) {
+        deployment_message::send(*peer, now, wire::SystemKind::report, {path, proxy, trace}, content);
     });
+}
+
+// An actor that has failed waits for a decision that is on its way, so it is awaited.
+void HostedActors::catch_up(Cell &actor, Envelope *flush) {
+    const auto answer = [held = Ptr<Cell>(&actor),
+                         number = ByteVector(flush->payload().begin(), flush->payload().end())] {
+        (void)remote_parent_of(*held)->stand_in->tell(types::flushed, number, held.get(), {});
+    };
+    flush->destroy();
+    CatchUp::begin(actor.system(), Ptr<Cell>(&actor), CatchUp::Blocked::awaited, answer);
 }
 
 Ptr<Cell> HostedActors::guardian() {
@@ -139,31 +153,31 @@ Ptr<Cell> HostedActors::guardian() {
         props->make_behavior = [](Context &) -> Result<std::unique_ptr<Behavior>> {
             return std::unique_ptr<Behavior>(std::make_unique<Guardian>());
         };
-        const Result<Ptr<Cell>> made = node_.system.spawner().create(
-            *node_.system.user_guardian(), props, ActorName::of(std::string(deployment_message::kGuardian)));
+        const Result<Ptr<Cell>> made = node_.system.spawner().create(*node_.system.user_guardian(), props,
+                                                                     ActorName::of(std::string(kRemoteGuardian)));
         guardian_ = made.ok() ? made.value() : node_.system.user_guardian();  // it is closing, and creates nothing
     }
     return guardian_;
 }
 
 void HostedActors::on_order(const Peer &peer, const wire::System &message) {
-    const auto order = decode_field<std::string_view>(message.content, "order");
+    const std::optional<deployment_message::Notice> order = deployment_message::decode_order(message.content);
+    const std::optional<SystemKind> kind = order ? deployment_message::kind_of(order->name) : std::nullopt;
     const auto found = actors_.find(&peer);
     const std::string path(message.watchee);
-    if (!order || found == actors_.end() || found->second.count(path) == 0) {
+    if (!kind || found == actors_.end() || !found->second.contains(path)) {
         return;
     }
     const Ptr<Cell> actor = found->second[path];
-    if (order == "restart") {
-        actor->deliver_system(deployment_message::to_local(SystemKind::restart, message));
-    } else if (order == "resume") {
-        actor->deliver_system(SystemMessage::certain({SystemKind::resume, {}}));
-    } else if (order == "stop") {
+    if (actor->stopped()) {
         found->second.erase(path);
         forget_if_empty(peer);
-        actor->deliver_system(
-            SystemMessage::certain({.kind = SystemKind::stop, .subject = {}, .trace = message.context()}));
+        return node_.deployment.aliases().note_end();
     }
+    if (order->is_awaited) {
+        remote_parent_of(*actor)->awaits_end.store(true);
+    }
+    actor->deliver_system(order->to_local(*kind, message.context()));
 }
 
 bool HostedActors::forget_stopped(const Peer &peer) {

@@ -16,6 +16,7 @@
 namespace motet {
 
 class Cell;
+class Envelope;
 class Peer;
 struct RemotingNode;
 struct SystemMessage;
@@ -28,6 +29,10 @@ class HostedActors {
     void on_create(Peer &peer, Now now, const wire::System &message);
     void on_order(const Peer &peer, const wire::System &message);
 
+    // Takes a Flush from the proxy of a hosted actor, and answers it when that actor and its descendants have handled
+    // the messages that they have now. Unlike the actor itself, this does not wait for the pause of a restart.
+    static void catch_up(Cell &actor, Envelope *flush);
+
     bool has_any(const Peer &peer) const { return actors_.contains(&peer); }
     bool forget_stopped(const Peer &peer);  // returns whether any had stopped
     void stop_all(const Peer &peer);        // their parents are gone
@@ -39,7 +44,7 @@ class HostedActors {
     void forget_if_empty(const Peer &peer);
     Status may_create(const Peer &peer, const std::string &type) const;
     Status create(Peer &peer, const wire::System &message);
-    void on_failure(const Ptr<Peer> &peer, const std::string &path, const std::string &proxy, Cell &child,
+    void on_failure(const Ptr<Peer> &peer, const std::string &path, const std::string &proxy,
                     const SystemMessage &failure);
     Ptr<Cell> guardian();
 

@@ -4,7 +4,8 @@
 #include <cstdio>
 
 #include "core/local/actor/context.h"
-#include "core/local/message/decode.h"
+#include "core/local/actor/remote_family.h"
+#include "core/remote/peer/aliases.h"
 #include "core/remote/peer/deployment_messages.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remote_child.h"
@@ -15,15 +16,31 @@ namespace motet {
 namespace {
 
 constexpr size_t kMaxArguments = 32 * 1024;  // bytes
-constexpr const char *kOrders[] = {"restart", "resume", "stop"};
+
+void tell_proxy(Cell &proxy, Bytes report, const TraceContext &trace) {
+    proxy.deliver_unbounded(Envelope::certain(types::remote_child, report, nullptr, trace));
+}
+
+void tell_of_silence(Cell &proxy) {
+    tell_proxy(proxy, deployment_message::encode_report({std::string(kSilentReport)}), {});
+}
 
 }  // namespace
 
-RemoteDeployment::RemoteDeployment(RemotingNode &node) : node_(node) {}
+RemoteDeployment::RemoteDeployment(RemotingNode &node)
+    : node_(node), aliases_(node.system.extensions().get<Aliases>()) {}
 
 RemoteDeployment::~RemoteDeployment() = default;
 
-void RemoteDeployment::close() { children_.clear(); }
+// Remoting can end before the actors do, and their proxies must not wait for it then.
+void RemoteDeployment::close() {
+    for (const auto &[peer, proxies] : std::exchange(children_, {})) {
+        for (const auto &[path, proxy] : proxies) {
+            tell_of_silence(*proxy);
+        }
+    }
+    aliases_.clear();
+}
 
 void RemoteDeployment::forget_children_at(const Peer &peer) { children_.erase(&peer); }
 
@@ -40,12 +57,13 @@ void RemoteDeployment::restart(Peer &peer, Now now, const std::vector<wire::Syst
     }
     auto children = std::exchange(found->second, {});
     for (const wire::System &message : unreceived) {
-        if (message.kind == wire::SystemKind::create) {
-            if (auto child = children.extract(std::string(message.watchee));
-                !child.empty()) {  // otherwise it was stopped
-                found->second.insert(std::move(child));
-                peer.messenger.send(now, message);
-            }
+        const std::string path(message.watchee);
+        const bool creates = message.kind == wire::SystemKind::create;
+        if (creates) {
+            found->second.insert(children.extract(path));  // nothing, if its proxy has ended
+        }
+        if ((creates || message.kind == wire::SystemKind::order) && found->second.contains(path)) {
+            peer.messenger.send(now, message);
         }
     }
     forget_if_empty(peer);
@@ -75,74 +93,70 @@ Result<Ptr<Cell>> RemoteDeployment::spawn(const Address &node, Cell &parent, con
     std::snprintf(unique, sizeof(unique), "-%llx", static_cast<unsigned long long>(node_.system.secret_number()));
     ActorPath path;
     path.address = node;
-    path.elements = {"user", std::string(deployment_message::kGuardian),
+    path.elements = {"user", std::string(kRemoteGuardian),
                      name.text().substr(0, kMaxNameSize - sizeof(unique)) + unique};
-    auto child = make_counted<RemoteChild>();
-    child->actor = make_counted<RemoteRef>(std::move(found.value()), path);
-    child->type = props.type;
-    child->arguments = props.arguments;
-    return node_.system.spawner().create(parent, proxy_props(std::move(child), props.supervision), std::move(name));
+    auto actor = make_counted<RemoteRef>(std::move(found.value()), path);
+    return node_.system.spawner().create(parent, proxy_props(std::move(actor), props), std::move(name));
 }
 
-void RemoteDeployment::create(const Ptr<RemoteChild> &child, Cell &proxy) {
-    node_.io_tasks.post([this, child, held = Ptr<Cell>(&proxy), trace = CurrentTrace::get()](Now now) {
-        Peer &peer = child->actor->peer();
-        const std::string path = child->actor->local_path();
-        child->proxy = held;
-        children_[&peer][path] = child;
-        deployment_message::send_create(peer, now, {path, node_.own_path(*held), trace}, child->type,
-                                        child->arguments ? Bytes(*child->arguments) : Bytes());
+void RemoteDeployment::create(const Ptr<RemoteRef> &actor, Cell &proxy, const std::string &type, Bytes arguments) {
+    const std::string entity = proxy.parent()->lasting_path();
+    const std::string parent = entity.empty() ? node_.own_path(*proxy.parent()) : std::string(kEntitiesPrefix) + entity;
+    ByteVector content =
+        deployment_message::encode_creation({type, arguments, parent, proxy.props().supervision.backoff});
+    node_.io_tasks.post(
+        [this, actor, held = Ptr<Cell>(&proxy), content = std::move(content), trace = CurrentTrace::get()](Now now) {
+            const std::string path = actor->local_path();
+            children_[&actor->peer()][path] = held;
+            aliases_.add(*actor, held);
+            deployment_message::send(actor->peer(), now, wire::SystemKind::create, {path, node_.own_path(*held), trace},
+                                     content);
+        });
+}
+
+// Returns nullptr if the node of the actor is lost, or the proxy has ended.
+Cell *RemoteDeployment::find_proxy(const Peer &peer, const std::string &path) const {
+    const auto found = children_.find(&peer);
+    return found != children_.end() && found->second.contains(path) ? found->second.at(path).get() : nullptr;
+}
+
+void RemoteDeployment::order(const Ptr<RemoteRef> &actor, const deployment_message::Notice &order,
+                             const TraceContext &trace) {
+    node_.io_tasks.post([this, actor, content = deployment_message::encode_order(order), trace](Now now) {
+        const std::string path = actor->local_path();
+        if (const Cell *proxy = find_proxy(actor->peer(), path)) {
+            deployment_message::send(actor->peer(), now, wire::SystemKind::order, {path, node_.own_path(*proxy), trace},
+                                     content);
+        }
     });
 }
 
-void RemoteDeployment::order(const Ptr<RemoteChild> &child, ChildOrder order, const Status &reason) {
-    node_.io_tasks.post([this, child, order, code = reason.code(), text = std::string(reason.message()),
-                         trace = CurrentTrace::get()](Now now) {
-        Peer &peer = child->actor->peer();
-        const std::string path = child->actor->local_path();
-        const auto found = children_.find(&peer);
-        if (found == children_.end() || found->second.count(path) == 0) {
-            return;  // it was never created, or its node is lost
+// The stop makes the host forget the actor too.
+void RemoteDeployment::forget(const Ptr<RemoteRef> &actor) {
+    order(actor, {"stop"}, {});
+    node_.io_tasks.post([this, actor](Now) {
+        if (const auto found = children_.find(&actor->peer()); found != children_.end()) {
+            found->second.erase(actor->local_path());
+            forget_if_empty(actor->peer());
         }
-        const std::string proxy = node_.own_path(*child->proxy);
-        if (order == ChildOrder::stop) {
-            found->second.erase(path);
-            forget_if_empty(peer);
-            child->proxy = nullptr;
-        }
-        deployment_message::send_order(peer, now, {path, proxy, trace}, kOrders[static_cast<size_t>(order)],
-                                       {code, text});
+        aliases_.note_end();
     });
+}
+
+void RemoteDeployment::check_contact(const Ptr<RemoteRef> &actor, Cell &proxy, Nanos since) {
+    const bool is_open = node_.io_tasks.post([actor, held = Ptr<Cell>(&proxy), since](Now) {
+        if (actor->peer().activity.last_received() < since) {
+            tell_of_silence(*held);
+        }
+    });
+    if (!is_open) {
+        tell_of_silence(proxy);
+    }
 }
 
 void RemoteDeployment::on_report(const Peer &peer, const wire::System &message) {
-    const auto event = decode_field<std::string_view>(message.content, "report");
-    const auto found = children_.find(&peer);
-    const std::string path(message.watchee);
-    if (!event || found == children_.end() || found->second.count(path) == 0) {
-        return;  // the child was stopped before
-    }
-    const Ptr<RemoteChild> child = found->second[path];
-    const Ptr<Cell> proxy = child->proxy;
-    const auto tell_proxy = [&](ChildReport report) {
-        const auto number = static_cast<uint8_t>(report);
-        proxy->deliver_unbounded(Envelope::certain(types::remote_child, {&number, 1}, nullptr, message.context()));
-    };
-    if (event == "created") {
-        tell_proxy(ChildReport::created);
-    } else if (event == "failed") {
-        child->undecided = true;
-        proxy->deliver_system(deployment_message::to_local(SystemKind::fail, message));
-        tell_proxy(ChildReport::decide);
-    } else if (event == "refused" && proxy->parent() != nullptr) {
-        child->refused = true;
-        found->second.erase(path);
-        forget_if_empty(peer);
-        SystemMessage *failure = deployment_message::to_local(SystemKind::failed, message);
-        failure->subject = proxy;
-        failure->at = FailedAt::start;  // so it is stopped
-        failure->props = make_counted<Props>();
-        proxy->parent()->deliver_system(failure);
+    if (Cell *proxy = find_proxy(peer, std::string(message.watchee))) {
+        tell_proxy(*proxy, message.content, message.context());
     }
 }
 

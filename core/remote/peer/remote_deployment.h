@@ -15,17 +15,16 @@
 #include "core/local/actor/name.h"
 #include "core/local/message/address.h"
 #include "core/local/message/wire.h"
+#include "core/remote/peer/deployment_messages.h"
 
 namespace motet {
 
+class Aliases;
 class Cell;
 class Peer;
+class RemoteRef;
 struct RemotingNode;
 struct Props;
-struct RemoteChild;
-
-// What a parent decides about a child on another node.
-enum class ChildOrder { restart, resume, stop };
 
 class RemoteDeployment {
   public:
@@ -38,9 +37,15 @@ class RemoteDeployment {
     // of the child. Errors: INVALID, BAD_VALUE, TOO_LARGE, BAD_ADDRESS, and those of Spawner::create().
     Result<Ptr<Cell>> spawn(const Address &node, Cell &parent, const Props &props, ActorName name);
 
-    // For the handlers of the proxy of a child. The messages belong to their CurrentTrace.
-    void create(const Ptr<RemoteChild> &child, Cell &proxy);
-    void order(const Ptr<RemoteChild> &child, ChildOrder order, const Status &reason);
+    // For the turns of the proxy of an actor. The creation belongs to the CurrentTrace. forget() is the last call.
+    void create(const Ptr<RemoteRef> &actor, Cell &proxy, const std::string &type, Bytes arguments);
+    void order(const Ptr<RemoteRef> &actor, const deployment_message::Notice &order, const TraceContext &trace);
+    void forget(const Ptr<RemoteRef> &actor);
+
+    // Gives the proxy a kSilentReport if nothing has arrived from the node of its actor since a time.
+    void check_contact(const Ptr<RemoteRef> &actor, Cell &proxy, Nanos since);
+
+    Aliases &aliases() const { return aliases_; }
 
     // Thread of the transport.
 
@@ -50,7 +55,8 @@ class RemoteDeployment {
     void forget_children_at(const Peer &peer);  // the node is lost; death watch notifies the proxies
 
     // The peer is another instance than before, which has received no message of this node. Sends the creations in
-    // unreceived again: these are the system messages that the previous instance has not acknowledged.
+    // unreceived again, and the orders that follow them: these are the system messages that the previous instance has
+    // not acknowledged.
     void restart(Peer &peer, Now now, const std::vector<wire::System> &unreceived);
 
     // Forgets everything.
@@ -58,11 +64,13 @@ class RemoteDeployment {
 
   private:
     void forget_if_empty(const Peer &peer);
+    Cell *find_proxy(const Peer &peer, const std::string &path) const;
 
     RemotingNode &node_;
+    Aliases &aliases_;
 
-    // Thread of the transport. By path; no inner map is empty.
-    std::unordered_map<const Peer *, std::unordered_map<std::string, Ptr<RemoteChild>>> children_;
+    // Thread of the transport. The proxies by the paths of their actors; no inner map is empty.
+    std::unordered_map<const Peer *, std::unordered_map<std::string, Ptr<Cell>>> children_;
 };
 
 }  // namespace motet

@@ -59,8 +59,8 @@ extern "C" {
  * overflow policy accept none. For singletons and entities, see motet_direct_receiver(). Since 0.1. */
 MOTET_API uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
 
-/* Returns 1 if the engine chooses the receiver of each message to this reference, as for a singleton or an entity, and
- * 0 otherwise. It never changes. Since 0.1. */
+/* Returns 1 if the engine chooses the receiver of each message to this reference, as for a singleton, an entity or a
+ * path, and 0 otherwise. It never changes. Since 0.1. */
 MOTET_API int32_t motet_direct_is_proxy(const motet_ref_t *target);
 
 /* Finds the actor that one message to such a reference would reach now. A direct message to it comes after all earlier

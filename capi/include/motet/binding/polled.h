@@ -149,7 +149,8 @@ MOTET_API int32_t motet_ref_reply(const motet_ref_t *self, MOTET_NULLABLE const 
                                   size_t trace_size);
 
 /* Sends a message as motet_ref_ask() does. The reply is a delivery of this dispatcher with this correlation number.
- * within: the call whose deadline and cancellation it inherits, as after motet_call_enter(); NULL: none. Since 0.1. */
+ * within: the call whose deadline and cancellation it inherits, as after motet_call_enter(); NULL: none. PreRestart and
+ * PostStop pass their actor instead, so that the ask fails at once if the target waits for its end. Since 0.1. */
 MOTET_API int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,
                                        motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
                                        int64_t timeout_ms, MOTET_NULLABLE const motet_ref_t *within,

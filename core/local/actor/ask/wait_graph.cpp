@@ -10,6 +10,8 @@
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/actor/remote_family.h"
+#include "core/local/actor/selection.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -68,16 +70,47 @@ const char *stage_text(const Cell &actor, CallPlace::Stage stage) {
 }
 
 // An actor that stops or restarts handles no message until its descendants have ended, and one of these cannot end
-// while its handler awaits this ask. Proxies and routers pass their messages to the next host instead.
+// while its handler awaits an ask to it. receiver: the actor of this node that has or gets the message; can be nullptr.
+Status check_receiver(const Cell &asker, const ActorRef &target, const Cell *receiver) {
+    const ActorRef *waiting =
+        receiver && is_below(*receiver, &asker) && awaits_its_children(*receiver) ? receiver : nullptr;
+    for (const Cell *actor = &asker; actor && !waiting; actor = actor->parent()) {
+        const RemoteParent *parent = remote_parent_of(*actor);
+        waiting = parent && parent->awaits_end.load() && target.means(*parent->actor) ? &target : nullptr;
+    }
+    return !waiting
+               ? Status()
+               : Status(Code::INVALID_STATE, waiting->public_path() + " cannot reply to " + asker.public_path() +
+                                                 ": it is stopping or restarting, and waits for the end of that actor");
+}
+
 void withdraw_if_receiver_waits(Ask &ask, const Cell &asker) {
     const CallPlace::Seen place = ask.place().seen();
-    const Cell *receiver = receiver_at(place);
-    if (receiver && is_below(*receiver, &asker) && receiver->children().is_closed() && !receiver->is_proxy() &&
-        !receiver->routing() && !entities_below(*receiver)) {
-        ask.withdraw({Code::INVALID_STATE, receiver->public_path() + " cannot reply to " + asker.public_path() +
-                                               ": it is stopping or restarting, and waits for the end of that actor"});
+    if (Status refusal = check_receiver(asker, ask.target(), receiver_at(place)); !refusal.ok()) {
+        ask.withdraw(std::move(refusal));
     }
 }
+
+class Refuser final : public ActorRef {
+  public:
+    Refuser(ActorRef &target, Status refusal) : target_(&target), refusal_(std::move(refusal)) {}
+
+    Code deliver(Envelope *question) override {
+        if (Ask *ask = Ask::from(question->sender())) {
+            ask->withdraw({refusal_.code(), refusal_.message()});
+        }
+        question->destroy();
+        return Code::OK;
+    }
+    void deliver_system(SystemMessage *message) override { delete message; }
+    System &system() const override { return target_->system(); }
+    std::string path() const override { return target_->path(); }
+    uint64_t incarnation() const override { return target_->incarnation(); }
+
+  private:
+    const Ref target_;
+    const Status refusal_;
+};
 
 // Adds the names of actors to a trail. Returns false if it has come to one before: it has run into another cycle.
 bool extend_trail(std::vector<std::string> &names, const std::vector<Ptr<Cell>> &actors) {
@@ -92,6 +125,13 @@ bool extend_trail(std::vector<std::string> &names, const std::vector<Ptr<Cell>> 
 }
 
 }  // namespace
+
+constinit thread_local const Cell *LastHook::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
+
+Ref WaitGraph::refuser_for(const Cell &asker, ActorRef &target) {
+    Status refusal = check_receiver(asker, target, Selection::actor_of(target).get());
+    return refusal.ok() ? Ref() : Ref(make_counted<Refuser>(target, std::move(refusal)));
+}
 
 void WaitGraph::add_to(System &system) {
     const auto graph = make_counted<WaitGraph>(system);

@@ -5,7 +5,8 @@
 // actor is a cycle. So each actor of a cycle finds it on its own node.
 //
 // It breaks one kind of cycle itself: an actor that stops or restarts waits for its descendants, so their asks to it
-// fail.
+// fail. A last hook names its actor when it asks, so that ask fails at once. Other handlers are found after a second or
+// two.
 //
 // Knows: the ActorMonitor, asks, their places. Must never know: transports, the rights of peers.
 #pragma once
@@ -14,6 +15,7 @@
 #include <mutex>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "core/base/lock_check.h"
@@ -26,6 +28,21 @@ namespace motet {
 class Ask;
 class Cell;
 
+// The actor in C or C++ whose PreRestart or PostStop runs on this thread.
+class LastHook {
+  public:
+    explicit LastHook(const Cell &actor) : outer_(std::exchange(current_, &actor)) {}
+    ~LastHook() { current_ = outer_; }
+    LastHook(const LastHook &) = delete;
+    LastHook &operator=(const LastHook &) = delete;
+
+    static const Cell *actor() { return current_; }
+
+  private:
+    static constinit thread_local const Cell *current_ __attribute__((tls_model("initial-exec")));
+    const Cell *const outer_;
+};
+
 // Any thread can use it.
 class WaitGraph final : public Extension {
   public:
@@ -34,6 +51,10 @@ class WaitGraph final : public Extension {
     // Called once for each system, before its first ask.
     static void add_to(System &system);
     static WaitGraph &of(System &system);
+
+    // Returns a ref that fails an ask in the place of the target, if that waits for the end of the asker; otherwise
+    // none.
+    static Ref refuser_for(const Cell &asker, ActorRef &target);
 
     // Returns the end of the text of a timeout: "; its message is at ...". Empty if it would only repeat the target.
     std::string explain(Ask &ask, const std::string &target) const;

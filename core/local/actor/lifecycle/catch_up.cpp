@@ -4,12 +4,26 @@
 
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/next_message.h"
+#include "core/local/actor/remote_family.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
 
 void CatchUp::begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done) {
-    const auto all = Ptr<CatchUp>::adopt(new CatchUp(system, std::move(root), blocked, std::move(done)));
+    begin(system, root ? std::vector{std::move(root)} : std::vector<Ptr<Cell>>(), blocked, std::move(done));
+}
+
+void CatchUp::begin(System &system, std::vector<Ptr<Cell>> roots, Blocked blocked, std::function<void()> done) {
+    std::unordered_set<const Cell *> known;
+    std::erase_if(roots, [&known](const Ptr<Cell> &root) { return !known.insert(root.get()).second; });
+    std::erase_if(roots, [&known](const Ptr<Cell> &root) {
+        const Cell *above = root->parent();
+        while (above && !known.contains(above)) {
+            above = above->parent();
+        }
+        return above != nullptr;
+    });
+    const auto all = Ptr<CatchUp>::adopt(new CatchUp(system, std::move(roots), blocked, std::move(done)));
     all->next_round();
 }
 
@@ -33,9 +47,13 @@ static int64_t shared_waiting(const Cell &cell) {
     return routing ? routing->waiting() : 0;
 }
 
-static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vector<Ptr<Cell>> &busy) {
+static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, bool is_first_round,
+                     std::vector<Ptr<Cell>> &busy) {
+    if (blocked == CatchUp::Blocked::avoided && cell->is_proxy()) {
+        return;
+    }
     for (const Ptr<Cell> &child : cell->children().all()) {
-        add_busy(child, blocked, busy);
+        add_busy(child, blocked, is_first_round, busy);
     }
     // An idle actor has handled all messages that it may handle, unless it may have got direct ones since the last
     // round.
@@ -44,15 +62,19 @@ static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vecto
     const MailboxLoad load(*cell);
     const bool opens_soon = cell->input_gate() && cell->input_gate()->opens_soon();
     const bool is_awaited = (blocked == CatchUp::Blocked::awaited || opens_soon) && load.waiting() > 0;
-    if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped() && !cell->inbox().pauses()) {
+    // The work of a child on another node cannot be seen from here.
+    const bool is_unknown = stand_in_of(*cell) && (stand_in_of(*cell)->take_traffic() || is_first_round);
+    if ((was_open || is_unknown || !load.is_idle() || is_awaited) && !cell->stopped() && !cell->inbox().pauses()) {
         busy.push_back(cell);
     }
 }
 
 std::vector<Ptr<Cell>> CatchUp::busy_actors() const {
     std::vector<Ptr<Cell>> busy;
-    if (root_ && !system_.guardians().closing() && round_ < kRounds) {
-        add_busy(root_, blocked_, busy);
+    if (!system_.guardians().closing() && round_ < kRounds) {
+        for (const Ptr<Cell> &root : roots_) {
+            add_busy(root, blocked_, round_ == 0, busy);
+        }
     }
     return busy;
 }
@@ -60,7 +82,7 @@ std::vector<Ptr<Cell>> CatchUp::busy_actors() const {
 void CatchUp::next_round() {
     const std::vector<Ptr<Cell>> busy = busy_actors();
     if (busy.empty()) {
-        root_ = nullptr;
+        roots_.clear();
         std::exchange(done_, nullptr)();
         return;
     }

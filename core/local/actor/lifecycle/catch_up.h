@@ -3,7 +3,8 @@
 // It puts a CatchUpMark at the end of each mailbox that is not empty, and the actor sends it back when it reaches it.
 // It also watches the actor, which may stop before. The next round finds the messages that the actors have sent each
 // other meanwhile. The number of rounds is limited, because some actors always have work. An actor in the
-// pause of a restart is not awaited.
+// pause of a restart is not awaited. The StandIn of a child on another node returns its mark when that child has caught
+// up.
 //
 // Knows: actors, their mailboxes. Must never know: why they stop.
 #pragma once
@@ -20,11 +21,15 @@ namespace motet {
 
 class CatchUp final : public ActorRef {
   public:
-    // What happens with actors that have messages, but may not handle them now.
-    enum class Blocked { skipped, awaited };
+    // What happens with actors that have messages, but may not handle them now. avoided: as skipped, and all
+    // proxies are left out with the actors behind them, because their gates close for good while they move.
+    enum class Blocked { skipped, awaited, avoided };
 
     // Calls done once, on any thread. root can be none.
     static void begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done);
+
+    // Does the same for several actors, which may also be below each other.
+    static void begin(System &system, std::vector<Ptr<Cell>> roots, Blocked blocked, std::function<void()> done);
 
     // ActorRef
     Code deliver(Envelope *envelope) override;
@@ -36,14 +41,14 @@ class CatchUp final : public ActorRef {
   private:
     static constexpr int kRounds = 8;
 
-    CatchUp(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done)
-        : system_(system), root_(std::move(root)), blocked_(blocked), done_(std::move(done)) {}
+    CatchUp(System &system, std::vector<Ptr<Cell>> roots, Blocked blocked, std::function<void()> done)
+        : system_(system), roots_(std::move(roots)), blocked_(blocked), done_(std::move(done)) {}
     void next_round();
     void stop_waiting_for(const ActorRef *actor);
     std::vector<Ptr<Cell>> busy_actors() const;
 
     System &system_;
-    Ptr<Cell> root_;  // until it is done, because its watchers can hold this object
+    std::vector<Ptr<Cell>> roots_;  // until it is done, because its watchers can hold this object
     const Blocked blocked_;
     std::function<void()> done_;
     int round_ = 0;

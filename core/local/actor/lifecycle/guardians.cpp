@@ -73,6 +73,11 @@ Ptr<Cell> Guardians::system() const {
     return system_guardian_;
 }
 
+bool Guardians::has_failed() const {
+    std::lock_guard lock(mutex_);
+    return has_failed_;
+}
+
 void Guardians::request_close() const {
     if (close_request_) {
         close_request_();

@@ -33,6 +33,9 @@ class Guardians {
     // Returns whether the actors of users stop, or have stopped. Only /system gets new children then.
     bool closing() const { return closing_.load(); }
 
+    // Returns whether a failure was escalated to the root. No actor handles a message then.
+    bool has_failed() const;
+
     // Asks the owner of the system to close it. The owner sets its function before actors are created.
     void request_close() const;
     void on_close_request(std::function<void()> request) { close_request_ = std::move(request); }

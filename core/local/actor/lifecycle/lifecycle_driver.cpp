@@ -10,6 +10,7 @@
 #include "core/local/actor/lifecycle/failure_log.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/run_span.h"
+#include "core/local/actor/selection.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
@@ -139,7 +140,7 @@ void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::str
     }
     const Failure failure{code, text.empty() ? code_text(code) : text};
     cell_.system().monitor().note_failure(cell_, failure.text);
-    if (type == types::pre_restart || type == types::post_stop) {
+    if (is_last_hook(type)) {
         const char *hook = type == types::post_stop ? ": post-stop failed" : ": pre-restart failed";
         log_failure(cell_.system(), LogLevel::warning, failure.text, [&] { return cell_.public_full_path() + hook; });
     } else if (!lifecycle_.is_ending()) {
@@ -162,7 +163,8 @@ void LifecycleDriver::on(Event event, const Failure *failure) {
         drop_instance();
     }
     if (Watches *watches = effects.unwatch_descendants ? cell_.watches().if_any() : nullptr) {
-        watches->forget_if([this](ActorRef &target) { return is_below(cell_, Cell::from(&target)); });
+        watches->forget_if(
+            [this](ActorRef &target) { return is_below(cell_, Selection::last_actor_of(target).get()); });
     }
     if (effects.drop_failed_message) {
         state_.cold().drop_failed_message();
@@ -211,9 +213,7 @@ void LifecycleDriver::drop_instance() {
         cold->handler_observer.reset();
         fail_open_asks(cell_);
     }
-    if (!cell_.props().outlasts_pause || lifecycle_.state() != ActorLifecycle::State::pausing) {
-        state_.set_behavior(nullptr);
-    }
+    state_.set_behavior(nullptr);
 }
 
 void LifecycleDriver::begin_pause() {
@@ -224,7 +224,7 @@ void LifecycleDriver::begin_pause() {
     if (!cold.restart.timer) {
         cold.restart.timer = std::make_unique<Timer>();
     }
-    cold.failures.pause_end = cell_.system().clock().mono() + cold.restart.pause;
+    cold.restart.failures.pause_end = cell_.system().clock().mono() + cold.restart.pause;
     cell_.system().timers().schedule(*cold.restart.timer, cold.restart.pause, {end, Ptr<RefCounted>(&cell_)});
     cell_.inbox().set_pauses(true);
     cell_.deliver_system(SystemMessage::certain({SystemKind::return_marks, {}}));
@@ -314,7 +314,7 @@ void LifecycleDriver::notify_supervisor(const Failure &failure) {
 Nanos LifecycleDriver::count_failure() {
     const Nanos now = cell_.system().clock().now().mono;
     const double chance = Random::keyed(cell_.incarnation(), static_cast<uint64_t>(now)).unit();
-    return Supervisor(cell_.props().supervision).count_failure(state_.cold().failures, now, chance);
+    return Supervisor(cell_.props().supervision).count_failure(state_.cold().restart.failures, now, chance);
 }
 
 }  // namespace motet

@@ -13,6 +13,9 @@ namespace motet {
 // Returns whether this is pre-start, post-stop, pre-restart or post-restart.
 constexpr bool is_lifecycle_signal(TypeId type) { return type > 0 && type <= types::post_restart; }
 
+// Returns whether this is one of the two that end an instance.
+constexpr bool is_last_hook(TypeId type) { return type == types::pre_restart || type == types::post_stop; }
+
 class LifecycleDriver {
   public:
     explicit LifecycleDriver(Cell &cell) : cell_(cell), state_(cell.state()), lifecycle_(state_.lifecycle()) {}

@@ -5,6 +5,7 @@
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/supervise.h"
 #include "core/local/actor/lifecycle/terminate.h"
+#include "core/local/actor/remote_family.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
 
@@ -12,12 +13,15 @@ namespace motet {
 
 namespace {
 
-// Terminated goes through the mailbox, so that it comes after all that its subject has sent.
+// Terminated goes through the mailbox, so that it comes after all that its subject has sent. It names the ref that was
+// watched, which can be that of a path.
 void queue_terminated(Cell &cell, const SystemMessage &message) {
-    if (is_ended_entity_of(cell, *message.subject) || cell.watches().get().announce(*message.subject)) {
+    const Ref watched =
+        is_ended_entity_of(cell, *message.subject) ? message.subject : cell.watches().get().announce(*message.subject);
+    if (watched) {
         cell.deliver_unbounded(Envelope::certain(
             types::terminated, encode_terminated(message.existence_confirmed, message.address_terminated),
-            message.subject.get(), message.trace));
+            watched.get(), message.trace));
     }
 }
 
@@ -31,6 +35,9 @@ bool is_followed_by_stop(const SystemMessage &message) {
 }
 
 void process_system_message(Cell &cell, SystemMessage &message, TraceContext &creation) {
+    if (StandIn *stand_in = stand_in_of(cell); stand_in && stand_in->relay(cell, message)) {
+        return;
+    }
     LifecycleDriver driver(cell);
     switch (message.kind) {
     case SystemKind::start:

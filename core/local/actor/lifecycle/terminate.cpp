@@ -6,6 +6,7 @@
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/proxy.h"
+#include "core/local/actor/remote_family.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 
@@ -65,9 +66,12 @@ void end_watches(Cell &cell) {
     for (Watches::Target &target : watches->close()) {
         target.ref->deliver_system(SystemMessage::certain({SystemKind::unwatch, hold(&cell)}));
     }
+    const bool is_lost = stand_in_of(cell) && stand_in_of(cell)->has_lost_contact();
     for (Ref &watcher : watches->take_watchers()) {
-        watcher->deliver_system(SystemMessage::certain(
-            {.kind = SystemKind::terminated, .subject = hold(&cell), .trace = cell.state().cause()}));
+        watcher->deliver_system(SystemMessage::certain({.kind = SystemKind::terminated,
+                                                        .subject = hold(&cell),
+                                                        .address_terminated = is_lost,
+                                                        .trace = cell.state().cause()}));
     }
 }
 

@@ -125,14 +125,16 @@ Ref Watches::remove(const ActorRef &target) {
     return removed;
 }
 
-bool Watches::announce(const ActorRef &target) {
+Ref Watches::announce(const ActorRef &target) {
+    Ref watched;
     std::lock_guard lock(lock_);
-    bool first = false;
     each(target, [&](auto known) {
-        first = !std::exchange(known->second.announced, true);
-        return !first;
+        if (!std::exchange(known->second.announced, true)) {
+            watched = known->second.ref;
+        }
+        return !watched;
     });
-    return first;
+    return watched;
 }
 
 std::vector<Watches::Target> Watches::close() {

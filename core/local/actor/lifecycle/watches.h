@@ -25,8 +25,9 @@ class Watches : public Pooled {
     void watch(ActorRef &target, std::unique_ptr<SystemMessage> message);
     void unwatch(ActorRef &target, std::unique_ptr<SystemMessage> message);
 
-    // Notes that a target has ended. Returns false if it is not watched, or if that was noted before.
-    bool announce(const ActorRef &target);
+    // Notes that a target has ended. Returns the ref by which it is watched; none if it is not, or if its end was noted
+    // before.
+    Ref announce(const ActorRef &target);
 
     // Removes a target, because the actor gets its Terminated now. Returns false if it is no longer watched.
     bool forget(const ActorRef &target);

@@ -116,19 +116,6 @@ TEST_F(RestartTest, StopInThePauseEndsItsTimerAndRunsNoHook) {
     EXPECT_EQ(system->timers().size(), timers - 1);
 }
 
-TEST_F(RestartTest, InstanceThatOutlastsThePauseGetsPostStop) {
-    const Ptr<Props> description = props([this](Context &, const Envelope &message) {
-        journal.push_back(system->types().name(message.type()));
-        return message.type() == word ? Code::FAILED : Code::OK;
-    });
-    description->supervision = pausing;
-    description->outlasts_pause = true;
-    const Ptr<Cell> actor = spawn(description, "proxy");
-    after(actor, {"fail"});
-    actor->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
-    EXPECT_EQ(passed(0), Lines{"motet.PostStop"});
-}
-
 TEST_F(RestartTest, PoisonPillWaitsBehindTheMessagesOfThePause) {
     const Ptr<Cell> actor = start("a", pausing);
     after(actor, {"fail", "waits"});

@@ -1,5 +1,6 @@
 // Actors that are created on other nodes: by code or configuration, with supervision between nodes, accepted or
 // refused.
+#include "core/local/actor/lifecycle/catch_up.h"
 #include "core/local/message/signals.h"
 #include "core/remote/peer/placement.h"
 #include "tests/unit/remote/peer/loopback_node.h"
@@ -282,6 +283,48 @@ TEST(Creation, PoisonPillFollowsEarlierMessages) {
     EXPECT_TRUE(b.journal.wait_for_line("stopped"));
     EXPECT_TRUE(a.journal.wait_for_line("heard x " + std::to_string(kWords)));
     EXPECT_TRUE(soon([&] { return worker->stopped(); }));
+}
+
+TEST(Creation, ProxyEndsAfterItsChild) {
+    LoopbackNode a;
+    LoopbackNode b;
+    register_worker(b);
+    const Ptr<Cell> worker = spawn(a, worker_at(b), "worker").value();
+    std::string answer;
+    ASSERT_TRUE(a.ask(Ref(worker), "x", &answer).ok());
+    worker->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    ASSERT_TRUE(soon([&] { return worker->stopped(); }));
+    EXPECT_EQ(b.journal.lines().back(), "stopped");
+}
+
+TEST(Creation, ChildThatIsSuspendedBeforeItsCreationIsResumed) {
+    LoopbackNode a;
+    LoopbackNode b;
+    register_worker(b);
+    const Ptr<Cell> worker = spawn(a, worker_at(b), "worker").value();
+    worker->deliver_system(SystemMessage::certain({SystemKind::suspend, {}}));
+    ASSERT_TRUE(soon([&] { return b.system->user_guardian()->children().find("$remote") != nullptr; }));
+    worker->deliver_system(SystemMessage::certain({SystemKind::resume, {}}));
+    std::string answer;
+    EXPECT_TRUE(a.ask(Ref(worker), "x", &answer).ok());
+}
+
+TEST(Creation, CatchUpWaitsForTheChildAlsoOnAnUntrustingNode) {
+    constexpr int kWords = 1000;
+    std::atomic<int> handled = 0;
+    LoopbackNode a("S", 0, {{"remote.untrusted-mode", "on"}});
+    LoopbackNode b;
+    const auto count = [&](Context &, const Envelope &envelope) {
+        handled += envelope.type() == b.word ? 1 : 0;
+        return Code::OK;
+    };
+    ASSERT_TRUE(b.system->spawner().types().add("test.Worker", props(count)).ok());
+    const Ptr<Cell> worker = spawn(a, worker_at(b), "worker").value();
+    for (int i = 0; i < kWords; ++i) {
+        a.tell(Ref(worker), "x");
+    }
+    CatchUp::begin(*a.system, worker, CatchUp::Blocked::skipped, [&] { a.journal.add(std::to_string(handled)); });
+    EXPECT_TRUE(a.journal.wait_for_line(std::to_string(kWords)));
 }
 
 TEST(Creation, LostParentNodeStopsTheChild) {

@@ -157,7 +157,7 @@ class Cell(_native.CellBase):
             return context, None, UNHANDLED, None
         self.begin_handler(number, trace, None if number in _LIFE else is_ask)
         try:
-            variables = self.variables_for(trace, sender if is_ask else None)
+            variables = self.variables_for(trace, sender if is_ask else self if number in _LAST_HOOKS else None)
             if step is None:
                 result = variables.run(self._handle, context, number, data)
             else:
@@ -445,6 +445,9 @@ class Cell(_native.CellBase):
         self.release()
         return None if instance is None else instance.post_stop(context)
 
+
+#: Their asks name their actor instead of a call, so that they fail at once if the target waits for its end.
+_LAST_HOOKS = frozenset((_native.TYPE_PRE_RESTART, _native.TYPE_POST_STOP))
 
 #: The signals of the lifecycle. They call the hooks, never `receive`.
 _LIFE = {

@@ -103,7 +103,10 @@ final class Asks {
         byte[] trace = system.trace(scope);
         ActorRef within = scope == null ? null : scope.asker();
         Step step = Step.of(scope);
-        CompletableFuture<Object> future = step == null ? askDirectly(target, message, millis, trace, within) : null;
+        // A last hook names its actor instead of a call, so that the ask fails at once if the target waits for its end.
+        ActorRef ending = scope != null && scope.slice() != null && scope.slice().runsEndHook ? scope.self() : null;
+        CompletableFuture<Object> future =
+                step == null && ending == null ? askDirectly(target, message, millis, trace, within) : null;
         if (future != null) {
             return future;
         }
@@ -121,9 +124,10 @@ final class Asks {
                         outgoing.type(),
                         outgoing.payload(),
                         millis,
-                        origin.withinHandle(),
+                        ending == null ? origin.withinHandle() : ending.handle(),
                         trace));
         Reference.reachabilityFence(origin);
+        Reference.reachabilityFence(ending);
         if (code < 0) {
             String why = code == Code.INVALID.number()
                     ? "the timeout must be 1 ms or more, it is " + timeout

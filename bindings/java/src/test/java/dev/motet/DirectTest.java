@@ -92,6 +92,45 @@ class DirectTest {
         return actor;
     }
 
+    @Test
+    void theReferenceOfAPathFollowsItWithDirectMessages() throws Exception {
+        ActorRef byPath = null;
+        for (int round = 0; round < 2; round++) {
+            ActorRef till = system.spawn(Props.of(() -> (context, message) -> seen.add(message)), "till");
+            byPath = byPath == null ? system.ref("/user/till") : byPath;
+            byPath.tell(new Item(1));
+            expectNumbers(1); // It has started.
+            Item immutable = new Item(0, 2, null);
+            byPath.tell(immutable);
+            assertSame(immutable, next());
+            till.gracefulStop().get();
+        }
+    }
+
+    @Test
+    void anAskOfALastHookToTheWaitingParentFailsAtOnce() throws Exception {
+        Actor child = new Actor() {
+            @Override
+            public void receive(Context context, Object message) {
+                seen.add(message);
+            }
+
+            @Override
+            public void postStop(Context context) {
+                // No handler waits for this ask, so the engine could not find a cycle.
+                context.parent().ask(new Item(2), LONG).whenComplete((_, failure) -> seen.add(failure));
+            }
+        };
+        ActorRef parent = system.spawn(Props.of(
+                () -> (context, message) -> context.spawn(Props.of(() -> child)).tell(message)));
+        parent.tell(new Item(1));
+        expectNumbers(1);
+        parent.stop();
+        assertEquals(
+                Code.INVALID_STATE,
+                assertInstanceOf(MotetException.class, next()).code());
+    }
+
     private void expectNumbers(int... numbers) throws InterruptedException {
         for (int number : numbers) {
             assertEquals(number, assertInstanceOf(Item.class, next()).number());
