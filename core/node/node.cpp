@@ -16,7 +16,9 @@
 #include "core/features/client/receptionist.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/map/maps.h"
+#include "core/local/actor/lifecycle/catch_up.h"
 #include "core/local/actor/lifecycle/grace_period.h"
+#include "core/local/actor/remote_family.h"
 #include "core/local/shutdown/coordinated_shutdown.h"
 #include "core/node/manage/metrics.h"
 #include "core/node/manage/node_store.h"
@@ -598,6 +600,22 @@ void Node::add_cluster_tasks() {
     });
 }
 
+// Returns the routers below an actor, and the guardian of the children of other nodes. It leaves out singletons and
+// partitions, which move with all that is below them.
+static std::vector<Ptr<Cell>> find_workers(const Ptr<Cell> &root) {
+    std::vector<Ptr<Cell>> found;
+    for (std::vector<Ptr<Cell>> left{root}; !left.empty();) {
+        const Ptr<Cell> actor = std::move(left.back());
+        left.pop_back();
+        if (actor->routing() || actor->tree().name() == ActorName::of(kRemoteGuardian)) {
+            found.push_back(actor);
+        } else if (!actor->is_proxy()) {
+            left.append_range(actor->children().all());
+        }
+    }
+    return found;
+}
+
 // A node that still joins must be up before it leaves, if messages wait for that. A client needs an actor below /user
 // to find a member. So its messages must leave before the actors stop.
 void Node::add_terminate_tasks() {
@@ -636,6 +654,15 @@ void Node::add_terminate_tasks() {
         }
         system->extensions().get<GracePeriod>().await_node(*system, done);
     });
+    // These actors work for others, which continue without this node. So their backlog gets the grace period too.
+    add_task(
+        phases::calls_done, "let routees and the children of other nodes catch up", [this, system](const Done &done) {
+            const Ptr<Cell> users = system->user_guardian();
+            if (!users || shutdown_->reason() == ShutdownReason::cluster_downing || system->guardians().has_failed()) {
+                return done();
+            }
+            CatchUp::begin(*system, find_workers(users), CatchUp::Blocked::avoided, done);
+        });
     add_task(phases::cluster_exiting_done, "cancel the streams that remain", [system](const Done &done) {
         GracePeriod::cancel_all_streams(*system);
         done();
