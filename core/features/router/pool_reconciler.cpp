@@ -20,7 +20,8 @@ Routee own_routee(const Ptr<Cell> &child, const PoolNode &node) {
 
 Load load_of_routee(const Cell &routee, const Router &router) {
     const MailboxLoad load(routee);
-    return {!load.is_idle(), load.waiting() + router.waiting()};
+    const bool pauses_with_backlog = routee.inbox().pauses() && load.waiting() > 0;
+    return {!load.is_idle() || pauses_with_backlog, load.waiting() + router.waiting()};
 }
 
 bool is_idle_load(const Load &load) { return !load.busy && load.queued == 0; }
