@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(motet VERSION 0.1.0 LANGUAGES C CXX DESCRIPTION "Actors that form a cluster, in C, C++, Python, Java and Go")
+project(motet VERSION 0.2.0 LANGUAGES C CXX DESCRIPTION "Actors that form a cluster, in C, C++, Python, Java and Go")
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.motet</groupId>
   <artifactId>motet</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <name>Motet for Java</name>
   <description>Actors that form a cluster, in C, C++, Python, Java and Go</description>
   <url>https://motet.dev</url>

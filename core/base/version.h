@@ -3,6 +3,6 @@
 
 namespace motet {
 
-constexpr const char *kEngineVersion = "0.1.0";
+constexpr const char *kEngineVersion = "0.2.0";
 
 }  // namespace motet

@@ -14,7 +14,7 @@ import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 STRICT = ["-Wall", "-Wextra", "-pedantic", "-Werror"]
-ANSWER = "motet 0.1.0: hello from outside\n"
+ANSWER = "motet 0.2.0: hello from outside\n"
 
 
 def run(*command, **options):

@@ -6,6 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import motet
+
 SOURCE = Path(__file__).resolve().parents[1]
 
 
@@ -21,12 +23,15 @@ def test_pip_install(tmp_path):
     assert done.returncode == 0, done.stderr
     pip = [sys.executable, "-m", "pip", "install", "--no-deps", "--target", site, SOURCE]
     missing = run(*pip, PKG_CONFIG_LIBDIR=tmp_path)
-    assert missing.returncode != 0 and "libmotet 0.1.0 was not found by pkg-config" in missing.stdout + missing.stderr
+    assert (
+        missing.returncode != 0
+        and f"libmotet {motet.__version__} was not found by pkg-config" in missing.stdout + missing.stderr
+    )
     done = run(*pip, PKG_CONFIG_PATH=next(prefix.rglob("motet.pc")).parent)
     assert done.returncode == 0, done.stdout + done.stderr
 
     program = sys.executable, "-c", "import motet; print(motet.__version__, motet.Code.TIMEOUT.name)"
-    assert run(*program, PYTHONPATH=site).stdout == "0.1.0 TIMEOUT\n"
+    assert run(*program, PYTHONPATH=site).stdout == f"{motet.__version__} TIMEOUT\n"
     assert (site / "motet" / "py.typed").exists()
     shutil.rmtree(prefix)
     assert "; install libmotet, or set LD_LIBRARY_PATH" in run(*program, PYTHONPATH=site).stderr

@@ -18,9 +18,9 @@ extern "C" {
 /* Version of these headers. MOTET_ABI_VERSION changes only if programs that were compiled with older headers no longer
  * work. The headers in motet/binding/ do not count for that. */
 #define MOTET_VERSION_MAJOR 0
-#define MOTET_VERSION_MINOR 1
+#define MOTET_VERSION_MINOR 2
 #define MOTET_VERSION_PATCH 0
-#define MOTET_VERSION_STRING "0.1.0"
+#define MOTET_VERSION_STRING "0.2.0"
 #define MOTET_ABI_VERSION 0
 
 /* Returns the version of the loaded library as "major.minor.patch". Static text. Since 0.1. */

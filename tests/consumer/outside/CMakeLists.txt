@@ -1,7 +1,7 @@
 # A project from outside that finds an installed Motet.
 cmake_minimum_required(VERSION 4.4)
 project(outside LANGUAGES C CXX)
-find_package(motet 0.1 REQUIRED)
+find_package(motet 0.2 REQUIRED)
 
 add_executable(outside_c ask.c)
 set_target_properties(outside_c PROPERTIES C_STANDARD 23 C_EXTENSIONS OFF)

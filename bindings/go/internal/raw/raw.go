@@ -703,9 +703,9 @@ func Code_text(arg1 int) (_swig_ret string) {
 }
 
 const VERSION_MAJOR int = 0
-const VERSION_MINOR int = 1
+const VERSION_MINOR int = 2
 const VERSION_PATCH int = 0
-const VERSION_STRING string = "0.1.0"
+const VERSION_STRING string = "0.2.0"
 const ABI_VERSION int = 0
 func Version_string() (_swig_ret string) {
 	var swig_r string
