@@ -102,7 +102,7 @@ def motet_java(build, path="java/WithMotet.java"):
 
 
 def motet_go(build, path="go/with_motet.go"):
-    requirements = f"require motet.dev/motet v0.1.0\nreplace motet.dev/motet => {build.root}/bindings/go"
+    requirements = f"require motet.dev/motet v0.0.0\nreplace motet.dev/motet => {build.root}/bindings/go"
     # Go's cache does not know the output of pkg-config. The path in CGO_LDFLAGS separates the builds.
     environment = [f"PKG_CONFIG_PATH={build.folder}/pkgconfig", f"CGO_LDFLAGS=-g -O2 -Wl,-rpath,{build.folder}/lib"]
     return build_go(build.folder_for(path), build.source(path), requirements, *environment)

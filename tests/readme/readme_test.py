@@ -188,7 +188,7 @@ class Readme(unittest.TestCase):
             "go",
             "mod",
             "edit",
-            "-require=motet.dev/motet@v0.1.0",
+            "-require=motet.dev/motet@v0.0.0",
             f"-replace=motet.dev/motet={ROOT}/bindings/go",
         )
         self.run_program("go", "mod", "tidy")

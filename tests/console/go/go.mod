@@ -2,7 +2,7 @@ module motet-incidents
 
 go 1.27
 
-require motet.dev/motet v0.1.0
+require motet.dev/motet v0.0.0
 
 require (
 	github.com/vmihailenco/msgpack/v5 v5.4.1 // indirect

@@ -5,7 +5,7 @@ go 1.27
 require (
 	github.com/lib/pq v1.12.3
 	github.com/mattn/go-sqlite3 v1.14.58
-	motet.dev/motet v0.1.0
+	motet.dev/motet v0.0.0
 )
 
 require (

@@ -6,8 +6,8 @@ require (
 	go.opentelemetry.io/otel v1.48.0
 	go.opentelemetry.io/otel/sdk v1.48.0
 	go.opentelemetry.io/otel/trace v1.48.0
-	motet.dev/motet v0.1.0
-	motet.dev/motet/motetotel v0.1.0
+	motet.dev/motet v0.0.0
+	motet.dev/motet/motetotel v0.0.0
 )
 
 require (

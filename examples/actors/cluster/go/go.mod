@@ -4,7 +4,7 @@ go 1.27
 
 require (
 	golang.org/x/text v0.45.0
-	motet.dev/motet v0.1.0
+	motet.dev/motet v0.0.0
 )
 
 require (
