@@ -44,7 +44,6 @@ void pack(Packer &packer, const char *key, uint64_t value) { packer.pack(key).pa
 struct HelloFields {
     std::string_view address;
     std::string_view to;
-    uint8_t oldest_version = 0;
     uint8_t version = 0;
     std::string_view cookie;
     Field known_peer_uid;
@@ -54,29 +53,26 @@ struct HelloFields {
     Field secret;
     Field echo;
     Field known_generation;
+    Field motet_version;
 
-    static constexpr std::string_view names[] = {"address",        "to",
-                                                 "oldest-version", "version",
-                                                 "cookie",         "known-peer-uid",
-                                                 "sent",           "session-generation",
-                                                 "resets",         "secret",
-                                                 "echo",           "known-generation"};
-    static constexpr size_t kRequired = 5;
+    static constexpr std::string_view names[] = {
+        "address", "to",     "version", "cookie",           "known-peer-uid", "sent", "session-generation",
+        "resets",  "secret", "echo",    "known-generation", "motet-version"};
+    static constexpr size_t kRequired = 4;
     auto fields(auto use) {
-        return use(address, to, oldest_version, version, cookie, known_peer_uid, sent, session_generation, resets,
-                   secret, echo, known_generation);
+        return use(address, to, version, cookie, known_peer_uid, sent, session_generation, resets, secret, echo,
+                   known_generation, motet_version);
     }
 };
 
 struct WelcomeFields {
     std::string_view address;
     std::string_view called;
-    uint8_t version = 0;
     Field session_generation;
 
-    static constexpr std::string_view names[] = {"address", "called", "version", "session-generation"};
-    static constexpr size_t kRequired = 3;
-    auto fields(auto use) { return use(address, called, version, session_generation); }
+    static constexpr std::string_view names[] = {"address", "called", "session-generation"};
+    static constexpr size_t kRequired = 2;
+    auto fields(auto use) { return use(address, called, session_generation); }
 };
 
 struct RejectFields {
@@ -92,6 +88,13 @@ struct RejectFields {
 
 bool is_unsigned(const Field &field) { return field.is(Field::Kind::integer) && !field.negative; }
 uint64_t number_or_zero(const Field &field) { return is_unsigned(field) ? field.integer : 0; }
+
+// The text is logged before its sender has proved anything.
+std::string release_or_nothing(const Field &field) {
+    constexpr size_t kMaxRelease = 32;
+    const bool is_valid = field.is(Field::Kind::text) && field.bytes.size() <= kMaxRelease && is_printable(field.bytes);
+    return std::string(is_valid ? field.bytes : "");
+}
 
 Status bad_handshake(const std::string &reason) { return Status(Code::MALFORMED, "handshake: " + reason); }
 
@@ -118,11 +121,11 @@ template <class Fields> Result<UniqueAddress> read_handshake(const FrameHeader &
 ByteBuffer write_hello(const Hello &hello, Lane lane) {
     const uint32_t keys = 5 + (hello.known_peer_uid == 0 ? 0 : 2) + (hello.session_generation == 0 ? 0 : 1) +
                           (hello.resets == 0 ? 0 : 1) + (hello.secret == 0 ? 0 : 1) + (hello.echo == 0 ? 0 : 1) +
-                          (hello.known_generation == 0 ? 0 : 1);
+                          (hello.known_generation == 0 ? 0 : 1) + (hello.motet_version.empty() ? 0 : 1);
     return write_map(FrameKind::hello, lane, hello.from.uid, 0, keys, [&](Packer &packer) {
         pack(packer, "address", hello.from.address.text());
         pack(packer, "to", hello.to.text());
-        pack(packer, "oldest-version", hello.oldest_version);
+        pack(packer, "oldest-version", hello.version);  // without it, Motet 0.1.0 drops the frame in silence
         pack(packer, "version", hello.version);
         pack(packer, "cookie", hello.cookie);
         if (hello.known_peer_uid != 0) {
@@ -144,6 +147,9 @@ ByteBuffer write_hello(const Hello &hello, Lane lane) {
         if (hello.known_generation != 0) {
             pack(packer, "known-generation", hello.known_generation);
         }
+        if (!hello.motet_version.empty()) {
+            pack(packer, "motet-version", hello.motet_version);
+        }
     });
 }
 
@@ -152,7 +158,7 @@ ByteBuffer write_welcome(const Welcome &welcome, Lane lane, uint64_t to) {
                      [&](Packer &packer) {
                          pack(packer, "address", welcome.from.address.text());
                          pack(packer, "called", welcome.called.text());
-                         pack(packer, "version", welcome.version);
+                         pack(packer, "version", kVersion);
                          if (welcome.session_generation != 0) {
                              pack(packer, "session-generation", welcome.session_generation);
                          }
@@ -178,12 +184,18 @@ Result<Hello> read_hello(const FrameHeader &header, Bytes body) {
         return from.ok() ? bad_handshake(to.status().message()) : std::move(from.status());
     }
     const bool both = is_unsigned(hello.known_peer_uid) && is_unsigned(hello.sent);
-    return Hello{std::move(from.value()),       std::move(to.value()),
-                 hello.oldest_version,          hello.version,
-                 std::string(hello.cookie),     both ? hello.known_peer_uid.integer : 0,
-                 both ? hello.sent.integer : 0, number_or_zero(hello.session_generation),
-                 number_or_zero(hello.resets),  number_or_zero(hello.secret),
-                 number_or_zero(hello.echo),    number_or_zero(hello.known_generation)};
+    return Hello{std::move(from.value()),
+                 std::move(to.value()),
+                 hello.version,
+                 release_or_nothing(hello.motet_version),
+                 std::string(hello.cookie),
+                 both ? hello.known_peer_uid.integer : 0,
+                 both ? hello.sent.integer : 0,
+                 number_or_zero(hello.session_generation),
+                 number_or_zero(hello.resets),
+                 number_or_zero(hello.secret),
+                 number_or_zero(hello.echo),
+                 number_or_zero(hello.known_generation)};
 }
 
 Result<Welcome> read_welcome(const FrameHeader &header, Bytes body) {
@@ -193,8 +205,7 @@ Result<Welcome> read_welcome(const FrameHeader &header, Bytes body) {
     if (!from.ok() || !called.ok()) {
         return from.ok() ? bad_handshake(called.status().message()) : std::move(from.status());
     }
-    return Welcome{std::move(from.value()), std::move(called.value()), welcome.version,
-                   number_or_zero(welcome.session_generation)};
+    return Welcome{std::move(from.value()), std::move(called.value()), number_or_zero(welcome.session_generation)};
 }
 
 Result<Reject> read_reject(const FrameHeader &header, Bytes body) {

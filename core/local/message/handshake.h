@@ -15,8 +15,8 @@ namespace motet::wire {
 struct Hello {
     UniqueAddress from;
     Address to;
-    uint8_t oldest_version = kOldestVersion;
-    uint8_t version = kVersion;
+    uint8_t version = kVersion;  // of the protocol; a node speaks only one
+    std::string motet_version;   // the release of the sender, safe to log; empty: it has not named one
     std::string cookie;
     uint64_t known_peer_uid = 0;      // uid of the last receiving instance that the sender knows; 0: none
     uint64_t sent = 0;                // messages that it has sent to that instance on this lane, on earlier connections
@@ -30,13 +30,12 @@ struct Hello {
 struct Welcome {
     UniqueAddress from;
     Address called;                   // as in the HELLO
-    uint8_t version = kVersion;       // the version to use
     uint64_t session_generation = 0;  // as in Hello
 };
 
 enum class RejectCode : uint8_t {
     wrong_address = 1,   // the receiver has another address
-    wrong_version = 2,   // the ranges of protocol versions do not overlap
+    wrong_version = 2,   // the nodes speak different versions of the protocol
     wrong_cookie = 3,    // the cookies differ
     quarantined = 4,     // this instance of the sender is quarantined
     no_handshake = 5,    // records of an unknown instance, or for an earlier one: repeat the handshake

@@ -53,7 +53,7 @@ Problem read_frame(Bytes frame, FrameHeader &header, Bytes &body) {
     }
     header.kind = static_cast<FrameKind>(kind);
     const bool handshake = header.kind < FrameKind::records;
-    if (!handshake && (header.version < kOldestVersion || header.version > kVersion)) {
+    if (!handshake && header.version != kVersion) {
         return "frame: of an unsupported protocol version";
     }
     if (lane >= kLanes) {

@@ -19,8 +19,7 @@
 
 namespace motet::wire {
 
-constexpr uint8_t kVersion = 1;        // of the protocol
-constexpr uint8_t kOldestVersion = 1;  // that is supported
+constexpr uint8_t kVersion = 1;  // of the protocol
 constexpr size_t kHeaderSize = 40;
 constexpr size_t kTraceSize = 26;
 constexpr size_t kMaxTypeName = 255;

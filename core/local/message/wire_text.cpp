@@ -210,8 +210,8 @@ std::string handshake_text(const FrameHeader &header, Bytes body) {
             return "  " + read.status().message() + "\n";
         }
         const Hello &hello = read.value();
-        return "  I am " + hello.from.address.text() + ", you are " + hello.to.text() + "; versions " +
-               std::to_string(hello.oldest_version) + " to " + std::to_string(hello.version) +
+        return "  I am " + hello.from.address.text() + ", you are " + hello.to.text() + "; version " +
+               std::to_string(hello.version) + (hello.motet_version.empty() ? "" : ", Motet " + hello.motet_version) +
                (hello.cookie.empty() ? "" : ", with a cookie") +
                (hello.known_peer_uid == 0 ? ""
                                           : "; " + std::to_string(hello.sent) + " messages were sent to " +
@@ -223,8 +223,7 @@ std::string handshake_text(const FrameHeader &header, Bytes body) {
     if (header.kind == FrameKind::welcome) {
         const Result<Welcome> welcome = read_welcome(header, body);
         return !welcome.ok() ? "  " + welcome.status().message() + "\n"
-                             : "  I am " + welcome.value().from.address.text() + "; version " +
-                                   std::to_string(welcome.value().version) +
+                             : "  I am " + welcome.value().from.address.text() +
                                    session_text(welcome.value().session_generation) + "\n";
     }
     const Result<Reject> reject = read_reject(header, body);

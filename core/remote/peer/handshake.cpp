@@ -1,10 +1,16 @@
 #include "core/remote/peer/handshake.h"
 
+#include "core/base/version.h"
+
 namespace motet {
 
 namespace {
 
-std::string versions(int oldest, int newest) { return std::to_string(oldest) + " to " + std::to_string(newest); }
+// Every release after the first one names itself.
+std::string what_runs(const std::string &node, const std::string &release, int protocol) {
+    return node + " runs Motet " + (release.empty() ? "0.1.0" : release) + " (protocol " + std::to_string(protocol) +
+           ")";
+}
 
 }  // namespace
 
@@ -26,10 +32,10 @@ std::optional<wire::Reject> Handshake::check(const wire::Hello &hello, const Cal
         return reject(RejectCode::wrong_address,
                       from + " claims to be an instance of the node that is known as " + caller.known_as->text());
     }
-    if (hello.oldest_version > wire::kVersion || hello.version < wire::kOldestVersion) {
-        return reject(RejectCode::wrong_version, from + " speaks protocol versions " +
-                                                     versions(hello.oldest_version, hello.version) + ", " + own +
-                                                     " speaks " + versions(wire::kOldestVersion, wire::kVersion));
+    if (hello.version != wire::kVersion) {
+        return reject(RejectCode::wrong_version, what_runs(from, hello.motet_version, hello.version) + ", but " +
+                                                     what_runs(own, kEngineVersion, wire::kVersion) +
+                                                     "; stop all nodes, and start them with the same release");
     }
     if (!caller.is_authorized) {
         return reject(RejectCode::wrong_identity,
@@ -51,6 +57,7 @@ wire::Hello Handshake::hello(const Address &to) const {
     wire::Hello hello;
     hello.from = node_;
     hello.to = to;
+    hello.motet_version = kEngineVersion;
     hello.cookie = cookie_;
     return hello;
 }

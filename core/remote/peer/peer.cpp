@@ -98,9 +98,8 @@ void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &
             connection.challenge(hello.secret);
             break;
         case EffectKind::send_welcome:
-            node.transport->reply(hello.connection,
-                                  wire::write_welcome({node.id(), node.address, wire::kVersion, session_generation},
-                                                      Lane::control, association.uid()));
+            node.transport->reply(hello.connection, wire::write_welcome({node.id(), node.address, session_generation},
+                                                                        Lane::control, association.uid()));
             break;
         case EffectKind::send_reject:
             node.transport->reply(hello.connection, write_quarantine_reject(node, effect.reason));

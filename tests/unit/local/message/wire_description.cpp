@@ -274,8 +274,10 @@ Json describe_handshake(const FrameHeader &header, Bytes body, Json json) {
         }
         json["address"] = hello.value().from.address.text();
         json["addressed-to"] = hello.value().to.text();
-        json["oldest-version"] = hello.value().oldest_version;
-        json["newest-version"] = hello.value().version;
+        json["protocol"] = hello.value().version;
+        if (!hello.value().motet_version.empty()) {
+            json["motet-version"] = hello.value().motet_version;
+        }
         json["cookie"] = hello.value().cookie;
         if (hello.value().known_peer_uid != 0) {
             json["known-peer-uid"] = hello.value().known_peer_uid;
@@ -303,7 +305,6 @@ Json describe_handshake(const FrameHeader &header, Bytes body, Json json) {
         }
         json["address"] = welcome.value().from.address.text();
         json["called"] = welcome.value().called.text();
-        json["chosen-version"] = welcome.value().version;
         if (welcome.value().session_generation != 0) {
             json["session-generation"] = welcome.value().session_generation;
         }
@@ -388,8 +389,8 @@ ByteBuffer build(const Json &json) {
     if (kind == "hello") {
         return write_hello({{address("address"), from},
                             address("addressed-to"),
-                            json.at("oldest-version"),
-                            json.at("newest-version"),
+                            json.at("protocol"),
+                            json.value("motet-version", ""),
                             json.at("cookie"),
                             json.value("known-peer-uid", uint64_t{0}),
                             json.value("sent", uint64_t{0}),
@@ -401,11 +402,8 @@ ByteBuffer build(const Json &json) {
                            lane);
     }
     if (kind == "welcome") {
-        return write_welcome({{address("address"), from},
-                              address("called"),
-                              json.at("chosen-version"),
-                              json.value("session-generation", uint64_t{0})},
-                             lane, to);
+        return write_welcome(
+            {{address("address"), from}, address("called"), json.value("session-generation", uint64_t{0})}, lane, to);
     }
     if (kind == "reject") {
         const int code = json.at("code");

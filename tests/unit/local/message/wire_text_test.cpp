@@ -24,7 +24,7 @@ std::string said(const std::string &name) {
 
 TEST(WireText, DescribesValidFrames) {
     EXPECT_EQ(said("hello"), "HELLO on lane control, version 1, from instance 1122334455667788 to any\n"
-                             "  I am motet.tcp://A@127.0.0.1:2552, you are motet.tcp://B@[::1]:2553; versions 1 to 1, "
+                             "  I am motet.tcp://A@127.0.0.1:2552, you are motet.tcp://B@[::1]:2553; version 1, "
                              "with a cookie\n");
     const std::string piece = said("further piece of a large message");
     EXPECT_NE(piece.find("frame 8 in epoch 1"), std::string::npos) << piece;

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/base/version.h"
+
 namespace motet {
 namespace {
 
@@ -54,17 +56,27 @@ TEST(Handshake, RejectsAnInstanceAtASecondAddress) {
     EXPECT_EQ(code_of(own_handshake().check(valid_hello(), {.known_as = &first})), RejectCode::wrong_address);
 }
 
-TEST(Handshake, RejectsVersionsThatDoNotOverlap) {
-    wire::Hello newer = valid_hello();
-    newer.oldest_version = wire::kVersion + 1;
-    newer.version = wire::kVersion + 2;
-    EXPECT_EQ(code_of(own_handshake().check(newer, {})), RejectCode::wrong_version);
-    newer.oldest_version = wire::kVersion;
-    EXPECT_FALSE(own_handshake().check(newer, {}));
-    wire::Hello older = valid_hello();
-    older.oldest_version = older.version = wire::kOldestVersion - 1;
-    EXPECT_EQ(code_of(own_handshake().check(older, {})), RejectCode::wrong_version);
+TEST(Handshake, RejectsAnotherProtocolAndNamesBothReleases) {
+    for (const int protocol : {wire::kVersion - 1, wire::kVersion + 1}) {
+        wire::Hello hello = valid_hello();
+        hello.version = static_cast<uint8_t>(protocol);
+        hello.motet_version = "7.8.9";
+        const std::optional<wire::Reject> reject = own_handshake().check(hello, {});
+        ASSERT_EQ(code_of(reject), RejectCode::wrong_version);
+        EXPECT_EQ(reject->reason, "motet.tcp://S@10.0.0.2:2552 runs Motet 7.8.9 (protocol " + std::to_string(protocol) +
+                                      "), but motet.tcp://S@10.0.0.1:2552 runs Motet " + kEngineVersion +
+                                      " (protocol " + std::to_string(wire::kVersion) +
+                                      "); stop all nodes, and start them with the same release");
+    }
 }
+
+TEST(Handshake, AcceptsAnotherReleaseWithTheSameProtocol) {
+    wire::Hello hello = valid_hello();
+    hello.motet_version = "7.8.9";
+    EXPECT_FALSE(own_handshake().check(hello, {}));
+}
+
+TEST(Handshake, AHelloNamesTheRelease) { EXPECT_EQ(own_handshake().hello(kCallingNode).motet_version, kEngineVersion); }
 
 TEST(Handshake, RejectsAKeyOfAnotherAddress) {
     const std::optional<wire::Reject> reject =
