@@ -355,6 +355,32 @@ TEST(MemberTable, ANodeWithAnotherMarginIsRefusedAndRemovesNoMember) {
     EXPECT_EQ(cluster.instances, 1);
 }
 
+TEST(MemberTable, ANodeWithAnotherProtocolGivesUpWithTheReasonAndRemovesNoMember) {
+    TableCluster cluster(14, 2);
+    const auto rows = [&] { return cluster.simulation.table.content("Sim").rows.size(); };
+    const auto refuse = [&](uint8_t node, uint8_t by) {
+        cluster.nodes[node]->cluster()->refused(Simulation::address(by, "Sim"), Code::VERSION_MISMATCH, "Motet 7.8.9");
+    };
+    for (const uint8_t joiner : {3, 4}) {
+        cluster.cut(1, joiner);
+        cluster.cut(2, joiner);
+        cluster.restart(joiner);
+        ASSERT_TRUE(cluster.within(kSecond, [&] { return rows() == joiner; }));
+    }
+    cluster.run_for(2 * kSecond);
+    refuse(1, 3);
+    refuse(3, 4);
+    EXPECT_EQ(cluster.nodes[3]->cluster()->wait_up(100 * kMillisecond).code(), Code::TIMEOUT);
+    for (const uint8_t joiner : {3, 4}) {
+        refuse(joiner, 1);
+        const Status refusal = cluster.nodes[joiner]->cluster()->wait_up(kSecond);
+        EXPECT_EQ(refusal.code(), Code::JOIN_REFUSED);
+        EXPECT_NE(refusal.message().find("Motet 7.8.9"), std::string::npos) << refusal.message();
+    }
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return rows() == 2 && cluster.up() == 2; }));
+    EXPECT_EQ(cluster.instances, 1);
+}
+
 TEST(MemberTable, SeedNodesAndJoinAreRefused) {
     TableCluster cluster(13, 1);
     EXPECT_EQ(cluster.nodes[1]->cluster()->join(Simulation::address(2, "Sim")).code(), Code::INVALID_STATE);

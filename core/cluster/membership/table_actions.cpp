@@ -302,10 +302,15 @@ void TableActions::give_up(const Address &address, Code code, const std::string 
 // the cause is another one, and the table resolves it like any broken link.
 bool TableActions::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
     const std::vector<MemberRow> &rows = rule().content().rows;
-    if (const auto newest =
-            std::find_if(rows.rbegin(), rows.rend(), [&](auto &row) { return row.address == by.text(); });
-        newest != rows.rend() && reason.find(kKeyIsNotAccepted) != std::string::npos) {
+    const auto newest = std::find_if(rows.rbegin(), rows.rend(), [&](auto &row) { return row.address == by.text(); });
+    if (newest != rows.rend() && reason.find(kKeyIsNotAccepted) != std::string::npos) {
         copy_.heard(now.mono, newest->uid);  // an older row with that address is of an earlier process
+    }
+    // Nodes with different protocols refuse each other. Only the younger one gives up, so that the other can go on.
+    if (code == Code::VERSION_MISMATCH && !node_.own() && !has_given_up_ && newest != rows.rend() &&
+        std::none_of(newest, rows.rend(), [&](auto &row) { return row.uid == node_.self().uid; })) {
+        give_up(by, code, by.text() + " refused this node: " + reason);
+        return true;
     }
     const bool is_removed =
         code == Code::QUARANTINED && takeover_.is_cut_off(now) && node_.state().living_at(by, node_.self().uid);
