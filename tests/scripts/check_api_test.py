@@ -16,6 +16,8 @@ class CheckApi(unittest.TestCase):
         for folder in ("scripts/check", "bindings/go"):
             (root / folder).mkdir(parents=True)
         script, source = shutil.copy(SCRIPT, root / "scripts/check"), root / "bindings/go/motet.go"
+        steps = root / "scripts/check/steps"  # check_steps_test.py tests the real one
+        steps.write_text("")
         source.with_name("go.mod").write_text("module motet\n")
         source.write_text(SOURCE)
         subprocess.run([script, "--record", "go"], check=True)
@@ -29,6 +31,10 @@ class CheckApi(unittest.TestCase):
                 run = subprocess.run([script, "go"], capture_output=True, text=True)
                 self.assertEqual(run.returncode, 1 if expected else 0, run.stderr)
                 self.assertIn(expected, run.stderr)
+        steps.write_text("import sys; sys.exit(f'no step for {sys.argv[1:]}')")
+        for options in ([], ["--record"]):
+            run = subprocess.run([script, *options, "go"], capture_output=True, text=True)
+            self.assertEqual((run.returncode, run.stderr), (1, "no step for ['go']\n"))
 
 
 if __name__ == "__main__":
