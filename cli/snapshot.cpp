@@ -152,13 +152,12 @@ std::string host(const std::string &address) { return address.substr(address.fin
 
 Tone tone_of(const Item &problem) { return problem.raw("severity") == "warning" ? Tone::warning : Tone::danger; }
 
-// A node of an earlier version sends no list.
 std::vector<std::string> nodes_with(const Item &problem) {
     std::vector<std::string> nodes;
     for (const Item &node : problem.list("nodes")) {
         nodes.push_back(node.text());
     }
-    return nodes.empty() ? std::vector{problem.text("node")} : nodes;
+    return nodes;
 }
 
 Table problems_of(const Item &snapshot) {
@@ -168,7 +167,8 @@ Table problems_of(const Item &snapshot) {
         const std::string more = nodes.size() > 1 ? " +" + std::to_string(nodes.size() - 1) : "";
         const size_t effects = problem.list("effects").size();
         const std::string folded = effects > 0 ? " (and " + counted(effects, "effect") + ")" : "";
-        table.add({}, {problem.text("kind"), host(nodes[0]) + more, problem.text("text") + folded}, tone_of(problem));
+        table.add({}, {problem.text("kind"), host(problem.text("node")) + more, problem.text("text") + folded},
+                  tone_of(problem));
     }
     return table;
 }

@@ -101,7 +101,7 @@ class MadeUp(Scratch):
 
     def test_effects_are_listed_under_their_cause(self):
         effects = [{"kind": "backlog", "text": f"chats/{number} waits"} for number in range(7)]
-        cause = {"kind": "store", "text": "it fails", "node": "one", "effects": effects}
+        cause = {"kind": "store", "text": "it fails", "node": "one", "nodes": ["one"], "effects": effects}
         self.snapshot = {**SNAPSHOT, "problems": [cause]}
         listed = "".join(f"  effect backlog: chats/{number} waits\n" for number in range(5))
         self.assertEqual(

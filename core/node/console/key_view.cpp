@@ -86,11 +86,7 @@ Json to_json(const KeyReport::Call &each, Now now) {
     return fields;
 }
 
-// A member of an earlier release takes the question for that about its whole node, and its answer has no calls.
-Json part_of(const KeyPart &member) {
-    const Json part = member.part.empty() ? Json::object() : Json::parse(member.part);
-    return part.contains("calls") ? part : Json::object();
-}
+Json part_of(const KeyPart &member) { return member.part.empty() ? Json::object() : Json::parse(member.part); }
 
 // While a partition moves, its slowest entities still run on the former host.
 int rank_as_host(const Json &part) { return part.value("running", false) ? 2 : part.value("is_host", false) ? 1 : 0; }

@@ -56,7 +56,7 @@ function Troubles({ view, entity, cluster }) {
       trouble("busy", `It has handled ${handler.type} for ${duration(handler.age)}.`, { trace: handler.trace, stack: handler.stack }),
     hindrance && trouble("held up", `It ${hindrance}`),
     store_error && trouble("store", `The stored data cannot be read: ${store_error}`, { severity: "critical" }),
-    unanswered.length > 0 && trouble("no answer", "These members are silent, or run an earlier release of Motet.", { nodes: unanswered }),
+    unanswered.length > 0 && trouble("no answer", "These members are silent.", { nodes: unanswered }),
   ].filter(Boolean);
   const known = cluster ?? { names: new Set(), byAddress: new Map() };
   return all.length > 0 && html`<ul class="troubles">${all.map((problem) => html`<${Problem} key=${problem.kind + (problem.node ?? "")} problem=${problem} cluster=${known} />`)}</ul>`;

@@ -14,10 +14,9 @@ nlohmann::json view_of(const std::vector<KeyPart> &members, const std::string &s
     return nlohmann::json::parse(encode_key_view("/user/orders", "1", true, members, stored).value());
 }
 
-TEST(KeyView, AMemberOfAnEarlierReleaseCountsAsOneThatHasNotAnswered) {
-    const std::vector<KeyPart> members = {{"old", *check_key_part(encode_part({}), true)},
-                                          {"new", encode_key_part({.has_store = true}, true)}};
-    EXPECT_EQ(view_of(members)["unanswered"].dump(), R"(["old"])");
+TEST(KeyView, AMemberThatHasNotAnsweredIsListedAndIsNotTheReader) {
+    const std::vector<KeyPart> members = {{"silent", ""}, {"other", encode_key_part({.has_store = true}, true)}};
+    EXPECT_EQ(view_of(members)["unanswered"].dump(), R"(["silent"])");
     EXPECT_EQ(choose_reader(members), 1u);
 }
 
