@@ -20,7 +20,6 @@ from history import lines_of
 from kinds import ACTORS, ENTITIES, AnyPlan, Kind
 from plan import expect
 from shrink import shrink
-from worlds.real import Real
 
 SHRINKING = 120  # seconds of processor time
 
@@ -35,15 +34,13 @@ def parse_arguments() -> argparse.Namespace:
     add("--actors", action="store_true", help="tests plain actors instead of entities and tasks")
     add("--without", **names, help="switches features or checks off")
     add("--only", **names, help="uses exactly these features, instead of a random part of all")
-    add("--real", action="store_true", help="runs processes in Python, Java and Go, and PostgreSQL")
+    add("--real", action="store_true", help="runs processes in Python, Java and Go")
     add("--trace", action="store_true", help="prints the plan and its history")
     add("--shrink", action="store_true", help="stops at the first plan that fails, and shrinks it")
     add("--reach", action="store_true", help="fails unless each state of reach.py occurs in some plan")
     arguments = parser.parse_args()
     if arguments.real and arguments.shrink:
         parser.error("--shrink needs the test kit, since a plan does not repeat exactly with --real")
-    if arguments.real and arguments.actors:
-        parser.error("--actors runs only in the test kit, so leave out --real")
     kind = arguments.kind = ACTORS if arguments.actors else ENTITIES
     try:
         without = expect(set(arguments.without), kind.features + [check.__name__ for check in kind.checks])
@@ -76,7 +73,7 @@ def save_shrunk(kind: Kind, plan: AnyPlan, rule: str, without: set[str]) -> None
 def main() -> int:
     arguments, failed, seen = parse_arguments(), [], set()
     kind = arguments.kind
-    try_plan = functools.partial(kind.try_plan, world=Real) if arguments.real else kind.try_plan
+    try_plan = functools.partial(kind.try_plan, world=kind.real_world) if arguments.real else kind.try_plan
     for name, plan in itertools.chain(*arguments.plans):
         print(f"plan {name}:", end=" ", flush=True)  # first, in case it hangs or crashes
         history, verdict = try_plan(plan, arguments.without)

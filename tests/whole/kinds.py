@@ -9,11 +9,13 @@ import actors.judge
 import actors.plan
 import actors.reach
 import actors.trial
+import actors.worlds.real
 import generator
 import judge
 import plan
 import reach
 import trial
+import worlds.real
 
 type AnyPlan = plan.Plan | actors.plan.Plan
 
@@ -26,10 +28,11 @@ class Kind:
     try_plan: Callable[..., tuple[Any, judge.Verdict]]
     checks: list[Callable[..., Any]]
     must_occur: list[str]
+    real_world: type
 
 
 ENTITIES = Kind(
-    generator.FEATURES, generator.make_plan, plan.Plan.from_json, trial.try_plan, judge.CHECKS, reach.MUST_OCCUR
+    generator.FEATURES, generator.make_plan, plan.Plan.from_json, trial.try_plan, judge.CHECKS, reach.MUST_OCCUR, worlds.real.Real
 )
 ACTORS = Kind(
     actors.generator.FEATURES,
@@ -38,4 +41,5 @@ ACTORS = Kind(
     actors.trial.try_plan,
     actors.judge.CHECKS,
     actors.reach.MUST_OCCUR,
+    actors.worlds.real.Real,
 )

@@ -1,180 +1,234 @@
-"""Carries a plan for plain actors out in the test kit. The driver is the main program and operator of each node."""
+"""Carries a plan for plain actors out. The driver is the main program, the operator and the supervisor of each node."""
 
 import asyncio
 import contextlib
-import os
-from collections.abc import Awaitable
+import functools
+import re
 
-import motet
-from actors.history import Fault, History, Life, Probe, Request
-from actors.plan import HARMLESS_SPLIT, Event, Plan
-from actors.program import MOST_INSTANCES, Do, Ping, Stage
-from motet import router
-from motet.testkit import TestKit
+from actors.history import Contact, Fault, History, Life, Look, Probe, Request, Spawn
+from actors.plan import FOR_EVER, HARMLESS_SPLIT, RECOVERY, Event, Plan, Role
+from actors.script import MOST_INSTANCES, Cast
+from actors.stage import Refused, Script, Stage, attempt, trace_of
+from actors.worlds.world import World
 
-#: The seconds before a plan begins, in which its nodes form their cluster.
-PRELUDE = 5
 #: All has come to rest when nothing was noted for so long. That is more than any pause, timeout or failure detection.
 CALM = 70
-#: The seconds after the last event at which the driver gives up waiting for that. Its asks wait as long.
-LONGEST = 900
+#: The seconds between two health checks of the supervisor, and for which a probe waits.
+PERIOD = 5
+OBSERVER = "/user/observer"
 
 
 class Driver:
-    def __init__(self, plan: Plan) -> None:
-        self.plan, self.kit = plan, TestKit(plan.seed)
-        self.stage = Stage(plan, self.clock)
-        self.history = self.stage.history
-        self.systems: list[motet.System] = []  # by life
-        self.lives: dict[int, int] = {}  # the present one of each node that runs
-        # One node is away at a time. The kit gives a new system the lowest free address, so each then keeps its own.
-        # And no node joins during a long split, which would end it.
+    def __init__(self, plan: Plan, world: World) -> None:
+        self.plan, self.world = plan, world
+        self.stage = Stage(plan, world.clock, world.addresses)
+        self.cast, self.history = Cast(self.stage), self.stage.history
+        self.history.jitter = world.JITTER
+        self.lives: dict[int, int] = {}  # the present one of each node that runs, and is not frozen
+        #: One node is away or cut off at a time, unless others end by themselves.
         self.absence = asyncio.Lock()
-
-    def clock(self) -> float:
-        return self.kit.now - PRELUDE
+        self.tasks = asyncio.TaskGroup()
 
     def run(self) -> History:
-        self.kit.run(self.story())
+        self.world.run(self.story())
         return self.history
 
     async def story(self) -> None:
-        history = self.history
-        for node in range(self.plan.options.nodes):
-            self.stage.addresses.append(self.start(node).address)
-        async with asyncio.TaskGroup() as group:
+        history, clock = self.history, self.world.clock
+        async with self.tasks:
+            for node in self.plan.nodes:
+                if node == 0 and self.plan.options.first_is_late:
+                    self.tasks.create_task(self.start_late(node))
+                else:
+                    await self.start(node)
+            supervisor = self.tasks.create_task(self.supervise())
             for event in self.plan.events:
-                await asyncio.sleep(event.at - self.clock())
-                group.create_task(self.carry_out(event))
-            limit = self.stage.now() + LONGEST
-            while (left := self.stage.last_note + CALM - self.clock()) > 0.001 and self.clock() < limit:
-                await asyncio.sleep(left)
-            history.is_restless = left > 0.001 or len(history.instances) > MOST_INSTANCES
-            await self.probe()
+                await asyncio.sleep(event.at - clock())
+                self.tasks.create_task(self.carry_out(event))
+            limit = self.stage.now() + FOR_EVER
+            while (left := self.stage.last_note + CALM - clock()) > 0.001 and clock() < limit or self.absence.locked():
+                await asyncio.sleep(max(left, 0.5))
+            supervisor.cancel()
+            history.is_restless = left > 0.001 or max(len(history.instances), len(history.spawns)) > MOST_INSTANCES
+            await self.inspect(PERIOD)
+            await asyncio.gather(*(self.perform(each.life, self.probe(each)) for each in history.spawns))
             history.rest = self.stage.now()
             await asyncio.gather(*(self.stop(node) for node in list(self.lives)))
         history.end = self.stage.now()
 
-    def start(self, node: int) -> motet.System:
-        settings = {"log.level": os.environ.get("WHOLE_LOG", "off")}
-        if self.plan.has_cluster:
-            settings["cluster.url"] = "sqlite:whole.db"
-        life = self.lives[node] = len(self.systems)
-        self.systems.append(system := motet.System(settings))
-        self.history.lives.append(Life(node, self.stage.now()))
-        self.stage.prepare(system, life)
-        return system
+    def settings(self, node: int) -> dict[str, str]:
+        is_client, members = node == self.plan.options.nodes, self.world.addresses[: self.plan.options.nodes]
+        match self.plan.cluster:
+            case "url" if is_client:
+                return {"cluster.url": self.world.url, "cluster.client.enabled": "on"}
+            case "url":
+                return {"cluster.url": self.world.url, "remote.trusted-selection-paths": OBSERVER}
+            case "seeds":
+                return {"cluster.client.initial-contacts" if is_client else "cluster.seed-nodes": ",".join(members)}
+        return {"cluster.enabled": "off"}
 
-    async def stop(self, node: int, crashes: bool = False) -> None:
-        number = self.lives.pop(node)
-        system, life = self.systems[number], self.history.lives[number]
-        life.closing, life.how = self.stage.now(), "died" if system.closed else "crashed" if crashes else "closed"
-        if life.how == "crashed":
-            self.kit.crash(node + 1)
+    async def start(self, node: int) -> None:
+        life = len(self.history.lives)
+        self.history.lives.append(Life(node, self.stage.now()))
+        await self.world.start(node, self.settings(node), functools.partial(self.cast.converse, life))
+        self.lives[node] = life
+
+    async def stop(self, node: int, how: str = "closed") -> None:
+        life = self.history.lives[self.lives.pop(node)]
+        life.closing, life.how = self.stage.now(), "died" if self.world.has_ended(node) else how
+        if life.how != "closed":
             life.end = life.closing
-        try:
-            await system.close()
-        except motet.Error:
-            life.how = "timed out" if life.how == "closed" else life.how
+        if not await self.world.stop(node, crashes=life.how != "closed") and life.how == "closed":
+            life.how = "timed out"
         life.end = min(life.end, self.stage.now())
 
+    async def perform(self, life: int | None, script: Script[object]) -> None:
+        if life in self.lives.values() and not self.world.has_ended(node := self.history.lives[life].node):
+            await self.world.perform(node, self.stage.conversation(script, life))
+
+    async def passes(self, node: int, check: str) -> bool | None:
+        """Returns None if the node does not run."""
+        codes = []
+
+        def script() -> Script:
+            codes.append((yield from attempt(check)))
+
+        await self.perform(self.lives.get(node), script())
+        return codes[0] == "OK" if codes and codes[0] != "CLOSED" else None
+
+    async def supervise(self) -> None:
+        """Starts each node again that has ended by itself, or is not alive."""
+
+        async def check(node: int, life: int) -> None:
+            if (await self.passes(node, "alive") is False or self.world.has_ended(node)) and life == self.lives.get(node):
+                await self.replace(node, "death", "died")
+
+        while True:
+            await asyncio.sleep(PERIOD)
+            for node, life in self.lives.items():
+                self.tasks.create_task(check(node, life))
+
     async def carry_out(self, event: Event) -> None:
-        node = event.node % self.plan.options.nodes
+        node = event.node % len(self.plan.nodes)
         if event.kind in ("restart", "crash"):
-            await self.restart(event, node)
-        elif event.kind in ("split", "outage"):
-            is_long = event.kind == "split" and event.lasts > HARMLESS_SPLIT
-            async with self.absence if is_long else contextlib.nullcontext():
+            async with self.absence:
+                if node in self.lives:
+                    await self.replace(node, event.kind, "crashed" if event.kind == "crash" else "closed", event.lasts)
+            await self.inspect_after_the_recovery()
+        elif event.kind == "outage":
+            await self.disturb(event, node)
+        elif event.kind in ("split", "freeze"):
+            async with self.absence if event.lasts > HARMLESS_SPLIT else contextlib.nullcontext():
                 await self.disturb(event, node)
+            await self.inspect_after_the_recovery()
         elif event.kind in ("spawn", "respawn"):
-            self.spawn_roots()
-        elif target := self.stage.latest.get(event.job.to if event.job else event.to):
+            await self.spawn_roots()
+        elif target := self.find(event.job.to if event.job else event.to, self.lives.get(node)):
             # Only its own node can stop an actor at once. A pool is adjusted there too, so that no order is lost.
             life = target.life if event.kind in ("stop", "adjust") else self.lives.get(node)
-            if event.kind in ("adjust", "broadcast_pill") and not self.plan.roles[event.to].pool:
-                return  # shrinking has removed the pool
-            if life in self.lives.values() and not self.systems[life].closed:
-                await (self.send if event.job else self.request)(
-                    event, self.stage.ref(self.systems[life], target.ref), life
-                )
+            if event.job:
+                await self.perform(life, self.stage.send(event.job, target.ref, life))
+            elif event.kind not in ("adjust", "broadcast_pill") or self.plan.roles[event.to].pool:  # if shrunk
+                await self.perform(life, self.request(event, target.ref, life))
 
-    async def restart(self, event: Event, node: int) -> None:
+    def find(self, role: str, life: int | None) -> Spawn | None:
+        """Each member has its own reference to a singleton."""
+        if role in self.plan.roles and self.plan.roles[role].is_singleton:
+            spawns = (each for each in self.history.spawns if each.role == role and each.life == life)
+            return next((each for each in spawns if each.ref in self.stage.paths), None)
+        return self.stage.latest.get(role)
+
+    async def start_late(self, node: int) -> None:
         async with self.absence:
-            self.history.faults.append(fault := Fault(event.kind, node, self.stage.now(), 0))
-            await self.stop(node, crashes=event.kind == "crash")
-            await asyncio.sleep(event.lasts)
-            system = self.start(node)
-            fault.end = self.stage.now()
-            self.spawn_roots()
-            if self.plan.has_cluster:
-                await code_of(system.cluster.wait_up())
+            self.history.faults.append(fault := Fault("late start", node, self.stage.now()))
+            await asyncio.sleep(self.plan.options.first_is_late - self.world.clock())
+            await self.inspect(1)
+            await self.bring_back(node, fault)
 
-    def spawn_roots(self) -> None:
+    async def replace(self, node: int, kind: str, how: str, lasts: float = 0) -> None:
+        self.history.faults.append(fault := Fault(kind, node, self.stage.now()))
+        await self.stop(node, how)
+        await asyncio.sleep(lasts)
+        await self.bring_back(node, fault)
+
+    async def bring_back(self, node: int, fault: Fault) -> None:
+        await self.start(node)
+        fault.end = self.stage.now()
+        await self.spawn_roots()
+        while await self.passes(node, "ready") is False and self.world.clock() < fault.end + RECOVERY:
+            await asyncio.sleep(0.25)
+
+    async def spawn_roots(self) -> None:
         """Spawns each root whose time has come, if its node runs and its name is free."""
+
+        def spawn(role: Role, life: int) -> Script:
+            try:
+                yield from self.stage.spawn(role, life)
+            except Refused as error:
+                if error.code not in ("ALREADY_EXISTS", "CLOSED"):
+                    raise
+
         for event in self.plan.events:
-            life = self.lives.get(event.node % self.plan.options.nodes)
-            if event.role and event.at < self.stage.now() + 0.001 and life is not None:
-                try:
-                    self.stage.spawn(self.systems[life], event.role, life)
-                except motet.Error as error:
-                    if error.code not in (motet.Code.ALREADY_EXISTS, motet.Code.CLOSED):
-                        raise
+            if (role := event.role) and event.at < self.stage.now() + 0.001:
+                for node in range(self.plan.options.nodes) if role.is_singleton else [event.node % len(self.plan.nodes)]:
+                    await self.perform(life := self.lives.get(node), spawn(role, life))
 
     async def disturb(self, event: Event, node: int) -> None:
         now = self.stage.now()
-        self.history.faults.append(Fault(event.kind, node, now, now + event.lasts))
-        others = [each for each in range(self.plan.options.nodes) if each != node and event.kind == "split"]
-        for other in others:
-            self.kit.block(node + 1, other + 1)
-        await asyncio.sleep(event.lasts)
-        for other in others:
-            self.kit.heal(node + 1, other + 1)
-        self.stage.now()  # the calm begins no earlier
+        if event.kind == "outage":
+            self.history.faults.append(Fault("outage", node, now, now + event.lasts))
+            await asyncio.sleep(event.lasts)
+            await self.inspect(0)
+        elif node in self.lives:
+            self.history.faults.append(fault := Fault(event.kind, node, now))
+            away = {node: self.lives.pop(node)} if event.kind == "freeze" else {}
+            with self.world.freeze(node) if away else self.world.split(node):
+                await asyncio.sleep(event.lasts)
+                await self.inspect(0)
+            self.lives |= away
+            fault.end = self.stage.now()
 
-    async def send(self, event: Event, target: motet.ActorRef, life: int) -> None:
-        assert event.job
-        with self.stage.sending(self.systems[life], event.job, target, life) as send:
-            if event.job.way == "ask":
-                send.code = await code_of(target.ask(Do(event.job.id), LONGEST))
-                send.end = self.stage.now()
-            else:
-                send.code = target.tell(Do(event.job.id)).name
-
-    async def request(self, event: Event, target: motet.ActorRef, life: int) -> None:
-        request = Request(event.kind, self.stage.name(target), life, self.stage.now(), change=event.change)
+    def request(self, event: Event, target: str, life: int) -> Script:
+        request, path = Request(event.kind, target, life, self.stage.now(), change=event.change), self.stage.paths[target]
         self.history.requests.append(request)
-        match event.kind:
-            case "stop":
-                with contextlib.suppress(motet.InvalidError):  # the path of an actor that has stopped
-                    target.stop()
-            case "pill":
-                target.tell(motet.PoisonPill())
-            case "broadcast_pill":
-                target.tell(router.Broadcast(motet.PoisonPill()))
-            case "adjust":
-                target.tell(router.AdjustPoolSize(event.change))
-            case "graceful_stop":
-                request.code = await code_of(target.graceful_stop(LONGEST))
-                request.end = self.stage.now()
+        if event.kind == "stop":
+            yield from attempt("stop", path)  # which fails for the path of an actor that has stopped
+        elif event.kind == "graceful_stop":
+            request.code = yield from attempt("graceful_stop", path, FOR_EVER)
+            request.end = self.stage.now()
+        else:
+            yield "tell", path, event.kind, event.change, trace_of()
 
-    async def probe(self) -> None:
-        for spawn in list(self.history.spawns):
-            if spawn.life in self.lives.values() and not (system := self.systems[spawn.life]).closed:
-                self.history.probes.append(probe := Probe(spawn.ref, self.stage.now(), "OK"))
-                try:
-                    if self.plan.roles[spawn.role].pool:
-                        probe.routees = len(
-                            (await self.stage.ref(system, spawn.ref).ask(router.GetRoutees(), 1)).routees
-                        )
-                    else:
-                        await self.stage.ref(system, spawn.ref).ask(Ping(), 1)
-                except motet.Error as error:
-                    probe.code = error.code.name
+    async def inspect_after_the_recovery(self) -> None:
+        await asyncio.sleep(RECOVERY + 0.1)
+        if not self.absence.locked():
+            await self.inspect(PERIOD)
 
+    async def inspect(self, patience: float) -> None:
+        """Looks at the health of each node, and with some patience, lets it ask each other one. The calm goes on."""
 
-async def code_of(request: Awaitable[object]) -> str:
-    try:
-        await request
-    except motet.Error as error:
-        return error.code.name
-    return "OK"
+        def look(life: int) -> Script:
+            problems = sorted(set(re.findall(r'motet_problems\{kind="([\w-]+)"\} [1-9]', (yield ("metrics",)))))
+            is_ready = (yield from attempt("ready")) == "OK"
+            self.history.looks.append(Look(life, self.world.clock(), is_ready, problems))
+
+        def call(life: int, other: int) -> Script:
+            at, path = self.world.clock(), self.world.addresses[self.history.lives[other].node] + OBSERVER
+            code = yield from attempt("ask", path, "note", "ping", trace_of(), patience)
+            self.history.contacts.append(Contact(life, other, at, code))
+
+        lives = list(self.lives.values())
+        # With cluster.url, only a client can begin to talk to a member.
+        hosts = [life for node, life in self.lives.items() if node < self.plan.options.nodes or self.plan.cluster != "url"]
+        await asyncio.gather(
+            *(self.perform(life, look(life)) for life in lives),
+            *(self.perform(life, call(life, other)) for life in lives for other in hosts if patience and life != other),
+        )
+
+    def probe(self, spawn: Spawn) -> Script:
+        self.history.probes.append(probe := Probe(spawn.ref, self.stage.now(), "OK"))
+        message = ("routees", "") if self.plan.roles[spawn.role].pool else ("note", "ping")
+        try:
+            probe.routees = int((yield "ask", self.stage.paths[spawn.ref], *message, trace_of(), PERIOD) or 0)
+        except Refused as error:
+            probe.code = error.code

@@ -4,22 +4,27 @@ A plan spawns its trees at the time 0, and then has a few scenes. Each scene sen
 a relative or a node just then, since faults need a backlog, a stash or a pause to show.
 """
 
+import functools
 import itertools
 import random
 from collections.abc import Iterable
 
-from actors.plan import Event, Job, Options, Plan, Pool, Role
+from actors.plan import HARMLESS_SPLIT, RECOVERY, Event, Job, Options, Plan, Pool, Role
 
 FEATURES = [
     # What the actors do.
     *"watches reactions stashes small_stashes timers timer_pills overflowing_timers".split(),
-    *"asks asks_of_parents goodbyes slow slow_hooks".split(),
+    *"asks asks_of_parents goodbyes slow slow_hooks timeouts last_words".split(),
     # How they fail, and are supervised.
     *"failures outages backoffs limits directives all_for_one".split(),
-    *"pools resizers adjusts pools_on_members pools_on_nodes remote_restarts".split(),
+    *"pools resizers adjusts pools_on_members pools_on_nodes pools_nowhere".split(),
+    # Where they run.
+    *"remote_children singletons mutual_watches seed_nodes late_seeds clients".split(),
     # How they end.
-    *"stops graceful_stops restarts crashes short_splits splits".split(),
+    *"stops graceful_stops restarts rolling_restarts crashes short_splits splits freezes".split(),
 ]
+#: The features that need several nodes.
+SPREAD = {"pools_on_members", "pools_on_nodes", "remote_children", "mutual_watches", "seed_nodes"}
 
 
 def make_plan(seed: int, without: Iterable[str] = (), only: Iterable[str] = ()) -> Plan:
@@ -35,9 +40,15 @@ def make_plan(seed: int, without: Iterable[str] = (), only: Iterable[str] = ()) 
 class Author:
     def __init__(self, chance: random.Random, features: set[str]) -> None:
         self.chance, self.features, self.ids = chance, features, itertools.count(1)
-        is_spread = self.has("pools_on_members") or self.has("pools_on_nodes")
-        nodes = self.one_of(2, 3, 3) if is_spread else self.one_of(1, 1, 2)
-        self.options = Options(nodes, nodes > 1 and chance.random() < 0.3)
+        self.options = options = Options(self.one_of(2, 3, 3) if features & SPREAD else self.one_of(1, 1, 2))
+        options.cluster = "seeds" if self.has("seed_nodes", 0.6) else self.one_of("url", "url", "")
+        if features & {"pools_on_members", "pools_nowhere", "singletons", "clients"} and self.chance.random() < 0.6:
+            options.cluster = options.cluster or "url"
+        options.has_client = bool(options.cluster) and self.has("clients", 0.6)
+        if options.cluster == "seeds" and options.nodes > 2:
+            options.first_is_late = self.seconds("late_seeds", 0.4, 5, 60)
+        #: A client of `cluster.url` has no right to send jobs, so only one of seed nodes has actors.
+        self.senders = options.nodes + (options.has_client and options.cluster == "seeds")
         #: The roles that have one actor at a time, so that others can name them, with their nodes.
         self.named: dict[str, tuple[Role, int]] = {}
         self.last_split = -100.0
@@ -53,43 +64,59 @@ class Author:
         return self.one_of(*choices) if self.has(feature, share) else 0
 
     def any_node(self) -> int:
-        return self.chance.randrange(self.options.nodes)
+        return self.chance.randrange(self.senders)
 
     def make_events(self) -> list[Event]:
         events = []
         for name in "abc"[: self.one_of(1, 2, 3)]:
             node = self.any_node()
             events.append(Event(0, "spawn", node, self.make_role(name, node)))
+        scenes = [self.make_scene] * 4
+        if self.options.cluster and self.has("singletons", 0.7):
+            events.append(Event(0, "spawn", role=(singleton := self.make_singleton())))
+            scenes += [functools.partial(self.make_scene_of_a_singleton, singleton)] * 2
+        if self.senders > 1 and self.has("mutual_watches"):
+            scenes.append(self.make_scene_of_a_lost_contact)
+        if self.senders > 1 and self.has("timeouts") and self.has("splits", 0.5):
+            events += self.make_asks_before_any_contact(events[0])
+        if self.has("last_words"):
+            scenes.append(self.make_scene_of_last_words)
         at = 0.0
         for _ in range(self.one_of(3, 6, 10)):
             at += self.one_of(0.2, 1, 3, 10, 40)
-            events += [Event(at - 0.1, "respawn"), *self.make_scene(at)]
+            events += [Event(at - 0.1, "respawn"), *(scene := self.one_of(*scenes)(at))]
+            # Only a calm time shows what a long fault has broken for good.
+            if away := sum(each.lasts for each in scene if each.kind != "outage" and each.lasts > HARMLESS_SPLIT):
+                at += self.one_of(0, away, away + RECOVERY, away + RECOVERY)
         for event in events:
             event.at = round(event.at, 3)
         return sorted(events, key=lambda each: each.at)
 
     def make_role(self, name: str, node: int, parent: Role | None = None, is_in_pool: bool = False) -> Role:
         one_of, has, seconds = self.one_of, self.has, self.seconds
-        role = Role(name, pool=None if is_in_pool else self.make_pool())
+        is_on_a_member = node < self.options.nodes
+        role = Role(name, pool=None if is_in_pool else self.make_pool(is_on_a_member))
+        if parent and not (is_in_pool or role.pool) and is_on_a_member and has("remote_children", 0.4):
+            role.node = one_of(*[each for each in range(self.options.nodes) if each != node] or [-1])
+            node = node if role.node < 0 else role.node
         if not is_in_pool:
             self.named[name] = role, node
         if has("directives", 0.4):  # a root that escalates would close its node, and a routee its whole pool
             role.directive = one_of("resume", "stop", *["escalate"] * 2 * bool(parent and not role.pool))
         if role.directive == "restart" and has("limits", 0.4):
             role.max_retries = one_of(0, 1, 1, 2)
-        # A routee on another node pauses, or fails in the start after a restart, only with "remote_restarts".
-        is_free = not (role.pool and role.pool.place) or has("remote_restarts")
-        if role.directive == "restart" and is_free:
+        if role.directive == "restart":
             role.backoff = seconds("backoffs", 0.5, 0.5, 2, 20)
         role.all_for_one = has("all_for_one", 0.5)
-        role.needs_database = has("outages", 0.4) and (is_free or role.directive == "stop")
+        role.needs_database = has("outages", 0.4)
         role.start_takes = seconds("slow_hooks", 0.3, 0.1, 1)
         role.stop_takes = seconds("slow_hooks", 0.3, 0.1, 1)
         role.stop_fails = has("failures", 0.1)
         role.watches_children = has("watches", 0.7)
         role.on_terminated = one_of("respawn", "respawn", "fail", "stop") if has("reactions", 0.8) else ""
         role.ready_after = seconds("stashes", 0.3, 0.5, 3)
-        role.stash_capacity = one_of(1, 2) if has("small_stashes", 0.6) else role.stash_capacity
+        if role.node < 0 and not (role.pool and role.pool.place) and has("small_stashes", 0.6):
+            role.stash_capacity = one_of(1, 2)  # another node would take that of the type that it has registered
         role.beats = has("timers", 0.15)
         role.says_goodbye = bool(parent) and not role.pool and has("goodbyes", 0.4)
         is_in_pool = is_in_pool or bool(role.pool)
@@ -97,12 +124,21 @@ class Author:
         role.children = [self.make_role(f"{name}{1 + each}", node, role, is_in_pool) for each in range(count)]
         return role
 
-    def make_pool(self) -> Pool | None:
+    def make_singleton(self) -> Role:
+        role = Role("s", is_singleton=True, needs_database=self.has("outages", 0.7))
+        role.directive = self.one_of("resume", "stop") if self.has("directives", 0.3) else "restart"
+        role.backoff = self.seconds("backoffs", 0.3, 0.5, 2) if role.directive == "restart" else 0
+        role.start_takes, role.stop_takes = (self.seconds("slow_hooks", 0.5, 0.1, 1) for _ in range(2))
+        return role
+
+    def make_pool(self, is_on_a_member: bool) -> Pool | None:
         one_of, has = self.one_of, self.has
         logic = one_of("round-robin", "smallest-mailbox")
-        if has("pools_on_members", 0.12):
+        if is_on_a_member and self.options.cluster and has("pools_nowhere", 0.03):
+            return Pool(2, logic, place="nowhere")
+        if is_on_a_member and self.options.cluster and has("pools_on_members", 0.12):
             return Pool(one_of(2, 3, 6), logic, place="members", per_member=one_of(1, 2, 8))
-        if has("pools_on_nodes", 0.12):
+        if is_on_a_member and has("pools_on_nodes", 0.12):
             return Pool(one_of(2, 3, 6), logic, place="nodes")
         if has("resizers", 0.12):
             return Pool(one_of(1, 2), one_of(logic, "balancing"), grows_to=one_of(3, 5))
@@ -119,6 +155,7 @@ class Author:
         for number in range(one_of(3, 12, 25) if role.pool else one_of(1, 3, 6)):
             job = self.make_job(role if role.pool else one_of(role, role, one_of(*family)))
             job.way = "ask" if has("asks", 0.3) else "tell"
+            job.timeout = self.seconds("timeouts", 0.3, 1, 5) if job.way == "ask" else 0
             events.append(Event(at + number * gap, "send", sender, job=job))
         if not role.pool and has("watches", 0.3) and has("stops"):  # a watch meets a stash or a restart
             other, first = one_of(*self.named), Job(next(self.ids), role.name, fails=has("failures", 0.4))
@@ -129,33 +166,96 @@ class Author:
         for _ in range(one_of(0, 1, 1, 2)):
             when = at + one_of(0, 0.001, 0.3, 1.5)
             target = one_of(role, role, one_of(*family), self.named.get(role.name[:-1], (role,))[0])
-            if choices := self.make_disturbances(when, target, sender):
-                events.append(event := one_of(*choices))
-                self.last_split = when if event.kind == "split" else self.last_split
+            events += self.disturb(self.make_disturbances(when, target, sender))
         return events
 
+    def make_scene_of_a_singleton(self, role: Role, at: float) -> list[Event]:
+        events, gap = [], self.one_of(0.05, 0.4, 1)
+        for number in range(self.one_of(3, 12, 25)):
+            job = Job(next(self.ids), role.name, "ask" if self.has("asks", 0.4) else "tell")
+            job.takes, job.fails = self.seconds("slow", 0.4, 0.1, 0.5), self.has("failures", 0.1)
+            events.append(Event(at + number * gap, "send", self.chance.randrange(self.options.nodes), job=job))
+        return events + self.disturb(self.make_faults(at + self.one_of(0, 0.3, 1.5)))
+
+    def make_scene_of_a_lost_contact(self, at: float) -> list[Event]:
+        """Actors of two nodes watch each other, and write to each other during a fault and after it."""
+        plain = [each for each in self.named.values() if not each[0].pool]
+        pairs = [pair for pair in itertools.combinations(plain, 2) if pair[0][1] != pair[1][1]]
+        if not pairs:
+            return self.make_scene(at)
+        first, second = self.one_of(*pairs)
+        faults = [each for each in self.make_faults(at + 3, self.one_of(first, second)[1]) if each.kind != "outage"]
+        events = self.disturb([each for each in faults if each.kind in ("split", "freeze")] or faults)
+        away = events[0].lasts if events else 0
+        for (role, node), (other, _) in (first, second), (second, first):
+            events.append(Event(at, "send", node, job=Job(next(self.ids), role.name, watches=other.name)))
+            for later in 0.1, away / 2, away - 0.2, away + 0.1, away + 1, away + 3, away + 8, away + RECOVERY + 1:
+                letter = Job(next(self.ids), other.name)
+                events.append(Event(at + 3 + later, "send", node, job=Job(next(self.ids), role.name, then=[letter])))
+            again = Job(next(self.ids), role.name, watches=other.name)
+            events.append(Event(at + away + RECOVERY + 5, "send", node, job=again))
+        return events
+
+    def make_scene_of_last_words(self, at: float) -> list[Event]:
+        """An actor sends its results to its watcher, and stops. Large messages have a connection of their own."""
+        plain = [each for each in self.named.values() if not each[0].pool]
+        if len(plain) < 2:
+            return self.make_scene(at)
+        (reader, here), (writer, there) = self.chance.sample(plain, 2)
+        results = [Job(next(self.ids), reader.name, bytes=self.one_of(0, 2000, 400_000)) for _ in range(4)]
+        return [
+            Event(at, "send", here, job=Job(next(self.ids), reader.name, watches=writer.name)),
+            Event(at + 1, "send", there, job=Job(next(self.ids), writer.name, then=results, stops=writer.name)),
+            *self.disturb([each for each in self.make_faults(at + 0.9, here) if each.lasts <= HARMLESS_SPLIT]),
+        ]
+
+    def make_asks_before_any_contact(self, root: Event) -> list[Event]:
+        assert root.role
+        node, job = (root.node + 1) % self.senders, Job(next(self.ids), root.role.name, "ask", timeout=1)
+        self.last_split = 0
+        return [Event(0, "split", node, lasts=self.one_of(5, 15)), Event(0.05, "send", node, job=job)]
+
+    def disturb(self, choices: list[Event]) -> list[Event]:
+        if not choices:
+            return []
+        event = self.one_of(*choices)
+        self.last_split = event.at if event.kind in ("split", "freeze") else self.last_split
+        if event.kind == "rolling_restart":  # the driver waits until each node is ready again
+            return [Event(event.at, "restart", node, lasts=event.lasts) for node in range(self.options.nodes)]
+        return [event]
+
+    def make_faults(self, at: float, node: int | None = None) -> list[Event]:
+        one_of, nodes = self.one_of, self.options.nodes + self.options.has_client
+        node = self.chance.randrange(nodes) if node is None else node
+        choices = {
+            "outages": Event(max(at - 1, 0), "outage", lasts=one_of(2, 6, 6, 40)),
+            "restarts": Event(at, "restart", node, lasts=one_of(0, 2, 20)),
+            "rolling_restarts": Event(at, "rolling_restart", lasts=one_of(0, 2)),
+            "crashes": Event(at, "crash", node, lasts=one_of(0, 2, 20)),
+        }
+        if nodes > 1:
+            if at > self.last_split + 15:  # short splits in a row would end a session as a long one does
+                choices["short_splits"] = Event(at, "split", node, lasts=one_of(0.5, 2))
+            choices["splits"] = Event(at, "split", node, lasts=one_of(5, 8, 15, 25, 40, 100))
+            choices["freezes"] = Event(at, "freeze", node, lasts=one_of(5, 15, 30))
+        return [event for feature, event in choices.items() if self.has(feature)]
+
     def make_disturbances(self, at: float, role: Role, sender: int) -> list[Event]:
-        one_of, pool, node = self.one_of, role.pool, self.any_node()
+        one_of, pool = self.one_of, role.pool
         choices = {
             "stops": Event(at, "stop", to=role.name),
             "graceful_stops": Event(at, one_of("pill", "graceful_stop"), sender, to=role.name),
-            "outages": Event(max(at - 1, 0), "outage", lasts=one_of(2, 6)),
-            "restarts": Event(at, "restart", node, lasts=one_of(0, 2, 20)),
-            "crashes": Event(at, "crash", node, lasts=one_of(0, 2, 20)),
         }
         if pool and pool.logic == "balancing" and self.has("graceful_stops", 0.4):
             return [Event(at, "broadcast_pill", sender, to=role.name)]
         if pool and self.has("graceful_stops", 0.25):
             return [choices["graceful_stops"]]
-        if (pool and pool.place or role.backoff) and self.has("restarts", 0.4):
-            return [choices["restarts"]]
+        if (pool and pool.place or role.backoff or role.node >= 0) and self.has("restarts", 0.4):
+            return [Event(at, "restart", self.any_node(), lasts=one_of(0, 2, 20))]
         if pool and not pool.grows_to:
             choices["adjusts"] = Event(at, "adjust", to=role.name, change=one_of(-3, -1, -1, 2))
-        if self.options.nodes > 1:
-            if at > self.last_split + 15:  # short splits in a row would end a session as a long one does
-                choices["short_splits"] = Event(at, "split", node, lasts=one_of(0.5, 2))
-            choices["splits"] = Event(at, "split", node, lasts=one_of(8, 15, 40))
-        return [event for feature, event in choices.items() if self.has(feature)]
+        own = [event for feature, event in choices.items() if self.has(feature)]
+        return one_of(own, own + self.make_faults(at)) or self.make_faults(at)
 
     def make_job(self, role: Role, depth: int = 0) -> Job:
         one_of, has, seconds = self.one_of, self.has, self.seconds
@@ -179,4 +279,6 @@ class Author:
         receivers = [each for each, _ in self.named.values()] if is_plain else role.children
         if depth < 2 and receivers and self.chance.random() < 0.3:
             job.then.append(self.make_job(one_of(*receivers), depth + 1))
+        if is_plain and role.node >= 0 and self.chance.random() < 0.3:
+            job.then.append(Job(next(self.ids), role.name[:-1]))
         return job

@@ -1,6 +1,6 @@
 """All that was observed while a plan for plain actors was carried out.
 
-The programs note it outside of Motet. No two notes have the same time, so the times also give their order. An actor is
+The scripts note it outside of Motet. No two notes have the same time, so the times also give their order. An actor is
 named by its `ref`, a short form of its path with its incarnation.
 """
 
@@ -22,10 +22,10 @@ class Life:
 
 @dataclass
 class Fault:
-    kind: str
+    kind: str  # one of the `FAULTS`, a "late start", or the "death" of a node that has ended or was not alive
     node: int
     begin: float
-    end: float
+    end: float = FOREVER
 
 
 @dataclass
@@ -73,7 +73,9 @@ class Send:
     instance: int  # 0 for the driver
     at: float
     code: str = ""  # of the tell, or at the end of the ask
-    end: float = FOREVER  # of an ask
+    end: float = FOREVER  # of an ask, as are the next two
+    is_retriable: bool = False
+    error: str = ""
 
 
 @dataclass
@@ -83,7 +85,9 @@ class Run:
     instance: int
     begin: float
     job: int = 0
+    sender: str = ""  # of a job
     notice: str = ""  # the actor that it is about
+    is_lost: bool = False  # its address_terminated
     how: str = "handled"  # or "stashed", or "overflowed" if the stash was full
 
 
@@ -139,6 +143,26 @@ class Probe:
 
 
 @dataclass
+class Look:
+    """The health of a node at the end of a fault, after the recovery from it, or at rest."""
+
+    life: int
+    at: float
+    is_ready: bool
+    problems: list[str]  # their kinds
+
+
+@dataclass
+class Contact:
+    """At such a time, a node has asked an idle actor of another."""
+
+    life: int
+    other: int
+    at: float
+    code: str
+
+
+@dataclass
 class History:
     lives: list[Life] = field(default_factory=list)
     faults: list[Fault] = field(default_factory=list)
@@ -152,7 +176,10 @@ class History:
     requests: list[Request] = field(default_factory=list)
     dead_letters: list[DeadLetter] = field(default_factory=list)
     probes: list[Probe] = field(default_factory=list)
+    looks: list[Look] = field(default_factory=list)
+    contacts: list[Contact] = field(default_factory=list)
 
+    jitter: float = 0  # the seconds by which the effect of a command can follow its note
     rest: float = FOREVER  # when nothing had happened for a while, or the plan's last nodes began to close
     is_restless: bool = False  # the driver has given up waiting for that
     end: float = 0

@@ -12,9 +12,13 @@ from dataclasses import dataclass, field
 from plan import as_json, expect, from_data
 
 STOPS = ("stop", "pill", "graceful_stop", "broadcast_pill")
-FAULTS = ("restart", "crash", "split", "outage")
-#: A split up to this length only delays messages.
+FAULTS = ("restart", "crash", "split", "freeze", "outage")
+#: A split or freeze up to this length only delays messages.
 HARMLESS_SPLIT = 3
+#: The seconds after a node's absence in which others may not know that it is back, or that it was away.
+RECOVERY = 35
+#: The timeout of an ask that has none of its own. So long after the last event, the driver gives up waiting for rest.
+FOR_EVER = 900
 
 
 @dataclass
@@ -22,7 +26,9 @@ class Pool:
     size: int
     logic: str = "round-robin"  # or "smallest-mailbox" or "balancing"
     grows_to: int = 0  # gives it a resizer, whose lower bound is `size`
-    place: str = ""  # of the routees: its own node, the "members" of the cluster, or all "nodes" by their addresses
+    #: Of the routees: its own node, the "members" of the cluster, all "nodes" by their addresses, or "nowhere", because
+    #: no member has their role.
+    place: str = ""
     per_member: int = 8  # the most routees on each
 
 
@@ -33,6 +39,8 @@ class Role:
     name: str  # such as "b21", the first child of the second child of the root "b"
     children: list[Role] = field(default_factory=list)  # each instance spawns them in its start
     pool: Pool | None = None
+    node: int = -1  # on which its parent creates it, as a remote child
+    is_singleton: bool = False  # a root that each member spawns
 
     # How it is supervised. All pauses have the length `backoff`.
     directive: str = "restart"
@@ -69,6 +77,8 @@ class Job:
     to: str  # a role. A timer goes to the actor that sets it
     way: str = "tell"  # or "ask", which only the driver does, or "timer"
     delay: float = 0  # of a timer
+    timeout: float = 0  # of an ask
+    bytes: int = 0
 
     takes: float = 0
     asks_parent: bool = False
@@ -76,8 +86,8 @@ class Job:
     unwatches: str = ""
     stashes_for: float = 0  # the following jobs and notices
     quits_after: float = 0  # sets a timer with a PoisonPill
-    stops: str = ""  # itself or a child
     then: list[Job] = field(default_factory=list)
+    stops: str = ""  # itself or a child
     fails: bool = False
 
     def walk(self) -> Iterator[Job]:
@@ -105,8 +115,10 @@ class Event:
 
 @dataclass
 class Options:
-    nodes: int = 1
-    has_cluster: bool = False  # even if no pool needs one
+    nodes: int = 1  # without the client, which has the next number
+    cluster: str = ""  # by "seeds", or by "url", which is the default if a role needs one
+    has_client: bool = False
+    first_is_late: float = 0  # the time at which node 0 starts
 
 
 @dataclass
@@ -124,8 +136,14 @@ class Plan:
         return {each.id: each for event in self.events if event.job for each in event.job.walk()}
 
     @property
-    def has_cluster(self) -> bool:
-        return self.options.has_cluster or any(it.pool and it.pool.place == "members" for it in self.roles.values())
+    def cluster(self) -> str:
+        roles = self.roles.values()
+        is_needed = any(it.is_singleton or (it.pool and it.pool.place in ("members", "nowhere")) for it in roles)
+        return self.options.cluster or "url" * (is_needed or self.options.has_client)
+
+    @property
+    def nodes(self) -> range:
+        return range(self.options.nodes + self.options.has_client)
 
     def parts(self) -> Iterator[object]:
         """Yields all that shrinking can simplify."""

@@ -9,16 +9,16 @@ from actors.driver import Driver
 from actors.history import History
 from actors.judge import judge
 from actors.plan import Plan
+from actors.worlds.simulated import Simulated
+from actors.worlds.world import World
 
-#: The real seconds after which a run counts as hung.
-PATIENCE = 120
 
-
-def try_plan(plan: Plan, without: Collection[str] = ()) -> tuple[History, Verdict]:
+def try_plan(plan: Plan, without: Collection[str] = (), world: type[World] = Simulated) -> tuple[History, Verdict]:
     """without: the checks to leave out. If the run hangs, this prints the stacks and ends the process."""
-    faulthandler.dump_traceback_later(PATIENCE, exit=True)
+    faulthandler.dump_traceback_later(world.PATIENCE, exit=True)
     try:
-        history = Driver(plan).run()
+        with world(plan) as opened:
+            history = Driver(plan, opened).run()
     finally:
         faulthandler.cancel_dump_traceback_later()
     return history, judge(plan, history, without)

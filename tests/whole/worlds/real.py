@@ -13,7 +13,6 @@ import dataclasses
 import io
 import json
 import logging
-import os
 import pathlib
 import random
 import shutil
@@ -28,7 +27,7 @@ from plan import STORE_FAULTS, Event, Plan
 from programs.host import stage_in
 from programs.program import Release
 from worlds.database import Database
-from worlds.languages import BUILD, LANGUAGES
+from worlds.languages import BUILD, LANGUAGES, environment_with
 from worlds.network import CALLER, TABLE, Network, new_listener, settings_behind
 from worlds.world import PRELUDE, World, problems_in
 
@@ -119,11 +118,10 @@ class Real(World):
             "store.url": self._database.url_through([server.port for server in way]),
             "control.socket": f"{self._folder}/{number}.sock",
         }
-        variables = {f"MOTET_{name.upper().replace('.', '__').replace('-', '_')}": x for name, x in settings.items()}
         command = [*self._commands[language][release], self._folder, str(self.stage.epoch)]
         with open(self._logs / f"{number}-host{host}-{language}-{release}.log", "w") as log:
             process = subprocess.Popen(
-                command, env=os.environ | variables, stdout=subprocess.PIPE, stderr=log, text=True
+                command, env=environment_with(settings), stdout=subprocess.PIPE, stderr=log, text=True
             )
         self._network.processes[host] = process.pid
         self._hosts[host] = Host(process, settings["control.socket"], relays)

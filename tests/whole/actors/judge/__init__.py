@@ -1,6 +1,6 @@
 """The judge of plain actors: a pure function from a plan and its history to findings.
 
-It knows the rules of docs/actors.md and docs/routers.md, and nothing of the engine. Never mend a finding with a new
+It knows the rules of docs/actors.md and the pages that it links to, and nothing of the engine. Never mend a finding with a new
 excuse, unless those pages get it too.
 """
 
@@ -9,11 +9,11 @@ from collections.abc import Collection
 from judge import Verdict, run_checks
 
 from actors.history import History
-from actors.judge import lifecycle, messages, pools
+from actors.judge import asks, children, contact, health, lifecycle, messages, pools, singletons
 from actors.judge.facts import Facts
 from actors.plan import Plan
 
-CHECKS = [*lifecycle.CHECKS, *messages.CHECKS, *pools.CHECKS]
+CHECKS = [check for each in (lifecycle, messages, contact, children, pools, asks, singletons, health) for check in each.CHECKS]
 
 
 def judge(plan: Plan, history: History, without: Collection[str] = ()) -> Verdict:

@@ -1,21 +1,24 @@
 """Answers questions about a history: which actors there were, what may have ended them, and what they waited for."""
 
+import dataclasses
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 
 from plan import FOREVER
 
-from actors.history import History, Instance, Life, Run
-from actors.plan import HARMLESS_SPLIT, Plan, Role
+from actors.history import Fault, History, Instance, Life, Look, Run
+from actors.plan import HARMLESS_SPLIT, RECOVERY, Plan, Role
 
 #: The rule that was broken, and an example.
 type Findings = Iterator[tuple[str, object]]
 
 #: The seconds for which anything may wait without a reason.
 PATIENCE = 5
-#: The seconds after a node's absence in which others may not know that it is back, or that it was away.
-RECOVERY = 35
+#: The seconds after a fault in which a node that its cluster of seed nodes has removed ends.
+DOWNING = 100
+#: The kinds of faults by which two nodes can lose contact.
+LOSSES = ("restart", "crash", "split")
 #: actor.grace-period
 GRACE = 30
 #: The precision of the times of timers.
@@ -28,7 +31,8 @@ class Actor:
 
     ref: str
     role: Role
-    life: Life
+    life: Life  # on which it runs
+    home: Life  # that has spawned it, or its pool
     parent: Actor | None
     owner: Instance | None  # that has spawned it
     is_pool: bool = False
@@ -52,14 +56,12 @@ class Actor:
         """Whether it is, or is below, a pool with routees on other nodes."""
         return bool(self.pool and self.pool.role.pool and self.pool.role.pool.place)
 
+    @property
+    def is_remote_child(self) -> bool:
+        return self.role.node >= 0
+
     def is_below(self, instance: Instance) -> bool:
         return self.owner is instance or bool(self.parent and self.parent.is_below(instance))
-
-    def local_tree(self) -> Iterator[Actor]:
-        """Yields itself and its descendants on its own node."""
-        yield self
-        for child in self.children:
-            yield from child.local_tree() if child.life is self.life else ()
 
 
 @dataclass
@@ -86,20 +88,26 @@ class Cause:
 
 class Facts:
     def __init__(self, plan: Plan, history: History) -> None:
-        self.plan, self.history, self.seen = plan, history, set[str]()
+        self.plan, self.seen = plan, set[str]()
+        #: The records of singletons have their own checks.
+        history, self.singletons = without_singletons(plan, with_early_deaths(plan, history))
+        self.history = history
         self.instances = {each.id: each for each in history.instances}
         self.probes = {each.ref: each for each in history.probes}
         self.runs: dict[int, list[Run]] = defaultdict(list)  # by job
         for run in history.runs:
             self.runs[run.job].append(run)
         self.failed_starts = {each.instance for each in history.failures if each.where == "start"}  # the instances
+        self.spawned_at: dict[Actor, float] = {}
+        #: By reference. A remote child has another one on its own node.
         self.actors = self._find_actors()
+        self.all_actors = list(dict.fromkeys(self.actors.values()))
         self.blows = self._find_blows()
         self._causes: dict[Actor, list[Cause]] = {}
         self._waits: dict[tuple[str, str], list[tuple[float, float]]] = defaultdict(list)  # by root and kind
         for wait in history.waits:
             self._waits[wait.role[0], wait.kind].append((wait.begin, wait.end))
-        for actor in self.actors.values():
+        for actor in self.all_actors:
             for instance in actor.instances:
                 if instance.hook == "pre_restart":
                     begin = self.cleared(instance)
@@ -110,15 +118,18 @@ class Facts:
         spawns, lives = {each.id: each for each in self.history.spawns}, self.history.lives
         for record in sorted([*spawns.values(), *self.history.instances], key=lambda each: each.id):
             if isinstance(record, Instance):
-                if record.ref not in actors:
-                    pool = actors[spawns[record.spawn].ref]
-                    actors[record.ref] = Actor(record.ref, pool.role, lives[record.life], pool, None)
-                actors[record.ref].instances.append(record)
+                actor, life = actors[spawns[record.spawn].ref], lives[record.life]
+                if actor.is_pool:
+                    actor = actors.get(record.ref) or Actor(record.ref, actor.role, life, actor.life, actor, None)
+                actors[record.ref], actor.life = actor, life
+                actor.instances.append(record)
             else:
                 role, owner = self.plan.roles[record.role], self.instances.get(record.owner)
                 parent = actors[owner.ref] if owner else None
-                actors[record.ref] = Actor(record.ref, role, lives[record.life], parent, owner, bool(role.pool))
-        for actor in actors.values():
+                life = lives[record.life]
+                actors[record.ref] = Actor(record.ref, role, life, life, parent, owner, bool(role.pool))
+                self.spawned_at[actors[record.ref]] = record.at
+        for actor in dict.fromkeys(actors.values()):
             if actor.parent:
                 actor.parent.children.append(actor)
         return actors
@@ -169,19 +180,37 @@ class Facts:
     def end_of(self, instance: Instance) -> float:
         return min(instance.end, self.history.lives[instance.life].end)
 
+    def nodes_of(self, actor: Actor) -> set[int]:
+        """Returns the node on which it was spawned, and that on which it should run."""
+        return {actor.home.node, actor.role.node % self.plan.options.nodes if actor.is_remote_child else actor.life.node}
+
+    def is_cut_off(self, actor: Actor) -> bool:
+        """Returns whether it runs on another node than its parent, and the two can have lost contact."""
+        if actor.life is actor.home:
+            return False
+        begin, end = self.spawned_at.get(actor, actor.instances[0].begin), self.end_of(actor.instances[-1])
+        return bool(self.faults(begin, end, *LOSSES, nodes=self.nodes_of(actor)))
+
+    def tree(self, actor: Actor) -> Iterator[Actor]:
+        """Yields the actor and the descendants that it waits for."""
+        yield actor
+        for child in actor.children:
+            yield from () if self.is_cut_off(child) else self.tree(child)
+
     def last_end(self, actors: Collection[Actor]) -> float:
-        """Returns when the last instance of these actors, and of their descendants on the same node, has ended."""
-        trees = (each for actor in actors for each in actor.local_tree())
+        """Returns when the last instance in the trees of these actors has ended."""
+        trees = (each for actor in actors for each in self.tree(actor))
         return max((self.end_of(each.instances[-1]) for each in trees if each.instances), default=-FOREVER)
 
     def cleared(self, instance: Instance) -> float:
         """Returns when it had ended with all that it owned."""
-        owned = [each for each in self.actors[instance.ref].children if each.owner is instance]
+        children = self.actors[instance.ref].children
+        owned = [each for each in children if each.owner is instance and not self.is_cut_off(each)]
         return max(self.end_of(instance), self.last_end(owned))
 
     def is_gone(self, actor: Actor) -> bool:
         """Returns whether it had stopped when all came to rest."""
-        if actor.life.end < self.history.rest:
+        if (actor.life if actor.is_routee else actor.home).end < self.history.rest:
             return True
         if actor.is_routee:
             return actor.instances[-1].end < self.history.rest
@@ -194,9 +223,14 @@ class Facts:
         return self._causes[actor]
 
     def _own_causes(self, actor: Actor) -> Iterator[Cause]:
-        yield Cause(actor.life.closing, "close")
+        yield Cause(actor.life.closing, "close" if actor.life.how != "died" else "abrupt")
+        if actor.is_remote_child:
+            since, host = self.spawned_at[actor], {actor.role.node % self.plan.options.nodes}
+            spans = self.faults(since, FOREVER, "crash", "split", nodes=self.nodes_of(actor))
+            spans += self.faults(since, FOREVER, "restart", nodes=host) + self.faults(since, since, "restart")
+            yield from (Cause(begin, "abrupt") for begin, _ in spans)
         for request in self.history.requests:
-            if request.to != actor.ref or request.kind == "adjust":
+            if self.actors[request.to] is not actor or request.kind == "adjust":
                 continue
             if not request.instance or request.begin < self.instances[request.instance].ending + TICK:
                 kind = "abrupt" if request.kind == "stop" else "orderly"
@@ -241,18 +275,25 @@ class Facts:
         is_adjusted = any(each.kind == "adjust" and each.to == pool.ref for each in self.history.requests)
         return is_adjusted or actor.is_spread or bool(pool.role.pool and pool.role.pool.grows_to)
 
-    def faults(self, begin: float, end: float, *kinds: str) -> list[tuple[float, float]]:
-        """Returns the times of such faults that touch this span, each with the recovery from it."""
+    def faults(self, begin: float, end: float, *kinds: str, nodes: Collection[int] = ()) -> list[tuple[float, float]]:
+        """Returns the times of such faults that touch this span, each with the recovery from it.
+
+        nodes: only those of these nodes, instead of all.
+        """
         spans = []
         for fault in self.history.faults:
-            is_short = fault.kind == "split" and fault.end - fault.begin <= HARMLESS_SPLIT
-            if ("short split" if is_short else fault.kind) in kinds:
-                spans.append((fault.begin, fault.end + (PATIENCE if is_short else RECOVERY)))
+            if (kind := kind_of(fault)) in kinds and (not nodes or fault.node in nodes):
+                spans.append((fault.begin, fault.end + (PATIENCE if kind == "short split" else RECOVERY)))
         return [(first, last) for first, last in spans if first <= end and begin <= last]
 
     def latest_arrival(self, sent: float) -> float:
         """Returns when a message to another node has arrived, if nothing worse than a short split has happened."""
-        return max([sent + 0.1, *(end for _, end in self.faults(sent, sent + 0.1, "short split"))])
+        usual = sent + 0.1 + self.history.jitter
+        return max([usual, *(end for _, end in self.faults(sent, usual, "short split"))])
+
+    def last_looks(self) -> list[Look]:
+        """Returns those at rest."""
+        return [each for each in self.history.looks if each.at > self.history.rest - 3 * PATIENCE]
 
     def waits(self, actor: Actor | None, *kinds: str) -> list[tuple[float, float]]:
         """Returns when anything in the tree of this actor, or in any tree, had "work", a "timer" or a "pause"."""
@@ -265,13 +306,66 @@ class Facts:
         if end - begin <= PATIENCE:
             return False
         spans = self.waits(actor, "work", *kinds)
-        if is_remote or any(each.pool and each.pool.place for each in self.plan.roles[actor.role.name[0]].walk()):
-            spans += self.faults(begin, end, "restart", "crash", "split", "short split")
+        spans += [(each.begin, each.end) for each in self.history.faults if each.kind == "freeze"]
+        roles = self.plan.roles[actor.role.name[0]].walk()
+        if is_remote or any(each.node >= 0 or (each.pool and each.pool.place) for each in roles):
+            spans += self.faults(begin, end, *LOSSES, "short split")
         return idle_time(begin, end, spans) > PATIENCE
 
     def is_grace_over(self, actor: Actor, at: float) -> bool:
         """Returns whether a routee can have been at work for a whole grace period before this time."""
         return idle_time(at - GRACE, at, self.waits(actor, "work", "timer", "pause")) < 1
+
+
+def kind_of(fault: Fault) -> str:
+    """To the other nodes, a freeze is a split, a death is a crash, and a late start is a restart."""
+    if fault.kind in ("split", "freeze"):
+        return "split" if fault.end - fault.begin > HARMLESS_SPLIT else "short split"
+    return {"death": "crash", "late start": "restart"}.get(fault.kind, fault.kind)
+
+
+def causes_of_death(plan: Plan, history: History, death: Fault) -> list[Fault]:
+    """Only a cluster of seed nodes removes a member for good: one that was cut off, or has lost its majority."""
+    if plan.cluster != "seeds" or death.node == plan.options.nodes:
+        return []
+    recent = [each for each in history.faults if each.begin < death.begin < each.end + DOWNING and each.kind != "death"]
+    recent = [each for each in recent if each.node < plan.options.nodes and kind_of(each) in LOSSES]
+    losses = [each for each in recent if kind_of(each) != "restart"]
+    if plan.options.nodes < 3 or len({each.node for each in recent}) > 1:
+        return losses
+    return [each for each in losses if each.node == death.node and kind_of(each) == "split"]
+
+
+def with_early_deaths(plan: Plan, history: History) -> History:
+    """A node that its cluster has removed was out since the fault that has caused this, although it ends later."""
+    lives, faults = list(history.lives), list(history.faults)
+    for index, fault in enumerate(faults):
+        if fault.kind == "death" and (causes := causes_of_death(plan, history, fault)):
+            number = max(n for n, each in enumerate(lives) if each.node == fault.node and each.begin < fault.begin)
+            lives[number] = dataclasses.replace(lives[number], closing=causes[0].begin)
+            faults[index] = dataclasses.replace(fault, begin=causes[0].begin)
+    return dataclasses.replace(history, lives=lives, faults=faults)
+
+
+def without_singletons(plan: Plan, history: History) -> tuple[History, History]:
+    """Returns a history without their records, and one with only those."""
+    spawns = {each.id for each in history.spawns if plan.roles[each.role].is_singleton}
+    refs = {each.ref for each in history.spawns if each.id in spawns}
+    instances = {each.id for each in history.instances if each.spawn in spawns}
+    tests = {
+        "spawns": lambda each: each.id in spawns,
+        "instances": lambda each: each.id in instances,
+        "failures": lambda each: each.instance in instances,
+        "runs": lambda each: each.instance in instances,
+        "sends": lambda each: each.to in refs,
+        "probes": lambda each: each.ref in refs,
+    }
+
+    def part(is_singleton: bool) -> History:
+        lists = {name: [it for it in getattr(history, name) if test(it) == is_singleton] for name, test in tests.items()}
+        return dataclasses.replace(history, **lists)
+
+    return part(False), part(True)
 
 
 def idle_time(begin: float, end: float, spans: list[tuple[float, float]]) -> float:

@@ -9,15 +9,12 @@ from collections import defaultdict
 from plan import FOREVER
 
 from actors.history import Instance
-from actors.judge.facts import PATIENCE, TICK, Facts, Findings, idle_time
+from actors.judge.facts import LOSSES, PATIENCE, TICK, Facts, Findings, idle_time
 
 
 def all_comes_to_rest(facts: Facts) -> Findings:
     if facts.history.is_restless:
         yield "the actors never come to rest", facts.history.instances[-1]
-    for life in facts.history.lives:
-        if life.how == "died":
-            yield "a node has ended by itself", life
     for probe in facts.history.probes:
         if probe.code not in ("OK", "STOPPED") and not facts.history.is_restless:
             yield "an actor neither answers nor has stopped", probe
@@ -53,7 +50,7 @@ def a_failed_instance_gets_no_message(facts: Facts) -> Findings:
 
 
 def each_restart_has_its_own_failure(facts: Facts) -> Findings:
-    for actor in facts.actors.values():
+    for actor in facts.all_actors:
         blows = facts.blows[facts.fate(actor)]
         if len({each.actor for each in blows}) > 1 and any(
             each.directive == "restart" and not each.counts for each in blows
@@ -69,7 +66,7 @@ def each_restart_has_its_own_failure(facts: Facts) -> Findings:
 
 
 def each_stop_has_a_cause(facts: Facts) -> Findings:
-    for actor in facts.actors.values():
+    for actor in facts.all_actors:
         last = actor.instances[-1] if actor.instances else None
         at = last.ending if last and last.hook == "post_stop" else facts.history.rest
         if facts.is_gone(actor) and not facts.may_stop(actor, at):
@@ -82,7 +79,7 @@ def the_end_comes_before_the_pause(facts: Facts) -> Findings:
         if blow.directive in ("restart", "stop") and not blow.is_escalated:
             if facts.is_late(blow.actor, blow.at, facts.cleared(blow.instance)):
                 yield "a failed instance or its children stay", blow
-    for actor in facts.actors.values():
+    for actor in facts.all_actors:
         for old, new in itertools.pairwise(actor.instances):
             if facts.is_late(actor, old.ending, facts.cleared(old)):
                 yield "a failed instance or its children stay", old
@@ -99,10 +96,8 @@ def stops_take_effect(facts: Facts) -> Findings:
     history = facts.history
     for request in history.requests:
         actor = facts.actors[request.to]
-        is_remote = history.lives[request.life] is not actor.life
-        if request.kind == "adjust" or (
-            is_remote and facts.faults(request.begin, FOREVER, "restart", "crash", "split")
-        ):
+        is_remote = history.lives[request.life] is not actor.life or actor.is_remote_child
+        if request.kind == "adjust" or (is_remote and facts.faults(request.begin, FOREVER, *LOSSES)):
             continue
         if request.instance and facts.instances[request.instance].hook == "pre_restart":
             continue  # the timer has ended with its instance
@@ -123,8 +118,10 @@ def stops_take_effect(facts: Facts) -> Findings:
 def no_close_waits_for_a_pause(facts: Facts) -> Findings:
     """A close waits for work on any node, for the asks that it has sent to others, and for the timers of routees."""
     history = facts.history
-    pools = [each for each in facts.actors.values() if each.is_pool and each.is_spread]
+    pools = [each for each in facts.all_actors if each.is_pool and each.is_spread]
     for number, life in enumerate(history.lives):
+        if life.how == "died":
+            continue
         spans = facts.waits(None, "work") + [span for pool in pools for span in facts.waits(pool, "timer")]
         spans += facts.faults(life.closing, life.end, "crash", "split", "short split")
         for send in history.sends:
@@ -132,7 +129,7 @@ def no_close_waits_for_a_pause(facts: Facts) -> Findings:
                 spans.append((send.at, send.end))
         if idle_time(life.closing, life.end, spans) > PATIENCE:
             yield "a close waits for nothing", life
-        for actor in facts.actors.values():
+        for actor in facts.all_actors:
             last = actor.instances[-1] if actor.life is life and life.how == "closed" and actor.instances else None
             if last and last.hook == "pre_restart" and last.end < life.closing < last.end + actor.role.backoff:
                 facts.seen.add("a node closes during a pause")

@@ -9,12 +9,16 @@ from collections import defaultdict
 from plan import FOREVER
 
 from actors.history import Run, Send, Watch
-from actors.judge.facts import TICK, Actor, Facts, Findings
+from actors.judge.facts import LOSSES, TICK, Actor, Facts, Findings
+
+#: The seconds of the phase of a close in which the actors stop.
+LAST_PHASE = 10
 
 
 def is_remote(facts: Facts, send: Send) -> bool:
     target = facts.actors[send.to]
-    return (target.is_pool and target.is_spread) or facts.history.lives[send.life] is not target.life
+    is_far = target.is_remote_child or (target.is_pool and target.is_spread)
+    return is_far or facts.history.lives[send.life] is not target.life
 
 
 def jobs_run_once_and_in_order(facts: Facts) -> Findings:
@@ -26,11 +30,12 @@ def jobs_run_once_and_in_order(facts: Facts) -> Findings:
         send, receiver = sends[run.job], facts.actor_of(run.instance)
         if run is not facts.runs[run.job][-1]:
             yield "a job arrives twice", facts.runs[run.job]
-        if send.to not in (receiver.ref, receiver.parent and receiver.parent.ref):
+        if facts.actors[send.to] not in (receiver, receiver.is_routee and receiver.parent):
             yield "a job reaches another actor", (send, run)
         if facts.plan.jobs[run.job].way != "timer" and run.how == "handled":
             pair = facts.actor_of(send.instance) if send.instance else send.life, receiver.ref
-            if pair in last and last[pair].at > send.at:
+            lag = facts.history.jitter * (facts.plan.jobs[run.job].way == "ask")  # the driver does not wait for it
+            if pair in last and last[pair].at > send.at + lag and last[pair].to == send.to:
                 yield "a job passes an earlier one", (last[pair], send)
             last[pair] = send
 
@@ -40,7 +45,7 @@ def each_job_is_accounted_for(facts: Facts) -> Findings:
     for send in facts.history.sends:
         job, target, runs = facts.plan.jobs[send.job], facts.actors[send.to], facts.runs[send.job]
         how, letter = runs[-1].how if runs else "", letters.get(send.job)
-        is_covered = target.life.how in ("crashed", "timed out") and target.life.end > send.at
+        is_covered = target.life.how in ("crashed", "died", "timed out") and target.life.end > send.at
         is_covered |= is_remote(facts, send) and bool(facts.faults(send.at, FOREVER, "crash", "split"))
         noun = "a job for a pool" if target.pool else "the message of a timer" if job.way == "timer" else "a job"
         if how == "handled":
@@ -53,6 +58,8 @@ def each_job_is_accounted_for(facts: Facts) -> Findings:
             yield "an ask has a reply without a run", send
         elif job.way == "timer" and not runs:
             continue  # see timers_belong_to_their_instance
+        elif job.timeout and send.end > send.at + job.timeout - TICK:
+            continue  # it was withdrawn
         elif letter or job.way == "ask" or send.code not in ("", "OK"):
             at = letter.at if letter else send.end if job.way == "ask" else send.at
             if how != "overflowed" and not may_be_lost(facts, send, at):
@@ -71,20 +78,35 @@ def is_lost_in_a_close(facts: Facts, send: Send) -> bool:
 def may_be_lost(facts: Facts, send: Send, at: float) -> bool:
     """Returns whether this job may have become a dead letter at this time."""
     target, sender, runs = facts.actors[send.to], facts.history.lives[send.life], facts.runs[send.job]
-    if sender.closing <= at and (sender is not target.life or facts.plan.jobs[send.job].way == "ask"):
+    is_ask = facts.plan.jobs[send.job].way == "ask"
+    if sender.closing <= at and (sender not in (target.life, target.home) or is_ask):
         return True
     if is_remote(facts, send) and facts.faults(send.at, at, "crash", "split"):
         return True
-    if sender is not target.life and facts.faults(send.at, at, "restart"):
+    if sender not in (target.life, target.home) and facts.faults(send.at, at, "restart"):
         return True
     for cause in facts.causes(target):
         if cause.kind == "orderly" and cause.at <= at:
             # An orderly stop passes no message that was sent before it, unless they came by different ways.
-            if runs or cause.at < (send.at if sender is cause.life else facts.latest_arrival(send.at)):
+            is_in_line = sender is cause.life and not target.is_remote_child
+            if runs or cause.at < (send.at + facts.history.jitter if is_in_line else facts.latest_arrival(send.at)):
+                return True
+        elif cause.kind == "close" and not target.pool:
+            if cause.at <= at and not is_drained(facts, send, cause.at):
                 return True
         elif cause.at <= at and not (cause.kind == "close" and cause.at == target.life.closing and is_hosted(target)):
             return True
     return bool(target.pool) and pool_may_lose(facts, target, send.at, at, is_stashed=bool(runs))
+
+
+def is_drained(facts: Facts, send: Send, closing: float) -> bool:
+    """A close lets actors handle the messages that they have, also remote children, unless it runs out of time."""
+    target, sender = facts.actors[send.to], facts.history.lives[send.life]
+    life = next(each for each in facts.history.lives if each.closing == closing)
+    if life.how != "closed" or sender is not life or send.at + facts.history.jitter > closing or facts.runs[send.job]:
+        return False
+    is_pausing = any(begin <= life.end and send.at <= end for begin, end in facts.waits(target, "pause"))
+    return not is_pausing and life.end - closing < LAST_PHASE
 
 
 def is_hosted(actor: Actor) -> bool:
@@ -157,6 +179,11 @@ def a_stash_is_full_only_at_its_capacity(facts: Facts) -> Findings:
         stashes[run.instance] = 0 if run.how == "handled" else stashes[run.instance] + (run.how == "stashed")
 
 
+def was_sound(facts: Facts, watch: Watch, watcher: Actor, target: Actor) -> bool:
+    """Returns whether this is a watch on the node of the target's parent, which has begun before any fault."""
+    return watcher.life is target.home and not facts.faults(facts.spawned_at.get(target, 0), watch.at + 1, *LOSSES)
+
+
 def a_watch_yields_one_terminated(facts: Facts) -> Findings:
     history = facts.history
     records: list[tuple[float, Watch | Run]] = [(each.at, each) for each in history.watches]
@@ -170,19 +197,26 @@ def a_watch_yields_one_terminated(facts: Facts) -> Findings:
 
     for at, record in sorted(records, key=lambda each: each[0]):
         watcher = facts.actor_of(record.instance)
-        target = facts.actors[record.target if isinstance(record, Watch) else record.notice]
+        if not (target := facts.actors.get(record.target if isinstance(record, Watch) else record.notice)):
+            yield "Terminated names an unknown reference", record
+            continue
         if isinstance(record, Watch):
             watches[watcher, target] = record
             if not record.is_on:
                 del watches[watcher, target]
             continue
-        is_cut_off = watcher.life is not target.life and facts.faults(at, at, "restart", "crash", "split")
-        if not (watch := watches.get((watcher, target))):
+        watch, nodes = watches.get((watcher, target)), {watcher.life.node, *facts.nodes_of(target)}
+        # A third node, and a watcher that comes later, learn only that the reference to a remote child has ended.
+        has_ended_here = watch and facts.is_cut_off(target) and not was_sound(facts, watch, watcher, target)
+        if not watch:
             yield "Terminated arrives without a watch", record
         elif has_ended(watch, at):
             yield "a new instance gets Terminated for a child of the old one", record
-        elif not is_cut_off and (not facts.is_gone(target) and at < history.rest or at < facts.last_end([target])):
-            yield "Terminated arrives for an actor that runs", record
+        elif record.is_lost:
+            if at < history.rest and not (len(nodes) > 1 and facts.faults(watch.at, at, *LOSSES, nodes=nodes)):
+                yield "Terminated reports a lost contact without a fault", record
+        elif not facts.is_gone(target) and at < history.rest or at < facts.last_end([target]) and not has_ended_here:
+            yield "Terminated arrives for an actor that runs, and does not say that only contact was lost", record
         elif watch.instance != record.instance:
             facts.seen.add("a watch survives a restart")
         if record.how == "stashed":

@@ -5,7 +5,7 @@ from actors.plan import Pool
 
 
 def pools(facts: Facts) -> list[tuple[Actor, Pool]]:
-    return [(each, each.role.pool) for each in facts.actors.values() if each.is_pool and each.role.pool]
+    return [(each, each.role.pool) for each in facts.all_actors if each.is_pool and each.role.pool]
 
 
 def sizes_at_rest(facts: Facts, actor: Actor, pool: Pool) -> range:
@@ -27,7 +27,7 @@ def pools_return_to_their_size_and_spread(facts: Facts) -> Findings:
         routees = [each for each in actor.children if each.instances[0].begin < rest and not facts.is_gone(each)]
         if facts.is_gone(actor) and routees:
             yield "a routee outlives its pool", routees[0]
-        if facts.is_gone(actor) or facts.history.is_restless or actor.ref not in facts.probes:
+        if facts.is_gone(actor) or facts.history.is_restless or pool.place == "nowhere":
             continue
         sizes, listed = sizes_at_rest(facts, actor, pool), facts.probes[actor.ref].routees
         counts = [sum(each.life.node == node for each in routees) for node in range(facts.plan.options.nodes)]

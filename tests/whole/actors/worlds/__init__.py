@@ -1,0 +1,1 @@
+"""The places in which a plan for plain actors can run."""

@@ -1,0 +1,79 @@
+"""The world of the test kit. All nodes run in this thread, in Python and in simulated time, so a plan repeats exactly."""
+
+import contextlib
+import os
+from collections.abc import Callable, Coroutine, Iterator
+
+from programs.puppet import Conversation, Host, Turn, Words
+
+import motet
+from actors.plan import Plan
+from actors.worlds.world import World
+from motet.testkit import TestKit
+
+PRELUDE = 10
+
+
+class Simulated(World):
+    PATIENCE, JITTER = 120, 0
+
+    def __init__(self, plan: Plan) -> None:
+        self._kit = TestKit(plan.seed)
+        self._hosts: dict[int, Host] = {}
+        self.addresses = [f"motet.tcp://motet@10.0.0.{1 + node}:2551" for node in plan.nodes]
+        self.url = "sqlite:whole.db"
+
+    def __exit__(self, *_: object) -> None:
+        pass
+
+    def clock(self) -> float:
+        return self._kit.now - PRELUDE
+
+    def run(self, story: Coroutine[object, object, None]) -> None:
+        self._kit.run(story)
+
+    async def start(self, node: int, settings: dict[str, str], converse: Callable[[Words], Conversation]) -> None:
+        # The kit gives a new system the lowest free address, so others take those of absent nodes for this moment.
+        settings = settings | {"log.level": os.environ.get("WHOLE_LOG", "off")}
+        absent = [each for each in range(node) if each not in self._hosts or self.has_ended(each)]
+        others = [motet.System({"log.level": "off", "cluster.enabled": "off"}) for _ in absent]
+        self._hosts[node] = host = Host(motet.System(settings), converse)
+        assert host.system.address == self.addresses[node], host.system.address
+        for each in absent:
+            self._kit.crash(each + 1)
+        for other in others:
+            with contextlib.suppress(motet.Error):
+                await other.close()
+
+    async def stop(self, node: int, crashes: bool) -> bool:
+        system = self._hosts[node].system
+        if crashes and not system.closed:
+            self._kit.crash(node + 1)
+        try:
+            await system.close()
+        except motet.Error:
+            return False
+        return True
+
+    def has_ended(self, node: int) -> bool:
+        return self._hosts[node].system.closed
+
+    async def perform(self, node: int, conversation: Conversation) -> None:
+        await Turn(self._hosts[node], conversation).finish()
+
+    @contextlib.contextmanager
+    def split(self, node: int) -> Iterator[None]:
+        others = [each for each in range(len(self.addresses)) if each != node]
+        for other in others:
+            self._kit.block(node + 1, other + 1)
+        yield
+        for other in others:
+            self._kit.heal(node + 1, other + 1)
+
+    @contextlib.contextmanager
+    def freeze(self, node: int) -> Iterator[None]:
+        """The kit cannot stop a node, so this one only falls silent, also for the table of members."""
+        self._kit.table_block(node + 1)
+        with self.split(node):
+            yield
+        self._kit.table_block(node + 1, False)
