@@ -18,6 +18,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from dataclasses import dataclass
 
 import motet  # noqa: F401 - loads the library, so that this process knows its file
@@ -147,9 +148,9 @@ def plant(bug: Bug, library: bytes) -> bytes:
     return library.replace(right + b"\0", wrong + b"\0")
 
 
-def findings(seed: int, features: str, **environment: str) -> list[str]:
+def findings(seed: int, features: str, *options: str, **environment: str) -> list[str]:
     """Runs one plan in a new process, and returns the rules that it breaks. A crash or a hang is not a finding."""
-    command = [sys.executable, str(HERE), str(seed), "--only", features]
+    command = [sys.executable, str(HERE), str(seed), "--only", features, *options]
     try:
         run = subprocess.run(command, env=os.environ | environment, capture_output=True, text=True, timeout=PATIENCE)
     except subprocess.TimeoutExpired:
@@ -160,36 +161,47 @@ def findings(seed: int, features: str, **environment: str) -> list[str]:
     return rules
 
 
-def find(bug: Bug, folder: str) -> str:
+def find(bug: Bug, *options: str, **environment: str) -> str:
+    """environment: switches the bug on."""
     others = set()
     for seed in range(1, SEEDS + 1):
-        rules = findings(seed, bug.features, LD_LIBRARY_PATH=folder)
+        rules = findings(seed, bug.features, *options, **environment)
         if fitting := [rule for rule in rules if re.fullmatch(bug.finding, rule)]:
-            if anyway := findings(seed, bug.features):
-                raise Failure(f"`tests/whole {seed} --only {bug.features}` fails even without the bug: {anyway}")
+            if anyway := findings(seed, bug.features, *options):
+                command = " ".join(["tests/whole", *options, str(seed), "--only", bug.features])
+                raise Failure(f"`{command}` fails even without the bug: {anyway}")
             return f"seed {seed} finds it: {fitting[0]}"
         others.update(rules)
     raise Failure(f"{bug.breaks}, but none of {SEEDS} seeds finds `{bug.finding}`. Other findings: {sorted(others)}")
 
 
-def main(names: list[str]) -> int:
-    bugs = {bug.name: bug for bug in BUGS}
-    if unknown := set(names) - bugs.keys():
-        sys.exit(f"{', '.join(unknown)} is unknown; use {', '.join(bugs)}")
-    file = re.search(r"/.*/libmotet\.so.*", pathlib.Path("/proc/self/maps").read_text())[0]
-    library, has_failed = pathlib.Path(file).read_bytes(), False
-    with tempfile.TemporaryDirectory() as folder:
-        # Otherwise each process would compile all its modules again, or leave its caches among the sources.
-        os.environ.update(PYTHONPYCACHEPREFIX=folder, PYTHONDONTWRITEBYTECODE="")
-        for name in names or bugs:
-            try:
-                pathlib.Path(folder, "libmotet.so.0").write_bytes(plant(bugs[name], library))
-                begin, found = time.monotonic(), find(bugs[name], folder)
-                print(f"{name}: {found} ({time.monotonic() - begin:.0f} s)", flush=True)
-            except Failure as failure:
-                print(f"{name}: FAILED: {failure}", flush=True)
-                has_failed = True
+def try_each(bugs: list[Bug], names: list[str], folder: str, search: Callable[[Bug], str]) -> int:
+    """Searches for the bugs with these names, or for all, and returns the status of the test."""
+    by_name, has_failed = {bug.name: bug for bug in bugs}, False
+    if unknown := set(names) - by_name.keys():
+        sys.exit(f"{', '.join(unknown)} is unknown; use {', '.join(by_name)}")
+    # Otherwise each process would compile all its modules again, or leave its caches among the sources.
+    os.environ.update(PYTHONPYCACHEPREFIX=folder, PYTHONDONTWRITEBYTECODE="")
+    for name in names or by_name:
+        try:
+            begin, found = time.monotonic(), search(by_name[name])
+            print(f"{name}: {found} ({time.monotonic() - begin:.0f} s)", flush=True)
+        except Failure as failure:
+            print(f"{name}: FAILED: {failure}", flush=True)
+            has_failed = True
     return int(has_failed)
+
+
+def main(names: list[str]) -> int:
+    file = re.search(r"/.*/libmotet\.so.*", pathlib.Path("/proc/self/maps").read_text())[0]
+    library = pathlib.Path(file).read_bytes()
+
+    def search(bug: Bug) -> str:
+        pathlib.Path(folder, "libmotet.so.0").write_bytes(plant(bug, library))
+        return find(bug, LD_LIBRARY_PATH=folder)
+
+    with tempfile.TemporaryDirectory() as folder:
+        return try_each(BUGS, names, folder, search)
 
 
 if __name__ == "__main__":

@@ -146,7 +146,7 @@ class Driver:
             await self.bring_back(node, fault)
 
     async def replace(self, node: int, kind: str, how: str, lasts: float = 0) -> None:
-        self.history.faults.append(fault := Fault(kind, node, self.stage.now()))
+        self.history.faults.append(fault := Fault("death" if self.world.has_ended(node) else kind, node, self.stage.now()))
         await self.stop(node, how)
         await asyncio.sleep(lasts)
         await self.bring_back(node, fault)

@@ -328,9 +328,12 @@ def causes_of_death(plan: Plan, history: History, death: Fault) -> list[Fault]:
     """Only a cluster of seed nodes removes a member for good: one that was cut off, or has lost its majority."""
     if plan.cluster != "seeds" or death.node == plan.options.nodes:
         return []
-    recent = [each for each in history.faults if each.begin < death.begin < each.end + DOWNING and each.kind != "death"]
-    recent = [each for each in recent if each.node < plan.options.nodes and kind_of(each) in LOSSES]
-    losses = [each for each in recent if kind_of(each) != "restart"]
+    recent, since = [], death.begin
+    for fault in reversed(history.faults):  # each further change of the members puts the decision off
+        if fault.begin < death.begin and since < fault.end + DOWNING and fault.node < plan.options.nodes:
+            if kind_of(fault) in LOSSES:
+                recent, since = [fault, *recent], min(since, fault.begin)
+    losses = [each for each in recent if kind_of(each) != "restart" and each.kind != "death"]
     if plan.options.nodes < 3 or len({each.node for each in recent}) > 1:
         return losses
     return [each for each in losses if each.node == death.node and kind_of(each) == "split"]

@@ -1,0 +1,114 @@
+"""Shows that the plans for plain actors can fail: they must find a bug against each rule of docs/actors.md.
+
+    source scripts/activate
+    python3 tests/whole/planted_actors.py [NAME ...]
+
+A bug is a small patch of a source. All of them go into one second library, in which the variable WHOLE_BUG switches
+one on. Only the units with a patch are compiled, with the build's own commands but without optimization, and the rest
+comes from the build. As in planted.py, a bug names no seed, but the features that it needs.
+"""
+
+import concurrent.futures
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+
+from planted import Failure, find, try_each
+from worlds.languages import BUILD
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+
+
+@dataclass
+class Bug:
+    name: str
+    breaks: str
+    source: str
+    right: str  # occurs once in it
+    wrong: str  # does the same unless PLANTED is true. `...` stands for the right text
+    features: str
+    finding: str  # a regular expression for the rule that must fire
+
+
+# fmt: off
+BUGS = [
+    Bug("old_watches", "rule 1: a restart keeps the watches of the old children",
+        "core/local/actor/lifecycle/lifecycle_driver.cpp",
+        "effects.unwatch_descendants", "... && !PLANTED",
+        "watches,failures,reactions", "messages: a new instance gets Terminated for a child of the old one"),
+    Bug("fatal_stash", "rule 2: a full stash fails its actor",
+        "core/local/actor/stash.cpp",
+        "bool is_stash_overflow(Cell &cell, Code code) {", "... if (PLANTED) return false;",
+        "stashes,small_stashes,slow", "lifecycle: an actor is restarted without a failure of its own"),
+    Bug("no_rebalancing", "rule 6: a pool never moves a routee",
+        "core/features/router/spread.cpp",
+        "while (may_move", "... && !PLANTED",
+        "pools_on_members,restarts", "pools: a pool does not return to its spread"),
+]
+# fmt: on
+
+
+def patched(source: pathlib.Path, bugs: list[Bug]) -> str:
+    text = source.read_text()
+    for bug in bugs:
+        if (count := text.count(bug.right)) != 1:
+            raise Failure(f"{bug.source} has `{bug.right}` {count} times instead of once; adapt the bug {bug.name}")
+        switch = f'(std::string_view(std::getenv("WHOLE_BUG")) == "{bug.name}")'
+        text = text.replace(bug.right, bug.wrong.replace("...", bug.right).replace("PLANTED", switch))
+    return f"#include <cstdlib>\n#include <string_view>\n{text}"
+
+
+def without(words: list[str], *options: str) -> list[str]:
+    """Removes these options with their values."""
+    return [word for before, word in zip(["", *words], words, strict=False) if not {before, word} & set(options)]
+
+
+def build(bugs: list[Bug], folder: pathlib.Path) -> None:
+    """Leaves libmotet.so.0 in the folder."""
+    copies = {}
+    for source in {ROOT / bug.source for bug in bugs}:
+        copies[source] = folder / source.name
+        copies[source].write_text(patched(source, [bug for bug in bugs if ROOT / bug.source == source]))
+    lines = subprocess.check_output(["ninja", "-t", "commands", "motet"], cwd=BUILD, text=True).splitlines()
+    commands, objects, left = [], [], set(copies)
+    for words in (shlex.split(line) for line in lines if "motet_core.dir" in line and " -c " in line):
+        file = (BUILD / words[-1]).resolve()
+        parts = re.findall(r'^#include "(.*\.cpp)"', file.read_text(), re.MULTILINE)  # of a unit
+        sources = [(file.parent / part).resolve() for part in parts] or [file]
+        if left & set(sources):
+            left -= set(sources)
+            unit = folder / f"unit_{file.name}"
+            unit.write_text("".join(f'#include "{copies.get(each, each)}"\n' for each in sources))
+            objects.append(f"{unit}.o")
+            options = [word for word in without(words, "-o", "-c", "-MT", "-MF") if word != "-MD"]
+            commands.append([*options, "-O0", "-g0", "-w", "-o", objects[-1], "-c", unit])
+    if left:
+        raise Failure(f"the library is not built from {', '.join(map(str, left))}")
+    environment = os.environ | {"CCACHE_DISABLE": "1"}  # the folder has a new name each time
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:
+        if any(pool.map(lambda command: subprocess.call(command, cwd=BUILD, env=environment), commands)):
+            raise Failure("a patched source does not compile")
+
+    # The linker takes no member of the archive whose symbols it has already.
+    link = shlex.split(next(line for line in lines if " -shared " in line).removeprefix(": && ").split(" && ")[0])
+    link = [word for word in without(link, "-o") if "--dependency-file" not in word]
+    archive = link.index("core/libmotet_core.a")
+    subprocess.run([*link[:archive], *objects, *link[archive:], "-o", folder / "libmotet.so.0"], cwd=BUILD, check=True)
+
+
+def main(names: list[str]) -> int:
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            build([bug for bug in BUGS if bug.name in names or not names], pathlib.Path(folder))
+        except Failure as failure:
+            sys.exit(f"FAILED: {failure}")
+        return try_each(BUGS, names, folder, lambda bug: find(bug, "--actors", LD_LIBRARY_PATH=folder, WHOLE_BUG=bug.name))
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
