@@ -17,13 +17,15 @@ add_whole_test(real/lost_commits __main__.py ${CMAKE_CURRENT_SOURCE_DIR}/corpus/
 set_tests_properties(whole/seeds/more whole/planted whole/real/crashes whole/real/failover whole/real/lost_commits
     PROPERTIES LABELS whole TIMEOUT 1800)
 
-# Plain actors. docs/internals/whole-system-test.md says why some features and plans are left out.
-set(actors __main__.py --actors --without splits,remote_restarts,goodbyes,overflowing_timers)
+# Plain actors.
+set(actors __main__.py --actors)
 file(GLOB corpus CONFIGURE_DEPENDS corpus/actors/*.json)
-list(FILTER corpus EXCLUDE REGEX
-    "named_node_after_a_split|goodbyes_in_a_close|timer_at_a_full_stash|backlog_of_a_leaving_member")
-add_whole_test(actors/seeds ${actors} 1-16 ${corpus})
+add_whole_test(actors/seeds ${actors} 1-30 ${corpus})
 add_whole_test(actors/tools actors_test.py)
-add_whole_test(actors/seeds/more ${actors} 17-200 --reach)
-add_whole_test(actors/splits __main__.py --actors 1-20 --only pools_on_members,slow,splits,crashes)
-set_tests_properties(whole/actors/seeds/more whole/actors/splits PROPERTIES LABELS whole TIMEOUT 1800)
+
+add_whole_test(actors/seeds/more ${actors} 31-400 --reach)
+add_whole_test(actors/planted planted_actors.py)
+add_whole_test(actors/real/url ${actors} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/actors/real/url.json --real)
+add_whole_test(actors/real/seeds ${actors} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/actors/real/seeds.json --real)
+set_tests_properties(whole/actors/seeds/more whole/actors/planted whole/actors/real/url whole/actors/real/seeds
+    PROPERTIES LABELS whole TIMEOUT 1800)

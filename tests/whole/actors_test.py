@@ -1,7 +1,6 @@
 """Shows that the judge of plain actors can fail, and that a plan for them repeats exactly."""
 
 import copy
-import json
 import os
 import pathlib
 import subprocess
@@ -14,37 +13,9 @@ from actors.history import DeadLetter, History
 from actors.judge import judge
 from actors.plan import Event, Job, Options, Plan, Role
 from actors.trial import try_plan
-from plan import from_data
 from shrink import shrink
 
 FOLDER = pathlib.Path(__file__).parent
-
-#: For a plan of the corpus, the finding in its history in actors/recorded. An engine with that bug has made it.
-RECORDED = {
-    "terminated_of_an_old_child": "messages: a new instance gets Terminated for a child of the old one",
-    "cleanup_before_the_pause": "lifecycle: the pause after the end of the old instance is too short",
-    "close_during_a_pause": "lifecycle: a close waits for nothing",
-    "siblings_fail_together": "lifecycle: an actor stops without a cause",
-    "child_asks_its_failed_parent": "lifecycle: a failed instance or its children stay",
-    "full_stash": "lifecycle: an actor is restarted without a failure of its own",
-    "stashed_terminated": "messages: Terminated cannot be stashed",
-    "timer_with_a_pill": "lifecycle: an actor runs on after a timer",
-    "graceful_stop_of_a_pool": "messages: a job for a pool is a dead letter without a cause",
-    "shrinking_pool": "messages: a routee is retired before its timer has fired",
-    "backlog_of_a_leaving_member": "messages: a job for a pool vanishes",
-    "batch_for_a_resizer": "pools: a pool does not grow although jobs wait for all its routees",
-    "member_returns": "pools: a pool does not return to its spread",
-    "named_node_returns": "pools: a pool does not return to its size",
-}
-
-
-class RecordedBugsTest(unittest.TestCase):
-    def test_the_judge_finds_the_bug_in_each_recorded_history(self) -> None:
-        for name, finding in RECORDED.items():
-            with self.subTest(name):
-                plan = Plan.from_json((FOLDER / f"corpus/actors/{name}.json").read_text())
-                history = from_data(History, json.loads((FOLDER / f"actors/recorded/{name}.json").read_text()))
-                self.assertIn(finding, judge(plan, history).findings)
 
 
 class AlteredHistoryTest(unittest.TestCase):

@@ -57,12 +57,16 @@ class Driver:
         history.end = self.stage.now()
 
     def settings(self, node: int) -> dict[str, str]:
+        size = self.plan.options.system_message_buffer
+        return self.cluster_settings(node) | ({"remote.system-message-buffer": str(size)} if size else {})
+
+    def cluster_settings(self, node: int) -> dict[str, str]:
         is_client, members = node == self.plan.options.nodes, self.world.addresses[: self.plan.options.nodes]
         match self.plan.cluster:
             case "url" if is_client:
                 return {"cluster.url": self.world.url, "cluster.client.enabled": "on"}
             case "url":
-                return {"cluster.url": self.world.url, "remote.trusted-selection-paths": OBSERVER}
+                return {"cluster.url": self.world.url, "remote.trusted-selection-paths": f"{OBSERVER},/system/receptionist"}
             case "seeds":
                 return {"cluster.client.initial-contacts" if is_client else "cluster.seed-nodes": ",".join(members)}
         return {"cluster.enabled": "off"}

@@ -19,7 +19,7 @@ FEATURES = [
     *"failures outages backoffs limits directives all_for_one".split(),
     *"pools resizers adjusts pools_on_members pools_on_nodes pools_nowhere".split(),
     # Where they run.
-    *"remote_children singletons mutual_watches seed_nodes late_seeds clients".split(),
+    *"remote_children singletons mutual_watches small_buffers seed_nodes late_seeds clients".split(),
     # How they end.
     *"stops graceful_stops restarts rolling_restarts crashes short_splits splits freezes".split(),
 ]
@@ -47,6 +47,8 @@ class Author:
         options.has_client = bool(options.cluster) and self.has("clients", 0.6)
         if options.cluster == "seeds" and options.nodes > 2:
             options.first_is_late = self.seconds("late_seeds", 0.4, 5, 60)
+        if not self.has("short_splits") and self.has("small_buffers", 0.5):  # even a short one would end a session
+            options.system_message_buffer = 2
         #: A client of `cluster.url` has no right to send jobs, so only one of seed nodes has actors.
         self.senders = options.nodes + (options.has_client and options.cluster == "seeds")
         #: The roles that have one actor at a time, so that others can name them, with their nodes.
@@ -192,6 +194,9 @@ class Author:
             for later in 0.1, away / 2, away - 0.2, away + 0.1, away + 1, away + 3, away + 8, away + RECOVERY + 1:
                 letter = Job(next(self.ids), other.name)
                 events.append(Event(at + 3 + later, "send", node, job=Job(next(self.ids), role.name, then=[letter])))
+            if self.chance.random() < 0.3:  # a first watch that cannot arrive
+                late = Job(next(self.ids), role.name, watches=self.one_of(*self.named))
+                events.append(Event(at + 4, "send", node, job=late))
             again = Job(next(self.ids), role.name, watches=other.name)
             events.append(Event(at + away + RECOVERY + 5, "send", node, job=again))
         return events

@@ -87,6 +87,7 @@ class Run:
     job: int = 0
     sender: str = ""  # of a job
     notice: str = ""  # the actor that it is about
+    is_confirmed: bool = False  # its existence_confirmed
     is_lost: bool = False  # its address_terminated
     how: str = "handled"  # or "stashed", or "overflowed" if the stash was full
 

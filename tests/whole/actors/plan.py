@@ -119,6 +119,7 @@ class Options:
     cluster: str = ""  # by "seeds", or by "url", which is the default if a role needs one
     has_client: bool = False
     first_is_late: float = 0  # the time at which node 0 starts
+    system_message_buffer: int = 0  # a small one makes a few watches a flood
 
 
 @dataclass

@@ -81,8 +81,9 @@ class Actor:
                 yield ("unstash",)
             case "note", beat if beat not in (f"beat {self.id}", "done"):
                 self.history.runs.append(Run(self.id, self.stage.now()))
-            case "terminated", path, is_lost:
-                run = Run(self.id, self.stage.now(), notice=self.stage.name(path), is_lost=is_lost == "true")
+            case "terminated", path, *flags:
+                run = Run(self.id, self.stage.now(), notice=self.stage.name(path))
+                run.is_confirmed, run.is_lost = (each.lower() == "true" for each in flags)
                 yield from self.take(run, "notice", self.react(run))
             case "do", job, sender:
                 run = Run(self.id, self.stage.now(), int(job), sender=self.stage.name(sender))

@@ -185,8 +185,8 @@ class Puppet(motet.Actor):
                 return self.turn(context, "do", job, context.sender.path if context.sender else "").begin()
             case Note(text):
                 return self.turn(context, "note", text).begin()
-            case motet.Terminated(ref, _, is_lost):
-                return self.turn(context, "terminated", ref.path, str(is_lost).lower()).begin()
+            case motet.Terminated(ref, is_confirmed, is_lost):
+                return self.turn(context, "terminated", ref.path, is_confirmed, is_lost).begin()
             case motet.DeadLetter():
                 return self.turn(context, "dead_letter", message.type, message.trace, message.cause.name).begin()
         return None

@@ -79,6 +79,19 @@ def both_sides_are_told(facts: Facts) -> Findings:
                     facts.seen.add(f"both sides are told, and talk again, with the cluster '{facts.plan.cluster}'")
 
 
+def only_the_peer_confirms_an_actor(facts: Facts) -> Findings:
+    history = facts.history
+    for watcher, target, notice in notices(facts):
+        own = (each for each in history.watches if facts.actor_of(each.instance).life is watcher.life)
+        begin = min((each.at for each in own if facts.actors[each.target] is target), default=FOREVER)
+        nodes = {watcher.life.node, target.home.node}
+        for split in (each for each in history.faults if each.kind == "split" and each.node in nodes):
+            if len(nodes) > 1 and split.begin + history.jitter < begin < notice.begin < split.end:
+                if notice.is_confirmed:
+                    yield "Terminated confirms an actor whose node has never got the watch", notice
+                facts.seen.add("a watch never reaches its node")
+
+
 def nodes_talk_again(facts: Facts) -> Findings:
     lives = facts.history.lives
     for contact in facts.history.contacts:
@@ -98,4 +111,4 @@ def healthy_nodes_go_on(facts: Facts) -> Findings:
             facts.seen.add("a member that was removed ends")
 
 
-CHECKS = [terminated_is_the_last_message, both_sides_are_told, nodes_talk_again, healthy_nodes_go_on]
+CHECKS = [terminated_is_the_last_message, both_sides_are_told, only_the_peer_confirms_an_actor, nodes_talk_again, healthy_nodes_go_on]

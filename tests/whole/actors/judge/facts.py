@@ -343,10 +343,13 @@ def with_early_deaths(plan: Plan, history: History) -> History:
     """A node that its cluster has removed was out since the fault that has caused this, although it ends later."""
     lives, faults = list(history.lives), list(history.faults)
     for index, fault in enumerate(faults):
-        if fault.kind == "death" and (causes := causes_of_death(plan, history, fault)):
+        causes = causes_of_death(plan, history, fault) if fault.kind in ("death", "restart", "crash") else []
+        if fault.kind != "death":  # the driver can come just before its end
+            causes = [each for each in causes if fault.begin < each.end + RECOVERY]
+        if causes:
             number = max(n for n, each in enumerate(lives) if each.node == fault.node and each.begin < fault.begin)
-            lives[number] = dataclasses.replace(lives[number], closing=causes[0].begin)
-            faults[index] = dataclasses.replace(fault, begin=causes[0].begin)
+            lives[number] = dataclasses.replace(lives[number], closing=causes[0].begin, how="died")
+            faults[index] = dataclasses.replace(fault, kind="death", begin=causes[0].begin)
     return dataclasses.replace(history, lives=lives, faults=faults)
 
 

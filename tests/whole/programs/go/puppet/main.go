@@ -26,8 +26,10 @@ type (
 		Load string
 	}
 	Note      struct{ Text string }
-	Arguments struct{ Spawn int64 }
-	Puppet    struct{ token, spawn int64 }
+	Arguments struct {
+		Spawn int64 `msgpack:"spawn"`
+	}
+	Puppet struct{ token, spawn int64 }
 )
 
 var (
@@ -77,7 +79,7 @@ func (p *Puppet) Receive(actor *motet.Context, message any) error {
 	case Note:
 		return converse(actor, p.token, "note", it.Text)
 	case motet.Terminated:
-		return converse(actor, p.token, "terminated", it.Ref, it.AddressTerminated)
+		return converse(actor, p.token, "terminated", it.Ref, it.ExistenceConfirmed, it.AddressTerminated)
 	case motet.DeadLetter:
 		return converse(actor, p.token, "dead_letter", it.Type, it.Trace, it.Cause)
 	}

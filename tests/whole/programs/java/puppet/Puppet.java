@@ -70,7 +70,7 @@ public class Puppet implements Actor {
         switch (message) {
             case Do it -> converse(context, token, "do", it.job(), pathOf(context.sender()));
             case Note it -> converse(context, token, "note", it.text());
-            case Terminated it -> converse(context, token, "terminated", pathOf(it.ref()), it.addressTerminated());
+            case Terminated(var ref, var confirmed, var lost) -> converse(context, token, "terminated", ref.path(), confirmed, lost);
             case DeadLetter it -> converse(context, token, "dead_letter", it.type(), it.trace(), it.cause());
             default -> {}
         }
