@@ -116,6 +116,7 @@ class Driver:
         node = event.node % len(self.plan.nodes)
         if event.kind in ("restart", "crash"):
             async with self.absence:
+                await self.inspect(0)
                 if node in self.lives:
                     await self.replace(node, event.kind, "crashed" if event.kind == "crash" else "closed", event.lasts)
             await self.inspect_after_the_recovery()

@@ -145,7 +145,7 @@ class Probe:
 
 @dataclass
 class Look:
-    """The health of a node at the end of a fault, after the recovery from it, or at rest."""
+    """The health of a node before a restart or crash, at the end of another fault, after a recovery, or at rest."""
 
     life: int
     at: float

@@ -265,7 +265,8 @@ class Facts:
         if not pool.role.pool or pool.role.pool.grows_to or pool.role.pool.place:
             return 0
         started = (each for each in pool.children if {one.id for one in each.instances} - self.failed_starts)
-        return sum(bool([*self.fatal_failures(each)]) for each in started)
+        stopped = {each.to for each in self.history.requests if each.kind == "stop"}
+        return sum(each.ref in stopped or bool([*self.fatal_failures(each)]) for each in started)
 
     def may_stop(self, actor: Actor, at: float) -> bool:
         if any(cause.at <= at for cause in self.causes(actor)):
@@ -343,11 +344,12 @@ def with_early_deaths(plan: Plan, history: History) -> History:
     """A node that its cluster has removed was out since the fault that has caused this, although it ends later."""
     lives, faults = list(history.lives), list(history.faults)
     for index, fault in enumerate(faults):
-        causes = causes_of_death(plan, history, fault) if fault.kind in ("death", "restart", "crash") else []
-        if fault.kind != "death":  # the driver can come just before its end
-            causes = [each for each in causes if fault.begin < each.end + RECOVERY]
-        if causes:
-            number = max(n for n, each in enumerate(lives) if each.node == fault.node and each.begin < fault.begin)
+        if fault.kind not in ("death", "restart", "crash"):
+            continue
+        number = max(n for n, each in enumerate(lives) if each.node == fault.node and each.begin < fault.begin)
+        looks = [each for each in history.looks if each.life == number]
+        is_out = fault.kind == "death" or (looks and not looks[-1].is_ready)  # the driver can come just before its end
+        if is_out and (causes := causes_of_death(plan, history, fault)):
             lives[number] = dataclasses.replace(lives[number], closing=causes[0].begin, how="died")
             faults[index] = dataclasses.replace(fault, kind="death", begin=causes[0].begin)
     return dataclasses.replace(history, lives=lives, faults=faults)

@@ -1,6 +1,6 @@
 """A pool returns to its size and spread. That its routees finish their work is judged with all other messages."""
 
-from actors.judge.facts import PATIENCE, Actor, Facts, Findings
+from actors.judge.facts import LOSSES, PATIENCE, Actor, Facts, Findings
 from actors.plan import Pool
 
 
@@ -44,9 +44,10 @@ def pools_return_to_their_size_and_spread(facts: Facts) -> Findings:
 def a_resizer_follows_the_backlog(facts: Facts) -> Findings:
     for actor, pool in pools(facts):
         jobs = [
-            (each.at, facts.runs[each.job][0])
+            (facts.latest_arrival(each.at), facts.runs[each.job][0])
             for each in facts.history.sends
             if each.to == actor.ref and facts.runs[each.job]
+            if facts.history.lives[each.life] is actor.life or not facts.faults(each.at, each.at + 1, *LOSSES)
         ]
         for begin in sorted({round(at, 2) + 0.01 for at, _ in jobs}) if pool.grows_to else ():
             end = begin + PATIENCE

@@ -20,6 +20,7 @@ class Simulated(World):
     def __init__(self, plan: Plan) -> None:
         self._kit = TestKit(plan.seed)
         self._hosts: dict[int, Host] = {}
+        self._cut_off: list[int] = []
         self.addresses = [f"motet.tcp://motet@10.0.0.{1 + node}:2551" for node in plan.nodes]
         self.url = "sqlite:whole.db"
 
@@ -34,13 +35,13 @@ class Simulated(World):
 
     async def start(self, node: int, settings: dict[str, str], converse: Callable[[Words], Conversation]) -> None:
         # The kit gives a new system the lowest free address, so others take those of absent nodes for this moment.
-        settings = settings | {"log.level": os.environ.get("WHOLE_LOG", "off")}
-        absent = [each for each in range(node) if each not in self._hosts or self.has_ended(each)]
-        others = [motet.System({"log.level": "off", "cluster.enabled": "off"}) for _ in absent]
-        self._hosts[node] = host = Host(motet.System(settings), converse)
-        assert host.system.address == self.addresses[node], host.system.address
-        for each in absent:
-            self._kit.crash(each + 1)
+        others = []
+        while not others or others[-1].address != self.addresses[node]:
+            others.append(motet.System({"log.level": "off", "cluster.enabled": "off"}))
+        self._kit.crash(node + 1)
+        self._hosts[node] = Host(motet.System(settings | {"log.level": os.environ.get("WHOLE_LOG", "off")}), converse)
+        for other in others[:-1]:
+            self._kit.crash(self.addresses.index(other.address) + 1)
         for other in others:
             with contextlib.suppress(motet.Error):
                 await other.close()
@@ -66,8 +67,10 @@ class Simulated(World):
         others = [each for each in range(len(self.addresses)) if each != node]
         for other in others:
             self._kit.block(node + 1, other + 1)
+        self._cut_off.append(node)
         yield
-        for other in others:
+        self._cut_off.remove(node)
+        for other in (each for each in others if not {node, each} & set(self._cut_off)):
             self._kit.heal(node + 1, other + 1)
 
     @contextlib.contextmanager
