@@ -32,7 +32,13 @@ class Kind:
 
 
 ENTITIES = Kind(
-    generator.FEATURES, generator.make_plan, plan.Plan.from_json, trial.try_plan, judge.CHECKS, reach.MUST_OCCUR, worlds.real.Real
+    generator.FEATURES,
+    generator.make_plan,
+    plan.Plan.from_json,
+    trial.try_plan,
+    judge.CHECKS,
+    reach.MUST_OCCUR,
+    worlds.real.Real,
 )
 ACTORS = Kind(
     actors.generator.FEATURES,

@@ -123,7 +123,9 @@ def main(names: list[str]) -> int:
             build([bug for bug in BUGS if bug.name in names or not names], pathlib.Path(folder))
         except Failure as failure:
             sys.exit(f"FAILED: {failure}")
-        return try_each(BUGS, names, folder, lambda bug: find(bug, "--actors", LD_LIBRARY_PATH=folder, WHOLE_BUG=bug.name))
+        return try_each(
+            BUGS, names, folder, lambda bug: find(bug, "--actors", LD_LIBRARY_PATH=folder, WHOLE_BUG=bug.name)
+        )
 
 
 if __name__ == "__main__":

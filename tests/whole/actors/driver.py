@@ -66,7 +66,10 @@ class Driver:
             case "url" if is_client:
                 return {"cluster.url": self.world.url, "cluster.client.enabled": "on"}
             case "url":
-                return {"cluster.url": self.world.url, "remote.trusted-selection-paths": f"{OBSERVER},/system/receptionist"}
+                return {
+                    "cluster.url": self.world.url,
+                    "remote.trusted-selection-paths": f"{OBSERVER},/system/receptionist",
+                }
             case "seeds":
                 return {"cluster.client.initial-contacts" if is_client else "cluster.seed-nodes": ",".join(members)}
         return {"cluster.enabled": "off"}
@@ -104,7 +107,9 @@ class Driver:
         """Starts each node again that has ended by itself, or is not alive."""
 
         async def check(node: int, life: int) -> None:
-            if (await self.passes(node, "alive") is False or self.world.has_ended(node)) and life == self.lives.get(node):
+            if (await self.passes(node, "alive") is False or self.world.has_ended(node)) and life == self.lives.get(
+                node
+            ):
                 await self.replace(node, "death", "died")
 
         while True:
@@ -151,7 +156,9 @@ class Driver:
             await self.bring_back(node, fault)
 
     async def replace(self, node: int, kind: str, how: str, lasts: float = 0) -> None:
-        self.history.faults.append(fault := Fault("death" if self.world.has_ended(node) else kind, node, self.stage.now()))
+        self.history.faults.append(
+            fault := Fault("death" if self.world.has_ended(node) else kind, node, self.stage.now())
+        )
         await self.stop(node, how)
         await asyncio.sleep(lasts)
         await self.bring_back(node, fault)
@@ -175,7 +182,9 @@ class Driver:
 
         for event in self.plan.events:
             if (role := event.role) and event.at < self.stage.now() + 0.001:
-                for node in range(self.plan.options.nodes) if role.is_singleton else [event.node % len(self.plan.nodes)]:
+                for node in (
+                    range(self.plan.options.nodes) if role.is_singleton else [event.node % len(self.plan.nodes)]
+                ):
                     await self.perform(life := self.lives.get(node), spawn(role, life))
 
     async def disturb(self, event: Event, node: int) -> None:
@@ -194,7 +203,10 @@ class Driver:
             fault.end = self.stage.now()
 
     def request(self, event: Event, target: str, life: int) -> Script:
-        request, path = Request(event.kind, target, life, self.stage.now(), change=event.change), self.stage.paths[target]
+        request, path = (
+            Request(event.kind, target, life, self.stage.now(), change=event.change),
+            self.stage.paths[target],
+        )
         self.history.requests.append(request)
         if event.kind == "stop":
             yield from attempt("stop", path)  # which fails for the path of an actor that has stopped
@@ -224,7 +236,9 @@ class Driver:
 
         lives = list(self.lives.values())
         # With cluster.url, only a client can begin to talk to a member.
-        hosts = [life for node, life in self.lives.items() if node < self.plan.options.nodes or self.plan.cluster != "url"]
+        hosts = [
+            life for node, life in self.lives.items() if node < self.plan.options.nodes or self.plan.cluster != "url"
+        ]
         await asyncio.gather(
             *(self.perform(life, look(life)) for life in lives),
             *(self.perform(life, call(life, other)) for life in lives for other in hosts if patience and life != other),

@@ -1,7 +1,7 @@
 """The judge of plain actors: a pure function from a plan and its history to findings.
 
-It knows the rules of docs/actors.md and the pages that it links to, and nothing of the engine. Never mend a finding with a new
-excuse, unless those pages get it too.
+It knows the rules of docs/actors.md and the pages that it links to, and nothing of the engine. Never mend a finding
+with a new excuse, unless those pages get it too.
 """
 
 from collections.abc import Collection
@@ -13,7 +13,9 @@ from actors.judge import asks, children, contact, health, lifecycle, messages, p
 from actors.judge.facts import Facts
 from actors.plan import Plan
 
-CHECKS = [check for each in (lifecycle, messages, contact, children, pools, asks, singletons, health) for check in each.CHECKS]
+CHECKS = [
+    check for each in (lifecycle, messages, contact, children, pools, asks, singletons, health) for check in each.CHECKS
+]
 
 
 def judge(plan: Plan, history: History, without: Collection[str] = ()) -> Verdict:

@@ -12,7 +12,9 @@ def has_never_left(facts: Facts, send: Send) -> bool:
         return False
     splits = (each for each in history.faults if each.kind == "split" and each.node in (life.node, target.home.node))
     first_use = min(each.at for each in [*history.spawns, *history.sends])
-    return any(each.begin < first_use + 0.001 and send.end < each.end and is_local(facts, each.begin) for each in splits)
+    return any(
+        each.begin < first_use + 0.001 and send.end < each.end and is_local(facts, each.begin) for each in splits
+    )
 
 
 def is_local(facts: Facts, at: float) -> bool:

@@ -111,4 +111,10 @@ def healthy_nodes_go_on(facts: Facts) -> Findings:
             facts.seen.add("a member that was removed ends")
 
 
-CHECKS = [terminated_is_the_last_message, both_sides_are_told, only_the_peer_confirms_an_actor, nodes_talk_again, healthy_nodes_go_on]
+CHECKS = [
+    terminated_is_the_last_message,
+    both_sides_are_told,
+    only_the_peer_confirms_an_actor,
+    nodes_talk_again,
+    healthy_nodes_go_on,
+]

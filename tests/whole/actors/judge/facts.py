@@ -182,7 +182,10 @@ class Facts:
 
     def nodes_of(self, actor: Actor) -> set[int]:
         """Returns the node on which it was spawned, and that on which it should run."""
-        return {actor.home.node, actor.role.node % self.plan.options.nodes if actor.is_remote_child else actor.life.node}
+        return {
+            actor.home.node,
+            actor.role.node % self.plan.options.nodes if actor.is_remote_child else actor.life.node,
+        }
 
     def is_cut_off(self, actor: Actor) -> bool:
         """Returns whether it runs on another node than its parent, and the two can have lost contact."""
@@ -370,7 +373,9 @@ def without_singletons(plan: Plan, history: History) -> tuple[History, History]:
     }
 
     def part(is_singleton: bool) -> History:
-        lists = {name: [it for it in getattr(history, name) if test(it) == is_singleton] for name, test in tests.items()}
+        lists = {
+            name: [it for it in getattr(history, name) if test(it) == is_singleton] for name, test in tests.items()
+        }
         return dataclasses.replace(history, **lists)
 
     return part(False), part(True)

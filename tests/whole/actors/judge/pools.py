@@ -27,7 +27,12 @@ def pools_return_to_their_size_and_spread(facts: Facts) -> Findings:
         routees = [each for each in actor.children if each.instances[0].begin < rest and not facts.is_gone(each)]
         if facts.is_gone(actor) and routees:
             yield "a routee outlives its pool", routees[0]
-        if facts.is_gone(actor) or facts.history.is_restless or pool.place == "nowhere" or actor.ref not in facts.probes:
+        if (
+            facts.is_gone(actor)
+            or facts.history.is_restless
+            or pool.place == "nowhere"
+            or actor.ref not in facts.probes
+        ):
             continue
         sizes, listed = sizes_at_rest(facts, actor, pool), facts.probes[actor.ref].routees
         counts = [sum(each.life.node == node for each in routees) for node in range(facts.plan.options.nodes)]

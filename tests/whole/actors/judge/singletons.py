@@ -29,7 +29,9 @@ def never_two_at_once(facts: Facts) -> Findings:
                 facts.seen.add("a singleton moves")
         elif (run := last_runs.get(old.id)) and run.begin > new.begin:
             # A process can be frozen between the delivery of a message and its note.
-            if not any(each.kind == "freeze" and each.begin < run.begin < each.end + history.jitter for each in history.faults):
+            if not any(
+                each.kind == "freeze" and each.begin < run.begin < each.end + history.jitter for each in history.faults
+            ):
                 yield "a singleton gets a message after its successor has started", (old, new, run)
 
 

@@ -1,4 +1,4 @@
-"""The world of the test kit. All nodes run in this thread, in Python and in simulated time, so a plan repeats exactly."""
+"""The world of the test kit. All nodes run in this thread, in simulated time, so a plan repeats exactly."""
 
 import contextlib
 import os

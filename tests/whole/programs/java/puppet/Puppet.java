@@ -70,7 +70,8 @@ public class Puppet implements Actor {
         switch (message) {
             case Do it -> converse(context, token, "do", it.job(), pathOf(context.sender()));
             case Note it -> converse(context, token, "note", it.text());
-            case Terminated(var ref, var confirmed, var lost) -> converse(context, token, "terminated", ref.path(), confirmed, lost);
+            case Terminated(var ref, var confirmed, var lost) ->
+                converse(context, token, "terminated", ref.path(), confirmed, lost);
             case DeadLetter it -> converse(context, token, "dead_letter", it.type(), it.trace(), it.cause());
             default -> {}
         }
@@ -129,7 +130,8 @@ public class Puppet implements Actor {
                 return system.metrics();
             }
             case "sleep" -> Thread.sleep(seconds(it[1]));
-            case "graceful_stop" -> ref(context, it[1]).gracefulStop(seconds(it[2])).join();
+            case "graceful_stop" ->
+                ref(context, it[1]).gracefulStop(seconds(it[2])).join();
             case "timer" -> context.timer(it[1], seconds(it[4]), message(it));
             case "periodic_timer" -> context.periodicTimer(it[1], seconds(it[4]), seconds(it[4]), message(it));
             case "watch" -> context.watch(ref(context, it[1]));
