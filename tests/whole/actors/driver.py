@@ -127,7 +127,7 @@ class Driver:
             await self.inspect_after_the_recovery()
         elif event.kind == "outage":
             await self.disturb(event, node)
-        elif event.kind in ("split", "freeze"):
+        elif event.kind in ("split", "link", "freeze"):
             async with self.absence if event.lasts > HARMLESS_SPLIT else contextlib.nullcontext():
                 await self.disturb(event, node)
             await self.inspect_after_the_recovery()
@@ -195,8 +195,12 @@ class Driver:
             await self.inspect(0)
         elif node in self.lives:
             self.history.faults.append(fault := Fault(event.kind, node, now))
+            others = [each for each in self.plan.nodes if each != node]
+            if event.kind == "link":
+                fault.other = (node + 1) % len(self.plan.nodes)
+                others = [each for each in others if each == fault.other]
             away = {node: self.lives.pop(node)} if event.kind == "freeze" else {}
-            with self.world.freeze(node) if away else self.world.split(node):
+            with self.world.freeze(node) if away else self.world.cut(node, others):
                 await asyncio.sleep(event.lasts)
                 await self.inspect(0)
             self.lives |= away

@@ -21,7 +21,7 @@ FEATURES = [
     # Where they run.
     *"remote_children singletons mutual_watches small_buffers seed_nodes late_seeds clients".split(),
     # How they end.
-    *"stops graceful_stops restarts rolling_restarts crashes short_splits splits freezes".split(),
+    *"stops graceful_stops restarts rolling_restarts crashes short_splits splits links freezes".split(),
 ]
 #: The features that need several nodes.
 SPREAD = {"pools_on_members", "pools_on_nodes", "remote_children", "mutual_watches", "seed_nodes"}
@@ -187,7 +187,7 @@ class Author:
             return self.make_scene(at)
         first, second = self.one_of(*pairs)
         faults = [each for each in self.make_faults(at + 3, self.one_of(first, second)[1]) if each.kind != "outage"]
-        events = self.disturb([each for each in faults if each.kind in ("split", "freeze")] or faults)
+        events = self.disturb([each for each in faults if each.kind in ("split", "link", "freeze")] or faults)
         away = events[0].lasts if events else 0
         for (role, node), (other, _) in (first, second), (second, first):
             events.append(Event(at, "send", node, job=Job(next(self.ids), role.name, watches=other.name)))
@@ -224,7 +224,7 @@ class Author:
         if not choices:
             return []
         event = self.one_of(*choices)
-        self.last_split = event.at if event.kind in ("split", "freeze") else self.last_split
+        self.last_split = event.at if event.kind in ("split", "link", "freeze") else self.last_split
         if event.kind == "rolling_restart":  # the driver waits until each node is ready again
             return [Event(event.at, "restart", node, lasts=event.lasts) for node in range(self.options.nodes)]
         return [event]
@@ -242,6 +242,8 @@ class Author:
             if at > self.last_split + 15:  # short splits in a row would end a session as a long one does
                 choices["short_splits"] = Event(at, "split", node, lasts=one_of(0.5, 2))
             choices["splits"] = Event(at, "split", node, lasts=one_of(5, 8, 15, 25, 40, 100))
+            if nodes > 2:
+                choices["links"] = Event(at, "link", node, lasts=one_of(8, 25, 40))
             choices["freezes"] = Event(at, "freeze", node, lasts=one_of(5, 15, 30))
         return [event for feature, event in choices.items() if self.has(feature)]
 

@@ -26,6 +26,7 @@ class Fault:
     node: int
     begin: float
     end: float = FOREVER
+    other: int = -1  # the second node of a broken link
 
 
 @dataclass

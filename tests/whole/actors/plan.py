@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from plan import as_json, expect, from_data
 
 STOPS = ("stop", "pill", "graceful_stop", "broadcast_pill")
-FAULTS = ("restart", "crash", "split", "freeze", "outage")
+FAULTS = ("restart", "crash", "split", "link", "freeze", "outage")
 #: A split or freeze up to this length only delays messages.
 HARMLESS_SPLIT = 3
 #: The seconds after a node's absence in which others may not know that it is back, or that it was away.
@@ -105,7 +105,7 @@ class Event:
 
     at: float
     kind: str
-    node: int = 0  # on which it spawns or sends, or that a fault hits
+    node: int = 0  # on which it spawns or sends, or that a fault hits. A broken "link" is that to the next node
     role: Role | None = None
     job: Job | None = None
     to: str = ""  # the role to stop or adjust

@@ -286,7 +286,7 @@ class Facts:
         """
         spans = []
         for fault in self.history.faults:
-            if (kind := kind_of(fault)) in kinds and (not nodes or fault.node in nodes):
+            if (kind := kind_of(fault)) in kinds and (not nodes or fault.node in nodes or fault.other in nodes):
                 spans.append((fault.begin, fault.end + (PATIENCE if kind == "short split" else RECOVERY)))
         return [(first, last) for first, last in spans if first <= end and begin <= last]
 
@@ -322,8 +322,8 @@ class Facts:
 
 
 def kind_of(fault: Fault) -> str:
-    """To the other nodes, a freeze is a split, a death is a crash, and a late start is a restart."""
-    if fault.kind in ("split", "freeze"):
+    """To the other nodes, a broken link or a freeze is a split, a death is a crash, and a late start is a restart."""
+    if fault.kind in ("split", "link", "freeze"):
         return "split" if fault.end - fault.begin > HARMLESS_SPLIT else "short split"
     return {"death": "crash", "late start": "restart"}.get(fault.kind, fault.kind)
 
@@ -340,7 +340,7 @@ def causes_of_death(plan: Plan, history: History, death: Fault) -> list[Fault]:
     losses = [each for each in recent if kind_of(each) != "restart" and each.kind != "death"]
     if plan.options.nodes < 3 or len({each.node for each in recent}) > 1:
         return losses
-    return [each for each in losses if each.node == death.node and kind_of(each) == "split"]
+    return [each for each in losses if death.node in (each.node, each.other) and kind_of(each) == "split"]
 
 
 def with_early_deaths(plan: Plan, history: History) -> History:

@@ -1,6 +1,6 @@
 """What cannot work says so, and all else is ready. Any majority of the seed nodes starts a cluster."""
 
-from actors.judge.facts import LOSSES, Facts, Findings, kind_of
+from actors.judge.facts import LOSSES, Facts, Findings
 
 #: The seconds without any member after which a client must be unready.
 SILENCE = 20
@@ -21,7 +21,7 @@ def nodes_are_ready_unless_cut_off(facts: Facts) -> Findings:
                 yield "a majority of the seed nodes starts no cluster", (look, life)
             facts.seen.add("a cluster starts without its first seed node")
         elif life.node == client:
-            if any(kind_of(it) == "split" and it.node == client and look.at > it.begin + SILENCE for it in faults):
+            if any(it.kind == "split" and it.node == client and look.at > it.begin + SILENCE for it in faults):
                 if look.is_ready:
                     yield "a client is ready without its cluster", look
                 facts.seen.add("a client is cut off")

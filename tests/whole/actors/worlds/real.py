@@ -163,8 +163,8 @@ class Real(World):
     def has_ended(self, node: int) -> bool:
         return self._hosts[node].process.poll() is not None
 
-    def split(self, node: int) -> contextlib.AbstractContextManager[None]:
-        return self._network.hurting("blocked", node, list(range(len(self.addresses))))
+    def cut(self, node: int, others: list[int]) -> contextlib.AbstractContextManager[None]:
+        return self._network.hurting("blocked", node, others)
 
     def freeze(self, node: int) -> contextlib.AbstractContextManager[None]:
         return frozen(self._hosts[node].process)

@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+from collections import Counter
 from collections.abc import Callable, Coroutine, Iterator
 
 from programs.puppet import Conversation, Host, Turn, Words
@@ -20,7 +21,7 @@ class Simulated(World):
     def __init__(self, plan: Plan) -> None:
         self._kit = TestKit(plan.seed)
         self._hosts: dict[int, Host] = {}
-        self._cut_off: list[int] = []
+        self._cuts = Counter[tuple[int, int]]()  # faults can overlap
         self.addresses = [f"motet.tcp://motet@10.0.0.{1 + node}:2551" for node in plan.nodes]
         self.url = "sqlite:whole.db"
 
@@ -63,20 +64,21 @@ class Simulated(World):
         await Turn(self._hosts[node], conversation).finish()
 
     @contextlib.contextmanager
-    def split(self, node: int) -> Iterator[None]:
-        others = [each for each in range(len(self.addresses)) if each != node]
-        for other in others:
-            self._kit.block(node + 1, other + 1)
-        self._cut_off.append(node)
+    def cut(self, node: int, others: list[int]) -> Iterator[None]:
+        links = [(1 + min(node, other), 1 + max(node, other)) for other in others]
+        self._cuts.update(links)
+        for link in links:
+            self._kit.block(*link)
         yield
-        self._cut_off.remove(node)
-        for other in (each for each in others if not {node, each} & set(self._cut_off)):
-            self._kit.heal(node + 1, other + 1)
+        self._cuts.subtract(links)
+        for link in links:
+            if not self._cuts[link]:
+                self._kit.heal(*link)
 
     @contextlib.contextmanager
     def freeze(self, node: int) -> Iterator[None]:
         """The kit cannot stop a node, so this one only falls silent, also for the table of members."""
         self._kit.table_block(node + 1)
-        with self.split(node):
+        with self.cut(node, [each for each in range(len(self.addresses)) if each != node]):
             yield
         self._kit.table_block(node + 1, False)

@@ -41,8 +41,8 @@ class World(AbstractContextManager):
         """Lets the main program of a node obey these commands, until they or the node have ended."""
 
     @abc.abstractmethod
-    def split(self, node: int) -> AbstractContextManager[None]:
-        """Cuts a node off from all others."""
+    def cut(self, node: int, others: list[int]) -> AbstractContextManager[None]:
+        """Blocks the links between a node and others."""
 
     @abc.abstractmethod
     def freeze(self, node: int) -> AbstractContextManager[None]: ...
