@@ -1,11 +1,11 @@
 """A pool returns to its size and spread. That its routees finish their work is judged with all other messages."""
 
-from actors.judge.facts import PATIENCE, Actor, Facts, Findings
+from actors.judge.facts import LOSSES, PATIENCE, Actor, Facts, Findings
 from actors.plan import Pool
 
 
 def pools(facts: Facts) -> list[tuple[Actor, Pool]]:
-    return [(each, each.role.pool) for each in facts.actors.values() if each.is_pool and each.role.pool]
+    return [(each, each.role.pool) for each in facts.all_actors if each.is_pool and each.role.pool]
 
 
 def sizes_at_rest(facts: Facts, actor: Actor, pool: Pool) -> range:
@@ -27,7 +27,12 @@ def pools_return_to_their_size_and_spread(facts: Facts) -> Findings:
         routees = [each for each in actor.children if each.instances[0].begin < rest and not facts.is_gone(each)]
         if facts.is_gone(actor) and routees:
             yield "a routee outlives its pool", routees[0]
-        if facts.is_gone(actor) or facts.history.is_restless or actor.ref not in facts.probes:
+        if (
+            facts.is_gone(actor)
+            or facts.history.is_restless
+            or pool.place == "nowhere"
+            or actor.ref not in facts.probes
+        ):
             continue
         sizes, listed = sizes_at_rest(facts, actor, pool), facts.probes[actor.ref].routees
         counts = [sum(each.life.node == node for each in routees) for node in range(facts.plan.options.nodes)]
@@ -44,9 +49,10 @@ def pools_return_to_their_size_and_spread(facts: Facts) -> Findings:
 def a_resizer_follows_the_backlog(facts: Facts) -> Findings:
     for actor, pool in pools(facts):
         jobs = [
-            (each.at, facts.runs[each.job][0])
+            (facts.latest_arrival(each.at), facts.runs[each.job][0])
             for each in facts.history.sends
             if each.to == actor.ref and facts.runs[each.job]
+            if facts.history.lives[each.life] is actor.life or not facts.faults(each.at, each.at + 1, *LOSSES)
         ]
         for begin in sorted({round(at, 2) + 0.01 for at, _ in jobs}) if pool.grows_to else ():
             end = begin + PATIENCE
