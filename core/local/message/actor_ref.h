@@ -73,6 +73,9 @@ class ActorRef : public RefCounted {
     // Returns whether it is on a node for which messages are refused now.
     virtual bool is_cut_off() const { return false; }
 
+    // For a descendant of a remote child of this node, returns the proxy of that child; otherwise nullptr.
+    virtual ActorRef *ancestor_here() const { return nullptr; }
+
     // Returns the deadline and the state of an ask; nullptr for other refs, and for one that was made from a path.
     virtual Call *call() const { return nullptr; }
 

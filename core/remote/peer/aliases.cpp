@@ -38,11 +38,15 @@ Ref Aliases::replace(Ref ref) const {
         return ref;
     }
     const std::string path = ref->path();
-    const std::string full_path = with_incarnation(path, ref->incarnation());
+    Ref cell = find(path);
+    cell = cell ? std::move(cell) : find(with_incarnation(path, ref->incarnation()));
+    return cell ? cell : ref;
+}
+
+Ref Aliases::find(const std::string &path) const {
     const std::lock_guard lock(mutex_);
-    auto found = cells_.find(path);
-    found = found == cells_.end() ? cells_.find(full_path) : found;
-    return found == cells_.end() ? ref : Ref(found->second);
+    const auto found = cells_.find(path);
+    return found == cells_.end() ? Ref() : Ref(found->second);
 }
 
 void Aliases::clear() {

@@ -42,8 +42,6 @@ void RemoteDeployment::close() {
     aliases_.clear();
 }
 
-void RemoteDeployment::forget_children_at(const Peer &peer) { children_.erase(&peer); }
-
 void RemoteDeployment::forget_if_empty(const Peer &peer) {
     if (const auto found = children_.find(&peer); found != children_.end() && found->second.empty()) {
         children_.erase(found);

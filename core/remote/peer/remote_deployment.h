@@ -52,11 +52,9 @@ class RemoteDeployment {
     void on_report(const Peer &peer, const wire::System &message);
 
     bool has_children_at(const Peer &peer) const { return children_.contains(&peer); }
-    void forget_children_at(const Peer &peer);  // the node is lost; death watch notifies the proxies
 
-    // The peer is another instance than before, which has received no message of this node. Sends the creations in
-    // unreceived again, and the orders that follow them: these are the system messages that the previous instance has
-    // not acknowledged.
+    // The session with the peer has ended, and death watch notifies the proxies. The creations in unreceived go to the
+    // next session instead, with the orders that follow them.
     void restart(Peer &peer, Now now, const std::vector<wire::System> &unreceived);
 
     // Forgets everything.

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/remote_family.h"
+#include "core/remote/peer/aliases.h"
 #include "core/remote/peer/remoting_node.h"
 
 namespace motet {
@@ -21,6 +23,9 @@ RemoteRef::RemoteRef(Ptr<Peer> peer, const ActorPath &path)
       lane_(lane_of(path)) {
     if (path.ask() != 0) {
         await_answer();
+    } else if (path.elements.size() > 3 && path.elements[1] == kRemoteGuardian) {
+        const ActorPath child{path.address, {path.elements.begin(), path.elements.begin() + 3}};
+        ancestor_ = peer_->node.deployment.aliases().find(peer_->text + child.local_text());
     }
 }
 

@@ -20,6 +20,7 @@ class RemoteRef : public ActorRef, public Pooled {
     std::string path() const override { return peer_->text + own_path(); }
     uint64_t incarnation() const override { return incarnation_; }
     bool is_cut_off() const override { return peer_->queue.refusal() != Code::OK; }
+    ActorRef *ancestor_here() const override { return ancestor_.get(); }
 
     Peer &peer() const { return *peer_; }
 
@@ -60,6 +61,7 @@ class RemoteRef : public ActorRef, public Pooled {
     const std::string path_;        // without it
     const bool selection_ = false;
     const wire::Lane lane_ = wire::Lane::ordinary;
+    Ref ancestor_;
     NumberCache number_;
     LargeSender::TargetCache large_{0};
 };

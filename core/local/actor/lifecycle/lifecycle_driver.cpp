@@ -163,8 +163,10 @@ void LifecycleDriver::on(Event event, const Failure *failure) {
         drop_instance();
     }
     if (Watches *watches = effects.unwatch_descendants ? cell_.watches().if_any() : nullptr) {
-        watches->forget_if(
-            [this](ActorRef &target) { return is_below(cell_, Selection::last_actor_of(target).get()); });
+        watches->forget_if([this](ActorRef &target) {
+            ActorRef *const proxy = target.ancestor_here();
+            return is_below(cell_, Selection::last_actor_of(proxy ? *proxy : target).get());
+        });
     }
     if (effects.drop_failed_message) {
         state_.cold().drop_failed_message();
