@@ -144,7 +144,7 @@ class Driver:
     def find(self, role: str, life: int | None) -> Spawn | None:
         """Each member has its own reference to a singleton."""
         if role in self.plan.roles and self.plan.roles[role].is_singleton:
-            spawns = (each for each in self.history.spawns if each.role == role and each.life == life)
+            spawns = (each for each in self.history.spawns[::-1] if each.role == role and each.life == life)
             return next((each for each in spawns if each.ref in self.stage.paths), None)
         return self.stage.latest.get(role)
 

@@ -60,8 +60,9 @@ def it_answers_or_is_a_problem(facts: Facts) -> Findings:
     history = facts.singletons
     if any(each.where == "start" for each in history.failures) and all(each.code == "OK" for each in history.probes):
         facts.seen.add("a singleton recovers from a failed start")
+    latest = {each.life: each.ref for each in history.spawns}  # the driver spawns it again after it has stopped
     for probe in history.probes:
-        if probe.code == "OK" or history.is_restless:
+        if probe.code == "OK" or probe.ref not in latest.values() or history.is_restless:
             continue
         if not fatal_failures(facts):
             yield "a singleton stays down", probe
