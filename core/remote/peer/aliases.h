@@ -29,7 +29,7 @@ class Aliases final : public Extension {
     // Returns the cell of which a ref is an alias, or else the ref.
     Ref replace(Ref ref) const;
 
-    // Returns the cell for a full path on the other node; nullptr if that is no alias.
+    // Returns the cell for a full path on the other node; nullptr if that is not an alias.
     Ref find(const std::string &path) const;
 
     void clear();

@@ -141,7 +141,7 @@ void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &
 // A watch that the peer has not acknowledged may be meant for its successor, so a restarted node gets it. The same
 // process gets it only together with the messages that have followed it.
 //
-// A peer also ends a session that was unused for long. That is no quarantine, and such a session has no watches.
+// A peer also ends a session that was unused for long. That is not a quarantine, and such a session has no watches.
 void Peer::on_new_instance(Now now, bool was_reset) {
     const bool continues = association.state() == State::active;
     const bool is_ended_by_peer = continues && node.peers.with_uid(association.uid()) == this;

@@ -36,7 +36,8 @@ class CatchUp final : public ActorRef {
     void deliver_system(SystemMessage *message) override;
     System &system() const override { return system_; }
     std::string path() const override;
-    uint64_t incarnation() const override { return 0; }
+    // Several of these can watch one actor at once, so each needs an identity of its own.
+    uint64_t incarnation() const override { return reinterpret_cast<uintptr_t>(this); }
 
   private:
     static constexpr int kRounds = 8;

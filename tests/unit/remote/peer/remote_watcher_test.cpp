@@ -53,7 +53,7 @@ TEST(RemoteWatcher, AlsoLosesANodeThatNeverAnswered) {
     EXPECT_NEAR(static_cast<double>(lost_at(watcher, 0)) / kSecond, 1.0 + 12.5, 0.2);
 }
 
-TEST(RemoteWatcher, ItsOwnPauseIsNoSilenceOfOthers) {
+TEST(RemoteWatcher, ItsOwnPauseDoesNotCountAsSilence) {
     constexpr Nanos kPause = 500 * kSecond;
     RemoteWatcher watcher({});
     watcher.watch(at(0), kNode);
