@@ -243,7 +243,7 @@ async def test_actors_made_by_the_name_of_their_type_here_and_there():
         marked = motet.Props.of_type("test.Greeter", mark="?")
         far = here.spawn(marked.on_node(there.address), "far")
         said = await far.ask(Said("you"))
-        assert said.text == "hello you?" and said.who.path.startswith(there.address)
+        assert said.text == "hello you?" and said.who == far
         with pytest.raises(TypeError, match="not with both"):
             motet.Props.of_type("test.Greeter", 1, mark=2)
         for props in (motet.Props.of_type("test.Greeter", 1, 2, 3), motet.Props.of_type("test.Unary", 1)):
