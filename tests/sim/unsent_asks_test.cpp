@@ -208,7 +208,7 @@ TEST_P(UnsentAsks, ToAQuarantinedNodeAreRetriableUnlikeThoseThatHaveArrived) {
     const Question &arrived = ask('a', 100 * kSecond);
     EXPECT_TRUE(soon([&] { return handled == "a"; }));
     block(1, 2);
-    peer().node.io_tasks.post([this](Now at) { peer().lose(at, 0, "a test"); });
+    peer().node.io_tasks.post([this](Now at) { peer().quarantine(at, 0, "a test"); });
     EXPECT_EQ(outcome(arrived), Code::UNREACHABLE);
     EXPECT_EQ(outcome(ask('b', 100 * kSecond)), Code::GATED);
 }
