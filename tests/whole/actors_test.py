@@ -82,9 +82,8 @@ class ToolsTest(unittest.TestCase):
 
     def test_each_feature_changes_some_plan(self) -> None:
         for feature in FEATURES:
-            plans = (
-                (make_plan(seed, only=FEATURES), make_plan(seed, only=set(FEATURES) - {feature})) for seed in range(50)
-            )
+            every = set(FEATURES) - ({"short_splits"} if feature == "small_buffers" else set())  # no plan has both
+            plans = ((make_plan(seed, only=every), make_plan(seed, only=every - {feature})) for seed in range(50))
             self.assertTrue(any(first.to_json() != second.to_json() for first, second in plans), feature)
 
     def test_shrinking_keeps_only_the_roles_and_fields_that_the_failure_needs(self) -> None:
