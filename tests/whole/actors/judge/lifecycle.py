@@ -127,6 +127,10 @@ def no_close_waits_for_a_pause(facts: Facts) -> Findings:
         for send in history.sends:
             if send.life == number and send.end < FOREVER and facts.actors[send.to].life is not life:
                 spans.append((send.at, send.end))
+        for send in facts.singletons.sends:
+            if send.life == number and send.end < FOREVER:
+                others = (each for each in facts.singletons.instances if each.life != number)
+                spans += [(max(send.at, each.begin), send.end) for each in others if facts.end_of(each) > send.at]
         if idle_time(life.closing, life.end, spans) > PATIENCE:
             yield "a close waits for nothing", life
         for actor in facts.all_actors:
