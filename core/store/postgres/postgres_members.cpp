@@ -205,7 +205,10 @@ Result<std::unique_ptr<MemberTable>> make_postgres_members(const std::string &ur
 }
 
 Formats postgres_member_formats() {
-    return {.subject = "the table of members", .table = "motet.member_formats", .lock = "motet.clusters"};
+    return {.subject = "the table of members",
+            .table = "motet.member_formats",
+            .lock = "motet.clusters",
+            .routines = postgres_sql::members_script};
 }
 
 }  // namespace motet::store

@@ -123,6 +123,14 @@ std::string pg_literal(std::string_view text) {
     return "E'" + joined(text, "", [](unsigned char byte) { return "\\x" + hex(byte, 2); }) + "'";
 }
 
+// A file needs the types of those before it.
+std::string postgres_store_files() {
+    using namespace postgres_sql;
+    return std::string(schema_script) + claims_script + states_script + rows_script + indexes_script +
+           task_queues_script + tasks_script + messages_script + inbox_script + commit_script + admin_script +
+           postgres_definitions();
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Store>> make_postgres_store(const std::string &setting, const std::string &url, Nanos timeout) {
@@ -133,19 +141,19 @@ Result<std::unique_ptr<Store>> make_postgres_store(const std::string &setting, c
     return std::unique_ptr<Store>(std::make_unique<PostgresStore>(std::move(name.value()), url, timeout));
 }
 
-// A file needs the types of those before it.
 std::string postgres_store_creation(const std::string &id, const std::string &system) {
-    using namespace postgres_sql;
-    const std::string files = std::string(schema_script) + claims_script + states_script + rows_script +
-                              indexes_script + task_queues_script + tasks_script + messages_script + inbox_script +
-                              commit_script + admin_script + write_lock_script + postgres_definitions();
+    const std::string files = postgres_store_files() + postgres_sql::write_lock_script;
     const std::string own_id = id.empty() ? "left(md5(gen_random_uuid()::text), 16)" : pg_literal(id);
     return postgres_creation("store", files + "CALL motet.initialize(" + own_id + ", " + pg_literal(system) + ");\n",
                              postgres_store_formats());
 }
 
 Formats postgres_store_formats() {
-    return {.subject = "the store", .table = "motet.store_formats", .lock = "motet_private.write_lock"};
+    return {.subject = "the store",
+            .table = "motet.store_formats",
+            .lock = "motet_private.write_lock",
+            .is_in_use = "EXISTS (SELECT FROM motet.nodes WHERE expires > now())",
+            .routines = postgres_store_files()};
 }
 
 }  // namespace motet::store

@@ -99,6 +99,10 @@ std::unique_ptr<Store> make_sqlite_store(std::shared_ptr<SqliteFile> file) {
     return std::make_unique<SqliteStore>(std::move(file));
 }
 
-Formats sqlite_store_formats() { return {.subject = "the store", .table = "formats"}; }
+Formats sqlite_store_formats() {
+    return {.subject = "the store",
+            .table = "formats",
+            .is_in_use = "EXISTS (SELECT 1 FROM nodes WHERE expires > 1000 * strftime('%s'))"};
+}
 
 }  // namespace motet::store

@@ -1,5 +1,5 @@
 -- The tables of a store in PostgreSQL. The headers in core/store say what the values mean, and docs/internals/store.md
--- explains the protocol. Until the first release this folder is changed in place, which must raise kFirstFormat.
+-- explains the protocol. Users have these tables, so only a migration can change them; see "Changing the format" there.
 --
 -- Names that Motet gives are text. All that a program chooses is bytea, so that no value can fail a batch. A time in a
 -- bigint has the milliseconds since 1970. Free space in the pages lets an update leave the indexes alone.

@@ -1,5 +1,5 @@
 -- The tables of a store in SQLite. The headers in core/store say what the values mean, and docs/internals/store.md
--- explains the protocol. Until the first release this folder is changed in place, which must raise kFirstFormat.
+-- explains the protocol. Users have these tables, so only a migration can change them; see "Changing the format" there.
 --
 -- A time has the milliseconds since 1970. Some values of `due` are no times: 0 is kPost, 1 is kOverdue,
 -- 9223372036854775806 is kAtClaim, and 9223372036854775807 is kParked. A statement uses a partial index only if it
