@@ -23,6 +23,9 @@ namespace {
 // time, or a crash in between would end the series. This change comes first, so that the handler can still cancel or
 // replace the reminder.
 Status repeat_reminder(Step &step, store::Millis now) {
+    if (!Origin::is_readable(step.handled->origin)) {  // the whole series is parked
+        return unreadable_work("origin");
+    }
     const store::Millis first = Origin::of(*step.handled).first, own = step.handled->due;
     Result<store::Millis> due =
         next_time(step.handled->schedule, first != 0 ? first : own, first != 0 ? std::max(own, now) : now);
@@ -274,7 +277,11 @@ Inbox::Popped DurableActor::take_own(bool yields) {
         store::Message &first = stored_.front();
         is_reminder = first.due != store::kPost;
         is_outcome = Origin::kind_of(first) == Origin::Kind::outcome;
-        if (const Contracts &contracts = Contracts::of(cell_.system()); Origin::kind_of(first) == Origin::Kind::inbox) {
+        const Contracts &contracts = Contracts::of(cell_.system());
+        if (!is_unstored(first) && !Origin::is_readable(first.origin)) [[unlikely]] {
+            checked = {unreadable_work("origin")};
+            message = make_envelope(first);
+        } else if (Origin::kind_of(first) == Origin::Kind::inbox) {
             std::tie(message, checked) = open_inbox_post(first, *partition->layout, contracts);
         } else {
             message = make_envelope(first, &contracts);

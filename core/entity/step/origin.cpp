@@ -3,6 +3,8 @@
 #include <msgpack.hpp>
 #include <sodium.h>
 
+#include <utility>
+
 #include "core/base/hash.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/content_hash.h"
@@ -63,10 +65,32 @@ void add_failure(store::Batch &batch, const store::Message &post, const Status &
     }
 }
 
+// kind_of() relies on the first two bytes, and an origin with calls must have both of them.
+std::optional<Origin> decode_origin(std::string_view stored) {
+    using Kind = Origin::Kind;
+    constexpr uint8_t kShortArray = 0x90, kWithCalls = 10;
+    std::optional<Origin> origin = decode<Origin>(view_of(stored));
+    if (!origin) {
+        return std::nullopt;
+    }
+    const Bytes head = view_of(stored);
+    const bool is_known = origin->kind == Kind::none || (origin->kind >= Kind::caller && origin->kind <= Kind::outcome);
+    const bool is_whole = (head[0] & 0xf0) == kShortArray && head[1] == std::to_underlying(origin->kind) &&
+                          (origin->kind < Kind::call || head[0] >= kShortArray + kWithCalls);
+    return is_known && is_whole ? std::move(origin) : std::nullopt;
+}
+
 }  // namespace
 
+bool Origin::is_readable(std::string_view stored) { return stored.empty() || decode_origin(stored); }
+
 Origin Origin::of(const store::Message &message) {
-    return message.origin.empty() ? Origin() : decode<Origin>(view_of(message.origin)).value_or(Origin());
+    return message.origin.empty() ? Origin() : decode_origin(message.origin).value_or(Origin());
+}
+
+Status unreadable_work(std::string_view column) {
+    return {Code::REFUSAL, "its stored column " + std::string(column) +
+                               " cannot be decoded, so it has not run; repair that and retry it, or delete it"};
 }
 
 // The first byte begins the array, and the second one is the kind.
@@ -170,9 +194,10 @@ store::Message make_failure(Code code, std::string_view text) {
 
 Listener listener_of(const store::Message &message) {
     const Origin origin = Origin::of(message);
+    const bool repeats = !message.schedule.empty() && Origin::is_readable(message.origin);
     return origin.is_awaited()           ? Listener::caller
            : !origin.failed.type.empty() ? Listener::failed
-           : !message.schedule.empty()   ? Listener::schedule
+           : repeats                     ? Listener::schedule
                                          : Listener::none;
 }
 

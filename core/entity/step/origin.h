@@ -50,10 +50,16 @@ struct Origin {
     // Returns whether the post has come with a wish for its reply, so that no caller has been told that it is stored.
     bool is_awaited() const { return seed != 0; }
 
+    // Work whose origin is unreadable must not run, because its outcome would be lost. of() returns an empty origin for
+    // it, so it has no listener, and its refusal parks it.
+    static bool is_readable(std::string_view stored);
     static Origin of(const store::Message &message);
     static Kind kind_of(const store::Message &message);  // without decoding the rest
     std::string encode() const;
 };
+
+// Returns the refusal that parks work of which a stored column is unreadable.
+Status unreadable_work(std::string_view column);
 
 // A post that its receiver gets at once, without a row. Its step stores only its receipt, or the post if its
 // handler was interrupted.

@@ -75,6 +75,12 @@ std::string repeatable_task_id(Step *step, const std::string &name) {
 
 }  // namespace
 
+Status TaskTerms::check(const store::Task &task) {
+    return !decode<TaskTerms>(view_of(task.terms)) ? unreadable_work("terms")
+           : !Origin::is_readable(task.on_failure) ? unreadable_work("on_failure")
+                                                   : Status();
+}
+
 TaskTerms TaskTerms::of(const store::Task &task) {
     return decode<TaskTerms>(view_of(task.terms)).value_or(TaskTerms());
 }

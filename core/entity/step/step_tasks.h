@@ -21,6 +21,8 @@ struct TaskTerms {
 
     auto fields(auto use) { return use(id, is_stream, is_of_entity, attempts, timeout, done); }
 
+    // Returns the refusal that parks a task whose outcome could not be delivered, and otherwise no error.
+    static Status check(const store::Task &task);
     static TaskTerms of(const store::Task &task);
     std::string encode() const;
 

@@ -111,7 +111,10 @@ void TaskAttempts::begin(store::Task task, store::Millis asked_at, const std::sh
         const store::Millis left = attempt.task.deadline - asked_at;
         attempt.deadline = now + std::clamp<store::Millis>(left, 0, kMaxDelay / kMillisecond) * kMillisecond;
     }
-    if (attempt.deadline <= now) {
+    if (const Status readable = TaskTerms::check(attempt.task); !readable.ok()) {
+        count(attempt, RunOutcome::failed, readable.message());
+        put_back(attempt, {.then = TaskThen::parks, .error = readable.message()});
+    } else if (attempt.deadline <= now) {
         fail(attempt, task_timeout(attempt.task, attempt.terms), true);
     } else if (const auto earlier = overdue_.find(attempt.task.serial); earlier != overdue_.end()) {
         follow_overdue(attempt, earlier->second - now);
