@@ -33,6 +33,10 @@ struct WakeFields {
     auto fields(auto use) { return use(path, partitions); }
 };
 
+Status unusable_store(const StoreReport &store) {
+    return {Code::INCOMPATIBLE, "this node cannot open the store " + store.name + ": " + store.error};
+}
+
 }  // namespace
 
 class Durables::Endpoint final : public Behavior {
@@ -184,13 +188,21 @@ Status Durables::post(Job job) {
 Status Durables::wait_for_tables(Nanos timeout) {
     using Stage = IndexUpkeep::Hold::Stage;
     std::unique_lock lock(mutex_);
-    system_->await(lock, has_run_, timeout, [this]() MOTET_REQUIRES(mutex_) {
+    const auto awaits_store = [this]() MOTET_REQUIRES(mutex_) { return state_ == State::open && !has_tried_store_; };
+    system_->await(lock, has_run_, timeout, [&]() MOTET_REQUIRES(mutex_) {
         const Stage stage = indexes_->hold().stage;
-        return state_ == State::closed ||
-               (!queue_.first_unprepared() && (stage == Stage::none || stage == Stage::failed));
+        return state_ == State::closed || report().is_unusable ||
+               (!awaits_store() && !queue_.first_unprepared() && (stage == Stage::none || stage == Stage::failed));
     });
+    const StoreReport store = report();
+    if (store.is_unusable) {
+        return unusable_store(store);
+    }
     if (state_ == State::closed) {
         return {Code::CLOSED, "the system is closed"};
+    }
+    if (awaits_store() && !queue_.first_unprepared()) {
+        return {Code::TIMEOUT, "the store " + store.name + " has not answered yet"};
     }
     const std::shared_ptr<const Layout> layout = queue_.first_unprepared();
     lock.unlock();
@@ -332,11 +344,18 @@ Nanos Durables::run() {
         writer_->run_jobs();
     }
     jobs_.add_posted();
+    end_if_unusable();
     announce_store();
     send_wakes(writer_->take_posted());
     writer_->run_jobs();
     ask_witnesses();
     return next;
+}
+
+void Durables::end_if_unusable() {
+    if (const StoreReport &store = writer_->report(); store.is_unusable && end_node_) {
+        std::exchange(end_node_, nullptr)(unusable_store(store));
+    }
 }
 
 void Durables::announce_store() {
@@ -345,6 +364,7 @@ void Durables::announce_store() {
     std::vector<std::function<void()>> calls;
     {
         const std::lock_guard lock(mutex_);
+        has_tried_store_ = has_tried_store_ || !store.id.empty() || !store.error.empty();
         has_run_.notify_all();
         std::erase_if(on_open_, [&](const auto &each) {
             const Stage stage = indexes_->hold(each.first).stage;

@@ -35,6 +35,10 @@ class Durables final : public Extension {
     // Begins to open the store, unless it has. Errors: CLOSED, NO_THREAD.
     Status open();
 
+    // Sets the function that ends a node whose store this release cannot open. The writer's thread calls it once, with
+    // an error INCOMPATIBLE. REQUIRES: open() has not been called.
+    void on_unusable(std::function<void(Status)> end_node) { end_node_ = std::move(end_node); }
+
     WriterQueue &queue() { return queue_; }
     StoreReport report() const { return queue_.report(); }
 
@@ -56,8 +60,9 @@ class Durables final : public Extension {
     // (this node uses no store), QUEUE_FULL, CLOSED.
     Status post(Job job);
 
-    // Waits until the tables of all that this node hosts exist, with their unique indexes. Negative: no limit.
-    // Errors: TIMEOUT, CLOSED, INVALID_STATE if a table is refused or such an index cannot be built.
+    // Waits for the first attempt to open the store, and until the tables of all that this node hosts exist, with their
+    // unique indexes. Negative: no limit. Errors: TIMEOUT, CLOSED, INVALID_STATE if a table is refused or such an index
+    // cannot be built, INCOMPATIBLE if this release cannot open the store.
     Status wait_for_tables(Nanos timeout);
 
     // Creates an actor that serves tasks. Errors: those of open(), and of TaskServer::spawn().
@@ -89,6 +94,7 @@ class Durables final : public Extension {
     Nanos run();
     Nanos run_tasks();
     void announce_store();
+    void end_if_unusable();
     Status spawn_endpoint();
     void send_wakes(const std::set<PartitionId> &posted);
     void send(const std::string &node, TypeId type, Bytes payload);
@@ -109,6 +115,7 @@ class Durables final : public Extension {
     const std::shared_ptr<TaskInbox> task_inbox_;
     std::unique_ptr<TaskRunner> tasks_;  // the same
     std::atomic<bool> serves_tasks_{false};
+    std::function<void(Status)> end_node_;
 
     std::mutex mutex_;
     std::condition_variable changed_;  // for the thread, and for the close
@@ -116,6 +123,7 @@ class Durables final : public Extension {
     enum class State { unused, open, closed };
     State state_ MOTET_GUARDED_BY(mutex_) = State::unused;
     bool has_finished_ MOTET_GUARDED_BY(mutex_) = false;  // the thread
+    bool has_tried_store_ MOTET_GUARDED_BY(mutex_) = false;
     bool has_work_ MOTET_GUARDED_BY(mutex_) = false;
     std::thread thread_ MOTET_GUARDED_BY(mutex_);
     Timer timer_ MOTET_GUARDED_BY(mutex_);

@@ -312,7 +312,8 @@ void SqliteFile::note(int result) {
         text += ": " + std::generic_category().message(cause);
     }
     const bool is_stopped = result == SQLITE_INTERRUPT || (result == SQLITE_BUSY && is_interrupted_);
-    fail(is_stopped ? store_is_interrupted() : Status(Code::IO, std::move(text)));
+    const Code code = result == SQLITE_NOTADB ? Code::INCOMPATIBLE : Code::IO;
+    fail(is_stopped ? store_is_interrupted() : Status(code, std::move(text)));
 }
 
 // A step prepares its statement again after a change of the schema. Only a second try tells whether that has failed.
