@@ -183,6 +183,9 @@ motet_error_t *motet_cluster_down(motet_system_t *system, const char *address) {
 motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ns) {
     return guard([&]() -> Status {
         const Ptr<Node> node = systems().find(system);
+        if (Status of_store = node ? node->store_error() : Status(); !of_store.ok()) {
+            return of_store;
+        }
         if (node && node->closed() && node->cluster()) {
             if (Status ended = node->cluster()->wait_up(0); ended.code() == Code::JOIN_REFUSED) {
                 return ended;  // the refusal has closed it

@@ -54,6 +54,9 @@ motet_error_t *with_events(motet_system_t *system, const motet_ref_t *subscriber
 
 // Returns the last refusal of a node that has closed; it names the setting, or the type and its field.
 std::string why_refused(const Node &node) {
+    if (const Status of_store = node.store_error(); !of_store.ok()) {
+        return of_store.message();
+    }
     const Status outcome = node.cluster() ? node.cluster()->wait_up(0) : Status();
     return outcome.code() == Code::JOIN_REFUSED
                ? outcome.message()

@@ -140,6 +140,9 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
         node->system_->extensions().add(extensions[next]);
         begun = extensions[next]->start(*node->system_);
     }
+    if (begun.ok()) {
+        durable::Durables::of(*node->system_).on_unusable([self](Status error) { self->end_without_store(error); });
+    }
     node->end_waiting();
     if (!begun.ok()) {
         // The caller reports the error. This line explains those of the shutdown, so it has their level.
@@ -511,10 +514,25 @@ Status Node::end(Nanos deadline) {
 Status Node::wait_up(Nanos timeout) const {
     const Nanos begin = system_->clock().mono();
     if (Status up = cluster_->wait_up(timeout); !up.ok()) {
-        return up;
+        Status of_store = store_error();
+        return std::move(of_store.ok() ? up : of_store);
     }
     const Nanos left = timeout < 0 ? timeout : std::max<Nanos>(timeout - (system_->clock().mono() - begin), 0);
     return durable::Durables::of(*system_).wait_for_tables(left);
+}
+
+void Node::end_without_store(const Status &error) {
+    system_->log().error(error.message());
+    {
+        const std::lock_guard lock(mutex_);
+        store_error_ = error.message();
+    }
+    (void)shutdown_->run(ShutdownReason::incompatible_configuration_detected);
+}
+
+Status Node::store_error() const {
+    const std::lock_guard lock(mutex_);
+    return store_error_.empty() ? Status() : Status(Code::INCOMPATIBLE, store_error_);
 }
 
 Status Node::wait_closed(Nanos timeout) {

@@ -43,6 +43,9 @@ class Node final : public RefCounted {
     // REQUIRES: it has a cluster(). Errors: those of Cluster::wait_up() and Durables::wait_for_tables().
     Status wait_up(Nanos timeout) const;
 
+    // Returns INCOMPATIBLE if it closes because it cannot open its store, and otherwise no error.
+    Status store_error() const;
+
     // Returns all other known nodes. For members, the suspicion is that of the cluster. Errors: INVALID_STATE (no
     // remoting), CLOSED.
     Result<std::vector<PeerReport>> peers() const;
@@ -107,6 +110,7 @@ class Node final : public RefCounted {
     void add_cluster_tasks();
     void add_terminate_tasks();
     void add_task(std::string_view phase, const char *name, std::function<void(const Done &)> begin);
+    void end_without_store(const Status &error);
     void begin_waiting();
     void end_waiting();
     void phases_done(Status outcome, Nanos deadline);
@@ -135,6 +139,7 @@ class Node final : public RefCounted {
     mutable std::mutex mutex_;
     std::condition_variable changed_;
     State state_ MOTET_GUARDED_BY(mutex_) = State::open;
+    std::string store_error_ MOTET_GUARDED_BY(mutex_);
     std::vector<std::function<void()>> before_end_ MOTET_GUARDED_BY(mutex_);
     int waiting_ MOTET_GUARDED_BY(mutex_) = 0;     // threads that start the node, or end it after the phases
     int tasks_ MOTET_GUARDED_BY(mutex_) = 0;       // threads of run_task()

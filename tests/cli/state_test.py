@@ -302,7 +302,8 @@ class OfEachStore:
         self.assertEqual(await self.changes(), [(self.login, "migrate", "")] * 2)
         other = await self.start("b", **{"system.name": "other"})
         other.spawn(Counter, "counter")
-        await self.expect('belongs to the system "shop"', other.check_ready)
+        with self.assertRaisesRegex(motet.Error, 'belongs to the system "shop"'):
+            await other.wait_closed(PATIENCE)
 
 
 class Sqlite(OfEachStore, WithNodes):
