@@ -137,10 +137,17 @@ bool TableActions::on_round(Now now, Result<TableContent> result) {
     if (!result.ok()) {
         rule().failed();
         splits_.restart();
-        failure_ = "the database with the table of members (cluster.url) does not answer: " + result.status().message();
-        if (const std::optional<std::string> more = failures_logged_.admit(now.mono)) {
+        const bool is_unusable = result.status().code() == Code::INCOMPATIBLE;
+        failure_ = std::string("the database with the table of members (cluster.url) ") +
+                   (is_unusable ? "cannot be used: " : "does not answer: ") + result.status().message();
+        if (is_unusable && !node_.own() && !node_.rejoin().was_member) {  // no repetition would help
+            if (!has_given_up_) {
+                give_up(node_.self().address, Code::INCOMPATIBLE, failure_);
+            }
+        } else if (const std::optional<std::string> more = failures_logged_.admit(now.mono)) {
             has_logged_failure_ = true;
-            node_.log(LogLevel::warning, failure_ + "; singletons and partitions wait until it does" + *more);
+            node_.log(LogLevel::warning,
+                      failure_ + "; singletons and partitions wait" + (is_unusable ? "" : " until it does") + *more);
         }
         return true;
     }
