@@ -362,6 +362,8 @@ class System(Hosting):
         try:
             async with asyncio.timeout(timeout):
                 await self._wait_for_end()
+                while self.uid != 0 and not self._node.forked:  # the engine ends after the last handler
+                    await asyncio.sleep(LOOK)
         except TimeoutError:
             raise make_error(Code.TIMEOUT, f"the system has not closed within {timeout} s") from None
         self._raise_why_ended()
