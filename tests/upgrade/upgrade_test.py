@@ -10,6 +10,7 @@ import difflib
 import json
 import os
 import pathlib
+import re
 import sqlite3
 import subprocess
 import sys
@@ -175,16 +176,27 @@ class Cluster(contextlib.ExitStack):
         return lines
 
 
+def protocols_of(release):
+    root = BUILDS[release].parents[1]
+    text = (root / "core/local/message/wire.h").read_text() + (root / "core/cluster/state/codec.h").read_text()
+    wire, cluster = re.findall(r" (?:kVersion|kClusterProtocol) = (\d+);", text)
+    return wire, cluster
+
+
 def main(server):
     with Cluster(server) as cluster:
         cluster.start("old", "old", "old")
-        original = cluster.schema()
-        cluster.start("old", "new", is_client=True)
-        cluster.check_that_both_list_the_states()
-        assert cluster.schema() == original, "a client or `motet state` has migrated the database"
-        cluster.roll("new")
-        cluster.check_that_both_list_the_states()
-        cluster.roll("old")
+        if protocols_of("old") == protocols_of("new"):
+            original = cluster.schema()
+            cluster.start("old", "new", is_client=True)
+            cluster.check_that_both_list_the_states()
+            assert cluster.schema() == original, "a client or `motet state` has migrated the database"
+            cluster.roll("new")
+            cluster.check_that_both_list_the_states()
+            cluster.roll("old")
+        else:  # the releases refuse each other, so the upgrade step is to restart all nodes together
+            cluster.stop(*cluster.nodes)
+            cluster.start("new", "new", "new")
         cluster.audit()
         migrated = cluster.schema()
 
