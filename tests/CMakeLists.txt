@@ -158,7 +158,8 @@ if(MOTET_BINDINGS)
     set(seed ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/durable/seed_test.py)
     add_test(NAME durable/seed/sqlite COMMAND ${seed})
     add_test(NAME durable/seed/postgres COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py ${seed})
-    set_tests_properties(durable/one_file durable/seed/sqlite durable/seed/postgres
+    add_test(NAME durable/unreadable COMMAND ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/durable/unreadable_test.py)
+    set_tests_properties(durable/one_file durable/unreadable durable/seed/sqlite durable/seed/postgres
         PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
     set_tests_properties(durable/seed/postgres PROPERTIES LABELS postgres)
     foreach(database sqlite postgres)
@@ -168,6 +169,8 @@ if(MOTET_BINDINGS)
     endforeach()
     set_tests_properties(security/table_keys/sqlite PROPERTIES LABELS extended)
     set_tests_properties(security/table_keys/postgres PROPERTIES LABELS postgres)
+    add_test(NAME store/recorded COMMAND ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/upgrade/stores_test.py ${PROJECT_BINARY_DIR})
+    set_tests_properties(store/recorded PROPERTIES TIMEOUT 600 COST 30)
     foreach(database sqlite postgres)  # upgrade/build-previous comes first
         add_test(NAME upgrade/${database} COMMAND ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/upgrade/upgrade_test.py
             ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR}/build/previous/build/dev ${database})
