@@ -2,9 +2,9 @@
 file(GLOB capi_sources CONFIGURE_DEPENDS src/*.cpp plugins/*/*.cpp)
 file(GLOB_RECURSE capi_headers CONFIGURE_DEPENDS include/motet/*.h)
 set(export_map ${CMAKE_CURRENT_BINARY_DIR}/motet.map)
-add_custom_command(OUTPUT ${export_map}
-    COMMAND ${PROJECT_SOURCE_DIR}/scripts/lib/generate-exports ${export_map} ${capi_headers}
-    DEPENDS ${PROJECT_SOURCE_DIR}/scripts/lib/generate-exports ${capi_headers})
+add_custom_command(OUTPUT ${export_map} VERBATIM
+    COMMAND ${CMAKE_COMMAND} -D "HEADERS=${capi_headers}" -D OUTPUT=${export_map} -P ${PROJECT_SOURCE_DIR}/cmake/exports.cmake
+    DEPENDS ${PROJECT_SOURCE_DIR}/cmake/exports.cmake ${capi_headers})
 
 set(plugin_libraries CURL::libcurl PkgConfig::libmicrohttpd nlohmann_json::nlohmann_json)
 
@@ -31,6 +31,7 @@ target_include_directories(motet_capi PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/include
 target_link_libraries(motet_capi PUBLIC motet_core PRIVATE motet_warnings motet_msgpack ${plugin_libraries})
 
 add_library(motet SHARED $<TARGET_OBJECTS:motet_capi> ${export_map})
+add_library(motet::motet ALIAS motet)
 # It has a folder of its own, because Go inspects every file below a folder of libraries, and refuses the objects of Clang.
 set_target_properties(motet PROPERTIES VERSION ${PROJECT_VERSION} SOVERSION 0 LINK_DEPENDS ${export_map}
     LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)

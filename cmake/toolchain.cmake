@@ -1,9 +1,4 @@
 # The compilers and the Python of a build.
-set(lowest_GNU 16)
-set(lowest_Clang 22)
-if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS "${lowest_${CMAKE_CXX_COMPILER_ID}}")
-    message(FATAL_ERROR "Motet needs GCC ${lowest_GNU} or Clang ${lowest_Clang}, but ${CMAKE_CXX_COMPILER} is version ${CMAKE_CXX_COMPILER_VERSION}")
-endif()
 
 # Clang would take the C++ library of the distribution's GCC, which may be older than the GCC in PATH.
 option(MOTET_LIBRARY_OF_GCC "With Clang, use the C++ library of the g++ in PATH" OFF)

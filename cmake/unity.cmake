@@ -1,10 +1,10 @@
-# The presets for daily work compile many sources as one unit, so that the compiler reads their headers once. That takes a sixth of the
+# Most builds compile many sources as one unit, so that the compiler reads their headers once. That takes a sixth of the
 # time. Names that are local to a file must then differ within its unit; a file of tests can use a namespace with its own name instead.
 # The presets `release` and `separate` compile each source alone: there each must include what it uses.
 #
 # A source that is edited leaves its unit, so that further edits compile only that source. The units are written here, because those of
 # CMake cannot do that. They also name their sources by relative paths, so that ccache shares them between clones.
-option(MOTET_UNITY "Compile many sources as one unit" OFF)
+option(MOTET_UNITY "Compile many sources as one unit" ON)
 option(MOTET_WHOLE_UNITS "Keep edited sources in their units, so that names which clash there are found as in a fresh clone" OFF)
 
 # Returns the sources that were edited since their unit was compiled, and those that have left it before.
@@ -62,10 +62,11 @@ function(motet_unity target)
         set(edited)
     endif()
 
+    file(REAL_PATH ${CMAKE_CURRENT_BINARY_DIR} build)  # behind a symbolic link, `..` leads elsewhere
     foreach(unit ${units})
         set(text "")
         foreach(source ${sources_of_${unit}})
-            file(RELATIVE_PATH path ${CMAKE_CURRENT_BINARY_DIR}/units ${source})
+            file(RELATIVE_PATH path ${build}/units ${source})
             if(source IN_LIST edited)
                 string(APPEND text "// edited: ${source}\n")
             else()
