@@ -1,10 +1,10 @@
 # The Python package: the generated module beside links to the hand-written files, in <build>/python/motet, so that
-# PYTHONPATH=<build>/python is all that a program needs. pip builds this folder alone, as pyproject.toml says.
+# PYTHONPATH=<build>/python is all that a program needs. pip builds this folder alone against an installed libmotet, or the root of the
+# repository with the engine. Each has a pyproject.toml.
 cmake_minimum_required(VERSION 4.4)
 project(motet_python LANGUAGES CXX)
 
-if(SKBUILD)
-    set(soabi ${SKBUILD_SOABI})
+if(PROJECT_IS_TOP_LEVEL)
     find_package(PkgConfig)
     if(PkgConfig_FOUND)
         pkg_check_modules(libmotet IMPORTED_TARGET motet=${SKBUILD_PROJECT_VERSION})
@@ -16,10 +16,14 @@ if(SKBUILD)
     pkg_get_variable(headers_dir motet includedir)
     set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)
 else()
+    set(library motet motet_msgpack)
+    set(headers_dir ${motet_SOURCE_DIR}/capi/include)
+endif()
+if(MOTET_BINDINGS)
     set(soabi abi3)
     set(Python3_EXECUTABLE ${MOTET_PYTHON})
-    set(library motet motet_msgpack)
-    set(headers_dir ${CMAKE_SOURCE_DIR}/capi/include)
+else()
+    set(soabi ${SKBUILD_SOABI})
 endif()
 find_package(SWIG 4.5 REQUIRED)
 find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter Development.Module)
@@ -52,9 +56,18 @@ target_link_options(motet_python PRIVATE LINKER:--enable-new-dtags)  # or some l
 # The generated functions take arguments that they do not use.
 target_compile_options(motet_python PRIVATE -Wall -Wno-cast-function-type)
 set_target_properties(motet_python PROPERTIES OUTPUT_NAME _native SUFFIX .${soabi}.so CXX_VISIBILITY_PRESET hidden)
-if(SKBUILD)
-    install(TARGETS motet_python DESTINATION motet)
-    install(FILES ${stub} DESTINATION motet)
+if(MOTET_PACKAGE)  # the wheel also has the engine and the command
+    set_property(TARGET motet PROPERTY VERSION)  # one file, because a wheel has no symbolic links
+    set_target_properties(motet_python PROPERTIES INSTALL_RPATH $ORIGIN/_lib)
+    set_target_properties(motet-command PROPERTIES INSTALL_RPATH $ORIGIN/../_lib)
+    set_target_properties(motet motet_python motet-command PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)
+    install(TARGETS motet LIBRARY DESTINATION motet/_lib COMPONENT python NAMELINK_SKIP)
+    install(TARGETS motet-command DESTINATION motet/_bin COMPONENT python)
+    install(PROGRAMS command DESTINATION ${SKBUILD_SCRIPTS_DIR} RENAME motet COMPONENT python)
+endif()
+if(NOT MOTET_BINDINGS)
+    install(TARGETS motet_python DESTINATION motet COMPONENT python)
+    install(FILES ${stub} DESTINATION motet COMPONENT python)
     return()
 endif()
 
