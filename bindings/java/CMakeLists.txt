@@ -1,7 +1,7 @@
 # The Java binding. SWIG makes the lowest layer from the C headers; Maven compiles that together with what is written by
 # hand into build/<preset>/java/lib, with the native library inside the jar. The script `package` makes the jar for users.
+# With MOTET_PACKAGE it is the other way around: Maven calls CMake, through the script `build-native`.
 find_program(SWIG_COMMAND swig REQUIRED)
-find_program(MAVEN_COMMAND mvn REQUIRED)
 
 # The headers, Maven and the programs all use the JDK of the javac in PATH. FindJNI would prefer the default JDK of the system.
 execute_process(COMMAND javac -J-XshowSettings:properties -version OUTPUT_QUIET ERROR_VARIABLE jdk_properties)
@@ -26,16 +26,24 @@ add_custom_command(OUTPUT ${generated} ${glue}
     DEPENDS generate ${PROJECT_SOURCE_DIR}/swig/motet_java.i ${PROJECT_SOURCE_DIR}/swig/motet.i ${capi_headers})
 add_custom_target(motet_java_generated DEPENDS ${glue})  # so that it does not wait for the engine
 
-# The native library in the jar. It finds the engine where this build has it. It is never unloaded, as the engine has threads.
+# The native library in the jar. It is never unloaded, as the engine has threads.
 add_library(motet_java MODULE ${glue})
 add_dependencies(motet_java motet_java_generated)
 target_include_directories(motet_java SYSTEM PRIVATE ${jdk}/include ${jdk}/include/linux)
-target_compile_options(motet_java PRIVATE -Wall -Wextra -Werror)
-target_link_libraries(motet_java PRIVATE motet)
 target_link_options(motet_java PRIVATE LINKER:-z,nodelete)
 set_target_properties(motet_java PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${native_dir})
+if(MOTET_PACKAGE)  # it contains the engine
+    file(CONFIGURE OUTPUT exports.map CONTENT "{ global: Java_*; local: *; };")
+    target_link_libraries(motet_java PRIVATE motet_capi)
+    target_link_options(motet_java PRIVATE LINKER:--version-script=${CMAKE_CURRENT_BINARY_DIR}/exports.map LINKER:-z,defs)
+    configure_file(${PROJECT_SOURCE_DIR}/LICENSE ${java_build}/native/META-INF/LICENSE COPYONLY)
+    return()
+endif()
+target_compile_options(motet_java PRIVATE -Wall -Wextra -Werror)
+target_link_libraries(motet_java PRIVATE motet)  # it finds the engine where this build has it
 
 # The jar. Maven runs too briefly to gain from the optimizing compiler, so .mvn/jvm.config turns it off. Tests have their own JVM.
+find_program(MAVEN_COMMAND mvn REQUIRED)
 file(GLOB_RECURSE java_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/main/*.java
     ${CMAKE_CURRENT_SOURCE_DIR}/src/generated/*.java)
 set(maven ${CMAKE_COMMAND} -E env JAVA_HOME=${jdk} ${MAVEN_COMMAND} --quiet --batch-mode --no-transfer-progress

@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- The Java part of Motet. CMake, or the script `package`, generates the SWIG layer and builds the native library before it
-     calls Maven; motet.build says where they are: build/<preset>/java. Everything that Maven makes goes there too. -->
+     calls Maven; motet.build says where they are: build/<preset>/java. Everything that Maven makes goes there too.
+     Without that property, Maven has them built itself, in the profile `native`. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
@@ -38,7 +39,6 @@
   </scm>
 
   <properties>
-    <motet.build>${project.basedir}/../../build/dev/java</motet.build>
     <motet.jit>-XX:TieredStopAtLevel=4</motet.jit>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -159,6 +159,10 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>3.2.0</version>
+      </plugin>
+      <plugin>
         <artifactId>maven-deploy-plugin</artifactId>
         <version>3.2.0</version>
       </plugin>
@@ -166,6 +170,50 @@
   </build>
 
   <profiles>
+    <!-- `mvn install` in a clone: the jar gets an engine that is built for this machine. -->
+    <profile>
+      <id>native</id>
+      <activation>
+        <property><name>!motet.build</name></property>
+      </activation>
+      <properties>
+        <motet.build>${project.basedir}/../../build/maven/java</motet.build>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.8.1</version>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/build-native</executable>
+                  <environmentVariables>
+                    <JAVA_HOME>${java.home}</JAVA_HOME>
+                    <MAVEN_VERSION>${maven.version}</MAVEN_VERSION>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- That script names all missing tools at once, so it comes first. -->
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>initialize</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- What a published package has beside the jar. -->
     <profile>
       <id>release</id>
