@@ -129,7 +129,10 @@ if(NOT MOTET_SANITIZE)
 
     # Programs that use an installed Motet.
     add_test(NAME consumer COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/consumer/consumer_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(consumer PROPERTIES LABELS install)
+    add_test(NAME consumer/from_git COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/consumer/from_git_test.py)
+    add_test(NAME consumer/configure COMMAND ${MOTET_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/consumer/configure_test.py)
+    set_tests_properties(consumer consumer/from_git consumer/configure PROPERTIES LABELS install)
+    set_tests_properties(consumer/from_git PROPERTIES TIMEOUT 2400 RUN_SERIAL ON)
 endif()
 
 # All languages together.
