@@ -117,7 +117,7 @@ class LargeSender {
         std::string type;
         std::string hops;
         std::string baggage;
-        uint64_t count;       // of append()
+        uint64_t count;  // of append()
         Barriers::Actors actors = {};
         uint32_t number = 0;  // on the wire; 0: has not begun
         size_t sent = 0;
