@@ -132,7 +132,7 @@ class UnusableStore(WithStore):
         await self.store(lambda order: order.pay())
         await self.check_start_fails("belongs to the system", **{"system.name": "other"})
 
-    async def test_file_that_is_no_database(self):
+    async def test_file_that_is_not_a_database(self):
         self.file.write_text("no database " * 100)
         await self.check_start_fails("file is not a database")
 
