@@ -120,7 +120,8 @@ static void timeout_names_a_silent_node(route_t *route) {
     motet_future_t *future = send_job(route, route->target, 2 * MOTET_SECOND);
     CHECK_CODE(MOTET_OK, motet_testkit_advance(route->kit, 1000 * MOTET_MILLISECOND));
     CHECK_CODE(MOTET_OK, motet_testkit_block(route->kit, CALLER, RECEIVER));
-    expect_timeout(future, "was sent to ", route->nodes[RECEIVER], ", which has not reported where it is");
+    expect_timeout(future, "was sent to ", route->nodes[RECEIVER],
+                   ", which has not reported where it is; it may not have left this node");
 }
 
 static void timeout_names_the_routee(route_t *route) {

@@ -312,13 +312,38 @@ def test_close_waits_for_no_pause(place):
     run(place, story)
 
 
-def test_close_gives_up_a_silent_host():
+@pytest.mark.parametrize("state", ["running", "stopping", "restarting"])
+def test_close_gives_up_a_silent_host(state):
+    async def story(world):
+        parent, _ = await world.family()
+        await world.noted("start")
+        world.kit.partition([1])
+        if state == "stopping":
+            parent.stop()
+        elif state == "restarting":
+            parent.tell(Do("fail"))
+        await world.here.close()
+        assert "parent's end" in world.notes
+
+    run("remote", story)
+
+
+def test_stop_follows_a_creation_to_the_restarted_host():
     async def story(world):
         await world.family()
         await world.noted("start")
-        world.kit.partition([1])
-        await world.here.close()
-        assert "parent's end" in world.notes
+        address = world.there.address
+        await world.there.close()
+        await world.noted("terminated")
+        child = world.here.spawn(world.props())
+        await asyncio.sleep(1)
+        ended = asyncio.ensure_future(child.graceful_stop(ENDLESS))
+        child.stop()
+        world.there = motet.System(QUIET)
+        assert world.there.address == address
+        world.there.register_actor("children.Child", motet.Props(Child, world))
+        await ended
+        await await_until(lambda: world.notes.count("start") == world.notes.count("end"), 5)
 
     run("remote", story)
 

@@ -34,11 +34,11 @@ void publish_event(const Peer &peer, const Association::Effect &effect, bool was
                            types::association_error, "cannot associate with " + peer.text + ": " + effect.reason,
                            event);
     case Association::Effect::Kind::quarantined:
-        return log.publish(LogLevel::warning, types::quarantined, "quarantined " + peer.text + ": " + effect.reason,
-                           event);
+        return log.publish(LogLevel::warning, types::quarantined,
+                           "ended the session with " + peer.text + ": " + effect.reason, event);
     default:
         return log.publish(LogLevel::warning, types::this_system_quarantined,
-                           "quarantined by " + peer.text + ": " + effect.reason, event);
+                           peer.text + " has ended the session with this node: " + effect.reason, event);
     }
 }
 

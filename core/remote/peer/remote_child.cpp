@@ -114,7 +114,7 @@ void RemoteChild::receive(Context &context, const Envelope &envelope) {
     case types::catch_up_mark:
         marks_.push_back(hold(envelope.sender()));
         ++flushes_;
-        return is_silent_ ? return_all_marks(proxy) : flush(proxy);
+        return is_silent_ ? on_silence(proxy) : flush(proxy);
     case types::flushed:  // without a sender, it says that the flush has not reached the actor
         if (envelope.sender() &&
             std::ranges::equal(envelope.payload(), std::bit_cast<std::array<uint8_t, 8>>(flushes_))) {
@@ -194,7 +194,7 @@ void RemoteChild::await_contact(Cell &proxy) {
 
 // The next flush replaces one that was lost, and gives the host something to acknowledge.
 void RemoteChild::check_contact(Cell &proxy) {
-    if (!marks_.empty() || (stop_ && proxy.system().guardians().closing())) {
+    if (!marks_.empty() || (stop_ && proxy.system().guardians().begins_to_close())) {
         deployment().check_contact(actor_, proxy, contact_since_);
         flush(proxy);
     } else if (stop_) {
@@ -202,9 +202,10 @@ void RemoteChild::check_contact(Cell &proxy) {
     }
 }
 
+// A parent that waits for this child handles no messages, so a close would wait for it in vain.
 void RemoteChild::on_silence(Cell &proxy) {
     return_all_marks(proxy);
-    if (stop_ && proxy.system().guardians().closing()) {
+    if (stop_ && proxy.system().guardians().begins_to_close()) {
         has_lost_contact_ = true;
         end(proxy, {});
     }

@@ -46,7 +46,8 @@ std::optional<std::string> ConnectionWatch::find_violation(Now now, int file, Co
         connection.has_hello = queries.has_hello(file);
         connection.deadline = now.mono + settings_.hello_timeout;
         if (!connection.has_hello) {
-            return "no HELLO has arrived within " + std::to_string(settings_.hello_timeout / kMillisecond) + " ms";
+            return "no HELLO has arrived within " + std::to_string(settings_.hello_timeout / kMillisecond) +
+                   " ms, or its session has ended";
         }
     }
     if (!connection.is_active && !connection.has_frame && connection.suspect == 0) {

@@ -177,7 +177,8 @@ std::string WaitGraph::locate(Ask &ask, int depth) const {
         if (!holder.place.empty()) {
             add("is at " + holder.place);
         } else if (&holder == &holders.back()) {
-            add("was sent to " + holder.node->name() + (depth == 0 ? ", which has not reported where it is" : ""));
+            add("was sent to " + holder.node->name() +
+                (depth == 0 ? ", which has not reported where it is; it may not have left this node" : ""));
         }
     }
     return text;

@@ -73,6 +73,11 @@ Ptr<Cell> Guardians::system() const {
     return system_guardian_;
 }
 
+bool Guardians::begins_to_close() const {
+    std::lock_guard lock(mutex_);
+    return stopping_since_.has_value() || closing();
+}
+
 bool Guardians::has_failed() const {
     std::lock_guard lock(mutex_);
     return has_failed_;

@@ -33,6 +33,9 @@ class Guardians {
     // Returns whether the actors of users stop, or have stopped. Only /system gets new children then.
     bool closing() const { return closing_.load(); }
 
+    // Returns whether they handle their last messages before that, or are closing().
+    bool begins_to_close() const;
+
     // Returns whether a failure was escalated to the root. No actor handles a message then.
     bool has_failed() const;
 
