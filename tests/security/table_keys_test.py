@@ -177,7 +177,7 @@ async def client_learns_the_members_only_from_one_that_opens_entities(cluster):
     member.host("private", motet.entities(Echo, partitions=1))
     quick = {"cluster.client.heartbeat-interval": "200ms", "cluster.client.acceptable-pause": "3s"}
     client = await cluster.client({"log.level": "info", **quick})
-    await cluster.logged("no member of the cluster answers")
+    await cluster.logged(f"{member.address} does not list the members for a client")
     await client.ref(f"{member.address}/user/open").ask(Call(), PATIENCE)  # so it is not the connection that fails
     assert "provides the list of members" not in cluster.lines.text
     member.host("public", motet.entities(Echo, partitions=1, open_to_clients=["test.Call"]))
