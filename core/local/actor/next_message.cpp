@@ -169,6 +169,25 @@ bool admit(Cell &cell, Envelope *message) {
     return false;
 }
 
+// No move or close waits for the pause of a restart.
+static bool must_stop_in_pause(Cell &cell) {
+    return cell.state().lifecycle().state() == ActorLifecycle::State::pausing &&
+           (cell.inbox().returns_messages() || cell.system().guardians().closing());
+}
+
+static void drop_ended_asks_at_closed_gate(Cell &cell, Passage passage) {
+    if (passage != Passage::messages &&
+        (!cell.inbox().set_aside().empty() || (cell.locked_mailbox() && cell.locked_mailbox()->waiting() > 0))) {
+        drop_ended_asks(cell);
+    }
+}
+
+static void wake_later_if_messages_wait(Cell &cell) {
+    if (has_waiting_message(cell)) {
+        wake_later(cell);
+    }
+}
+
 // The order is: system messages, the start of the actor, its lifecycle signal, and then its messages. Each of them can
 // change what may follow, so the loop begins again after anything that does not reach the behavior.
 //
@@ -182,9 +201,8 @@ Envelope *take_next_message(Cell &cell) {
         if (inbox.has_system_messages()) {
             process_system_messages(cell, creation);
         }
-        if (lifecycle.state() == ActorLifecycle::State::pausing &&
-            (inbox.returns_messages() || cell.system().guardians().closing())) [[unlikely]] {
-            LifecycleDriver(cell).stop(cell.state().cause());  // no move or close waits for a pause
+        if (must_stop_in_pause(cell)) [[unlikely]] {
+            LifecycleDriver(cell).stop(cell.state().cause());
             continue;
         }
         const Passage passage = passage_of(gate);
@@ -197,10 +215,7 @@ Envelope *take_next_message(Cell &cell) {
         if ((!takes_messages || awaited) && inbox.set_aside_all()) {
             continue;
         }
-        if (passage != Passage::messages &&
-            (!inbox.set_aside().empty() || (cell.locked_mailbox() && cell.locked_mailbox()->waiting() > 0))) {
-            drop_ended_asks(cell);
-        }
+        drop_ended_asks_at_closed_gate(cell, passage);
         if (passage == Passage::nothing) {
             return nullptr;
         }
@@ -208,9 +223,7 @@ Envelope *take_next_message(Cell &cell) {
             return LifecycleDriver(cell).take_signal(creation);
         }
         if (!takes_messages) {
-            if (has_waiting_message(cell)) {
-                wake_later(cell);
-            }
+            wake_later_if_messages_wait(cell);
             return nullptr;
         }
         if (awaited) {
