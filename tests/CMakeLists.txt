@@ -97,11 +97,11 @@ foreach(pooler pgbouncer pgpool)
     set_tests_properties(unit/store/${pooler} PROPERTIES LABELS postgres)
 endforeach()
 
-# These two read the whole engine with clang, which takes minutes. They run with the thread sanitizer.
+# These two read the whole engine with clang, which takes minutes on all processors. They run with the thread sanitizer.
 if(MOTET_SANITIZE STREQUAL "thread")
     foreach(check calls locks)
         add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/${check})
-        set_tests_properties(source/${check} PROPERTIES COST 200)
+        set_tests_properties(source/${check} PROPERTIES COST 200 RUN_SERIAL ON TIMEOUT 1200)
     endforeach()
 endif()
 
