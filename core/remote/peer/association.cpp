@@ -256,10 +256,12 @@ Association::Effects Association::link_lost(Now now, const std::string &reason) 
         last_failure_ = reason;
         return {};
     }
-    if (!is_confirmed() || now.mono < renewable_at_) {
+    // Each lane reports a break by itself. ZeroMQ can do that so late that the report seems to be about the next
+    // connection.
+    if (!is_confirmed() || now.mono + Nanos{wire::kLanes - 1} * settings_.reconnect_backoff < renewable_at_) {
         return gate(now, EffectKind::disassociated, reason);
     }
-    renewable_at_ = now.mono + settings_.reconnect_backoff;
+    renewable_at_ = std::max(renewable_at_, now.mono) + settings_.reconnect_backoff;
     return renew(now, Contact::renewing);
 }
 

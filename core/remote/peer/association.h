@@ -193,7 +193,7 @@ class Association {
     bool proved_ = false;              // is_proved()
     std::optional<Nanos> verifying_since_;  // the first unanswered HELLO of verify_instance()
     Contact contact_ = Contact::called;
-    Nanos renewable_at_ = 0;    // until then, another lost link gates the association
+    Nanos renewable_at_ = 0;  // each lost link moves it on by a backoff; if it gets far ahead, the association is gated
     std::string last_failure_;  // of a connection, while handshaking
     InstanceHistory history_;
 };

@@ -104,7 +104,12 @@ TEST(Association, LostLinkIsRetriedOnNewConnections) {
     EXPECT_EQ(kinds(association.welcome(at(2 * kSecond), 7)), (Kinds{}));
     EXPECT_TRUE(association.is_confirmed());
     EXPECT_FALSE(association.is_renewing());
-    // A new connection that breaks soon ends the association. A later loss may have another cause.
+    // Each of the other lanes may still report the same break.
+    for (size_t lane = 1; lane < wire::kLanes; ++lane) {
+        EXPECT_EQ(kinds(association.link_lost(at(3 * kSecond), "reset")), (Kinds{Kind::renew}));
+        association.welcome(at(3 * kSecond), 7);
+    }
+    // Connections that keep breaking end the association. A later loss may have another cause.
     Association later = association;
     EXPECT_EQ(kinds(association.link_lost(at(6 * kSecond - 1), "reset")), (Kinds{Kind::reset, Kind::disassociated}));
     EXPECT_EQ(kinds(later.link_lost(at(6 * kSecond), "reset")), (Kinds{Kind::renew}));

@@ -247,7 +247,7 @@ TEST(Remoting, BrokenConnectionLosesNoMessage) {
     Divided nodes;
     auto &[between, a, b] = nodes;
     const Ptr<Cell> events = a.spawn_noting("events");
-    a.system->events().subscribe({types::disassociated}, *events);
+    a.system->events().subscribe({types::disassociated, types::disassociated}, *events);
     b.spawn_noting("little");
     b.spawn_noting("much");
     const Ref little = a.ref(b, "/user/little");
@@ -270,6 +270,23 @@ TEST(Remoting, BrokenConnectionLosesNoMessage) {
     EXPECT_EQ(lines, of_little);
     EXPECT_EQ(b.dead(Code::TRANSPORT), 0u);
     EXPECT_TRUE(a.journal.lines().empty());
+}
+
+TEST(Remoting, SecondBreakSoonAfterTheFirstLosesNoMessage) {
+    Divided nodes(Settings{{"remote.reconnect-backoff", "1h"}});
+    auto &[between, a, b] = nodes;
+    b.spawn_noting("actor");
+    const Ref actor = a.ref(b, "/user/actor");
+    a.tell(actor, "first");
+    b.journal.wait_for(1);
+    for (const std::string word : {"second", "third"}) {
+        between.swallow();
+        EXPECT_EQ(a.tell(actor, word), Code::OK);
+        ASSERT_TRUE(soon([&sender = a] { return sender.remoting->peers().value().at(0).queued == 0; }));
+        between.cut();
+        ASSERT_TRUE(b.journal.wait_for_line("actor: " + word));
+    }
+    EXPECT_EQ(b.journal.lines().size(), 3u);
 }
 
 TEST(Remoting, EndedAssociationCountsEveryLostMessage) {
@@ -308,7 +325,7 @@ TEST(Remoting, ConnectsAgainIfItsMessagesDoNotArrive) {
     auto &[between, a, b] = nodes;
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
     const Ptr<Cell> events = a.spawn_noting("events");
-    a.system->events().subscribe({types::disassociated}, *events);
+    a.system->events().subscribe({types::disassociated, types::disassociated}, *events);
     b.spawn_noting("actor");
     for (const char *nobody : {"/user/first", "/user/second"}) {
         const Ref there = a.ref(b, nobody);
