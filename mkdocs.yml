@@ -76,6 +76,7 @@ nav:
           - singleton.md
           - replicated-map.md
           - remoting.md
+          - backpressure.md
       - Integrate:
           - event-loops.md
           - coming-from-akka.md
@@ -141,6 +142,7 @@ nav:
           - internals/membership.md
           - internals/split-brain-resolver.md
       - Messages:
+          - internals/backpressure.md
           - internals/direct-messages.md
           - internals/security.md
           - wire-protocol.md

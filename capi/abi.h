@@ -297,6 +297,7 @@ typedef void (*motet_reply_fn)(int32_t code, const char *message, const motet_me
 typedef int32_t (*motet_continue_fn)(motet_context_t *context, int32_t code, const char *message, const motet_message_t *reply, void *state);
 motet_error_t *motet_ref_ask(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ns, motet_future_t **out);
 motet_error_t *motet_ref_graceful_stop(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ns, motet_future_t **out);
+motet_error_t *motet_ref_writable(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ns, motet_future_t **out);
 int32_t motet_future_poll(const motet_future_t *future, int32_t *code);
 motet_error_t *motet_future_wait(motet_future_t *future);
 motet_error_t *motet_future_wait_for(motet_future_t *future, int64_t timeout_ns);
@@ -386,6 +387,7 @@ int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64_t request
 int32_t motet_dispatcher_stream(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, int64_t window, int64_t silence_ms, const motet_ref_t *within, const uint8_t *trace, size_t trace_size);
 void motet_dispatcher_read(motet_dispatcher_t *dispatcher, uint64_t correlation, int64_t count);
 int32_t motet_dispatcher_wait(motet_dispatcher_t *dispatcher, const motet_ref_t *call, uint64_t correlation, int32_t until);
+int32_t motet_dispatcher_writable(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms);
 void motet_dispatcher_cancel(motet_dispatcher_t *dispatcher, uint64_t correlation);
 int64_t motet_dispatcher_await(motet_dispatcher_t *dispatcher, motet_batch_t *batch, uint64_t correlation, int64_t timeout_ms);
 motet_error_t *motet_dispatcher_graceful_stop(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const uint8_t *trace, size_t trace_size);

@@ -32,6 +32,8 @@
 %ignore motet_future_then;
 /* Functions that the languages do not use, or use through a dispatcher. */
 %ignore motet_ref_graceful_stop;
+%ignore motet_ref_writable;
+%ignore motet_ref_wait_writable;
 %ignore motet_system_resolve;
 %ignore motet_ref_system;
 %ignore motet_props_copy;

@@ -318,6 +318,7 @@ class TYPE: ...
 %nothread motet_dispatcher_stream;
 %nothread motet_dispatcher_read;
 %nothread motet_dispatcher_wait;
+%nothread motet_dispatcher_writable;
 %nothread motet_dispatcher_cancel;
 %nothread motet_call_begin;
 %nothread motet_call_status;

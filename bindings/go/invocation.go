@@ -99,6 +99,9 @@ func (i Invocation[R]) Post(ctx context.Context) error { return i.call.post(ctx)
 // Tell sends the call as Ref.Tell does, but without a sender. So it is not stored, and its result is dropped.
 func (i Invocation[R]) Tell(ctx context.Context) error { return i.call.tell(ctx) }
 
+// WaitWritable waits until Tell would accept the call, as Ref.WaitWritable does.
+func (i Invocation[R]) WaitWritable(ctx context.Context) error { return i.call.waitWritable(ctx) }
+
 // Action is the call of a method without a result. Its methods are those of an Invocation.
 type Action struct{ call invocation }
 
@@ -118,6 +121,9 @@ func (a Action) Post(ctx context.Context) error { return a.call.post(ctx) }
 
 // Tell sends the call, and does not wait.
 func (a Action) Tell(ctx context.Context) error { return a.call.tell(ctx) }
+
+// WaitWritable waits until Tell would accept the call.
+func (a Action) WaitWritable(ctx context.Context) error { return a.call.waitWritable(ctx) }
 
 // invocation is a call without the type of its result.
 type invocation struct {
@@ -224,6 +230,13 @@ func (i invocation) tell(ctx context.Context) error {
 		return err
 	}
 	return i.target.TellAs(ctx, nil, i.message)
+}
+
+func (i invocation) waitWritable(ctx context.Context) error {
+	if i.err != nil {
+		return i.err
+	}
+	return i.target.WaitWritable(ctx, i.message)
 }
 
 // resultOf returns the result in a reply, unless there is an error.

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"motet.dev/motet/internal/raw"
 )
@@ -239,8 +240,7 @@ func (s *System) sizeOf(message any) (int64, error) {
 }
 
 // WaitWritable waits until the actor can accept this message, or ctx ends. Call it after Tell has returned
-// ErrQueueFull or ErrMailboxFull. An actor of another node needs free space in the queue to its node, and an actor
-// of this node in its mailbox.
+// ErrQueueFull or ErrMailboxFull. A handler can call it too, with its Context.
 //
 // A nil error is not a reservation: another sender can use the space first. Other errors say that the actor will
 // not accept it: ErrTooLarge, ErrStopped, ErrGated, ErrQuarantined, ErrClosed and others. If ctx has no deadline,
@@ -253,19 +253,48 @@ func (r *Ref) WaitWritable(ctx context.Context, message any) error {
 		return err
 	}
 	defer r.release()
-	size, err := r.system.sizeOf(message)
+	code, err := r.system.awaitRoom(ctx, handle, message)
 	if err != nil {
 		return err
 	}
-	code := int(CodeTimeout)
-	r.system.pollUntil(ctx, func() bool {
-		code = raw.Ref_wait_writable(handle, size, 0)
-		return Code(code) != CodeTimeout
-	})
-	if Code(code) == CodeTimeout && ctx.Err() != nil {
-		return ctx.Err()
-	}
 	return codeError(code, func() string { return fmt.Sprintf("waiting until %s accepts a %s", r.publicPath(), nameOf(message)) })
+}
+
+// awaitRoom returns the result of motet_dispatcher_writable, or the error of ctx.
+func (s *System) awaitRoom(ctx context.Context, target uintptr, message any) (int, error) {
+	number, data, err := s.encode(message)
+	if err != nil {
+		return 0, err
+	}
+	var result int
+	ended := make(chan struct{})
+	correlation, err := s.asks.follow(func(end answer) {
+		result = int(end.number)
+		close(ended)
+	})
+	if err != nil {
+		data.free()
+		return 0, err
+	}
+	timeout := s.world.Left(ctx, DefaultTimeout) + time.Millisecond - 1
+	code := raw.Dispatcher_writable(s.dispatcher, target, correlation, number, data.Bytes(), timeout.Milliseconds())
+	data.free()
+	if code <= 0 {
+		s.asks.follower(correlation, true)
+	} else {
+		actorOf(ctx).beforeBlocking()
+		defer beginWait(ctx).end()
+		if !s.awaitSignal(ctx, ended) {
+			raw.Dispatcher_cancel(s.dispatcher, correlation)
+			return 0, ctx.Err()
+		}
+		code = result
+	}
+	if Code(code) == CodeTimeout && s.world == nil {
+		<-ctx.Done() // Both deadlines are the same.
+		return 0, ctx.Err()
+	}
+	return code, nil
 }
 
 // NotifyWritable sends a Writable to an actor of this node as soon as WaitWritable would return.

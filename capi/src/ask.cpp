@@ -142,6 +142,15 @@ motet_error_t *motet_ref_graceful_stop(const motet_ref_t *target, motet_type_t t
     });
 }
 
+motet_error_t *motet_ref_writable(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
+                                  int64_t timeout_ns, motet_future_t **out) {
+    return guard({cleared(out)}, [&]() -> Status {
+        Status valid = check_question(target, type, data, size, timeout_ns);
+        return valid.ok() ? give(Future::room_at(*to_ref(target), {size, type, to_bytes(data, size)}, timeout_ns), out)
+                          : std::move(valid);
+    });
+}
+
 motet_error_t *motet_system_resolve(motet_system_t *system, const char *path, int64_t timeout_ns, motet_ref_t **out) {
     return guard({cleared(out), {"path", path}}, [&]() -> Status {
         if (Status valid = check_timeout(timeout_ns); !valid.ok()) {

@@ -175,12 +175,11 @@ int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const 
         !motet::is_given_up(static_cast<Code>(cause))) {
         return MOTET_E_INVALID;
     }
-    return with_direct_message(
-        actor, sender, type, data, size, trace, trace_size, [&](motet::Cell &cell, motet::Envelope *message) {
-            const Code result = cell.polled()->dispatcher().refuse_direct(cell, message, static_cast<Code>(cause),
-                                                                          reason == nullptr ? "" : reason);
-            return result == Code::MAILBOX_FULL && cell.polled()->access() == Access::by_proxy ? Code::OK : result;
-        });
+    return with_direct_message(actor, sender, type, data, size, trace, trace_size,
+                               [&](motet::Cell &cell, motet::Envelope *message) {
+                                   return cell.polled()->dispatcher().refuse_direct(
+                                       cell, message, static_cast<Code>(cause), reason == nullptr ? "" : reason);
+                               });
 }
 
 int32_t motet_direct_return(const motet_ref_t *actor, int32_t state, const motet_ref_t *sender, motet_type_t type,
@@ -225,8 +224,9 @@ void motet_direct_unanswered(const motet_ref_t *actor, const motet_ref_t *ask) {
 }
 
 void motet_direct_make_room(const motet_ref_t *actor) {
-    if (const motet::Cell *cell = direct_cell(actor)) {
+    if (motet::Cell *cell = direct_cell(actor)) {
         cell->polled()->direct().clear(DirectState::kFull);
+        cell->report_room();
     }
 }
 

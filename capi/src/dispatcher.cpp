@@ -283,6 +283,23 @@ int32_t motet_dispatcher_wait(motet_dispatcher_t *dispatcher, const motet_ref_t 
     });
 }
 
+int32_t motet_dispatcher_writable(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,
+                                  motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms) {
+    return with(dispatcher, [&](PolledDispatcher &found) -> int32_t {
+        if (target == nullptr || (data == nullptr && size > 0)) {
+            return MOTET_E_INVALID;
+        }
+        motet::Room room{size, type, to_bytes(data, size)};
+        motet::Code code = to_ref(target)->check_room(room);
+        if (!motet::is_lack_of_room(code) || timeout_ms <= 0) {
+            return motet::is_lack_of_room(code) ? MOTET_E_TIMEOUT : to_number(code);
+        }
+        const motet::Nanos timeout = std::min(from_milliseconds(timeout_ms), motet::kMaxDelay);
+        code = found.replies().wait_for_room(*to_ref(target), correlation, room, timeout);
+        return code == motet::Code::OK ? 1 : to_number(code);
+    });
+}
+
 void motet_dispatcher_cancel(motet_dispatcher_t *dispatcher, uint64_t correlation) {
     with(dispatcher, [&](PolledDispatcher &found) {
         found.replies().cancel(correlation);

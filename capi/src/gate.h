@@ -4,6 +4,7 @@
 
 #include "core/entity/step/step_ref.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/gates.h"
 
 namespace motet::capi {
@@ -11,7 +12,7 @@ namespace motet::capi {
 inline Code tell_through_gate(ActorRef &target, TypeId type, Bytes payload, const ActorRef *sender,
                               const TraceContext &trace) {
     if (OutputGate *gate = CurrentGate::get()) [[unlikely]] {
-        return gate->send(&target, Envelope::make(type, payload, sender, trace));
+        return tell_later(*gate, target, Envelope::make(type, payload, sender, trace));
     }
     return target.tell(type, payload, sender, trace);
 }

@@ -9,24 +9,14 @@
 #include "capi/src/send.h"
 #include "capi/src/step.h"
 #include "core/local/actor/entity_ref.h"
-#include "core/local/actor/mailbox/local_writable.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/monitor/meter.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/signals.h"
-#include "core/remote/peer/remote_ref.h"
 
 using motet::ActorRef;
 using motet::Code;
 using namespace motet::capi;
-
-// Returns the receiver whose queue can refuse a message to a target. An entity without a host refuses none.
-static motet::Ref first_receiver(const motet_ref_t *target) {
-    if (motet::Ptr<motet::Cell> actor = to_actor(target)) {
-        return actor;
-    }
-    const motet::EntityRef *entity = motet::EntityRef::from(to_ref(target));
-    return entity != nullptr ? entity->group().next_receiver(entity->escaped_key()) : motet::Ref(to_ref(target));
-}
 
 motet_ref_t *motet_ref_retain(const motet_ref_t *ref) {
     if (ref != nullptr) {
@@ -116,22 +106,7 @@ int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t 
             return MOTET_E_INVALID;
         }
         const motet::Meter::Waiting waiting;
-        const motet::Ref first = first_receiver(target);
-        if (const motet::Cell *cell = motet::Cell::from(first.get())) {
-            return to_number(motet::wait_writable(*cell, size, to_timeout(timeout_ns)));
-        }
-        auto *remote = dynamic_cast<motet::RemoteRef *>(first.get());
-        if (remote == nullptr) {
-            return MOTET_OK;
-        }
-        const auto told = std::make_shared<std::promise<Code>>();
-        std::future<Code> code = told->get_future();
-        remote->notify_writable(size, [told](Code what) { told->set_value(what); }, told.get());
-        const std::chrono::nanoseconds timeout(to_timeout(timeout_ns));
-        if (timeout_ns >= 0 && code.wait_for(timeout) != std::future_status::ready && remote->withdraw(told.get())) {
-            return MOTET_E_TIMEOUT;
-        }
-        return to_number(code.get());
+        return to_number(motet::wait_writable(*to_ref(target), {size}, to_timeout(timeout_ns)));
     });
 }
 
@@ -142,17 +117,12 @@ int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t size, const 
         }
         const auto tell = [target = motet::Ref(to_ref(target)), actor = motet::Ref(to_ref(actor))](Code code) {
             const std::string error = code == Code::OK ? "" : target->public_path() + " does not become writable";
-            actor->deliver(
-                motet::Envelope::certain(motet::types::writable, motet::encode_failure(code, error), target.get(), {}));
+            auto *notice =
+                motet::Envelope::certain(motet::types::writable, motet::encode_failure(code, error), target.get(), {});
+            notice->accepted = true;
+            actor->deliver(notice);
         };
-        const motet::Ref first = first_receiver(target);
-        if (auto *remote = dynamic_cast<motet::RemoteRef *>(first.get())) {
-            remote->notify_writable(size, tell);
-        } else if (motet::Cell *cell = motet::Cell::from(first.get())) {
-            motet::notify_writable(motet::Ptr<motet::Cell>(cell), size, tell);
-        } else {
-            tell(Code::OK);
-        }
+        motet::notify_writable(*to_ref(target), {size}, tell);
         return MOTET_OK;
     });
 }

@@ -481,6 +481,7 @@ TEST_F(CppMethods, CallsOfAnotherNodeCanBePostedRepeatedAndTold) {
     deposit.post({.idempotency_key = "once", .timeout = patience}).get();
     EXPECT_EQ(deposit.ask({.idempotency_key = "once"}).get(), 11);
     motet::DeadLetterWatch letters(*system);
+    deposit.writable().get();
     EXPECT_EQ(deposit.tell(), motet::Code::ok);
     EXPECT_EQ(deposit.ask().get(), 31);
     letters.expect_none(1s);

@@ -18,6 +18,7 @@ RECORDS = {
     "reset_tables": (CLIENT, CONTROL, record(0x04, struct.pack("<BI", ORDINARY, 1))),
     "shutdown_notice": (CLIENT, CONTROL, record(0x05, bytes(16) + b"done")),
     "hold": (CLIENT, CONTROL, record(0x06, struct.pack("<I", 1000) + b"/user/a")),
+    "full": (CLIENT, CONTROL, record(0x0C, struct.pack("<I", 1000) + b"/user/a")),
     "call": (CLIENT, CONTROL, record(0x07, struct.pack("<BQQQ", 1, 7, 0, 0))),
     "offer": (CLIENT, LARGE, record(0x08, struct.pack("<IIQII", 1, 3, 1, 64, 1 << 18))),
     "offer_reply": (CLIENT, CONTROL, record(0x09, struct.pack("<IB", 1, 1))),

@@ -423,7 +423,9 @@ func TestEachFormOfMethodCanRunLaterWithoutDeadLetters(t *testing.T) {
 				w.Notes = append(w.Notes, name)
 				return nil
 			}
-			_ = motet.CallWith(self, (*wallet).Add, sum{100}).Tell(ctx)
+			if add := motet.CallWith(self, (*wallet).Add, sum{100}); add.WaitWritable(ctx) == nil {
+				_ = add.Tell(ctx)
+			}
 			_ = ctx.Remind("a", motet.CallWith(self, (*wallet).Add, sum{1}), motet.After(time.Second))
 			_ = ctx.Remind("b", motet.Do(self, (*wallet).Double), motet.After(10*time.Second))
 			_ = ctx.Remind("c", motet.DoWith(self, (*wallet).Do, action{"noted"}), motet.After(time.Second))

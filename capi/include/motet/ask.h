@@ -92,6 +92,18 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_ref_graceful_stop(const motet_ref_t *target, motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
                         int64_t timeout_ns, MOTET_GIVES motet_future_t **out);
 
+/* Returns a future that completes, without a reply, when the target can accept this message. It does not send it. Use
+ * it after motet_ref_tell() has returned MAILBOX_FULL or QUEUE_FULL. A handler can wait for it as for an ask.
+ *
+ * timeout_ns: above 0. The future fails with the errors of motet_ref_wait_writable().
+ *
+ * Errors: INVALID, CLOSED. Free the future with motet_future_free(). Since 0.2.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_writable(const motet_ref_t *target, motet_type_t type,
+                                                                       MOTET_NULLABLE const uint8_t *data, size_t size,
+                                                                       int64_t timeout_ns,
+                                                                       MOTET_GIVES motet_future_t **out);
+
 /* Returns 1 if a future is complete, 0 if it is not, or INVALID. Does not block. If it is complete, *code becomes
  * MOTET_OK or the code of the failure; code may be NULL. Since 0.1. */
 MOTET_API int32_t motet_future_poll(const motet_future_t *future, MOTET_NULLABLE int32_t *code);

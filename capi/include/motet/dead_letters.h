@@ -35,11 +35,12 @@
  *   MALFORMED     The payload is malformed: a wrapper or request for a router, or a message from another node. Or the
  *                 message is of a type that users may not send.
  *   TOO_LARGE     The message is larger than remote.max-message-size, on this node or the other one.
- *   QUEUE_FULL    Too many bytes wait to be sent to the node of the target; or too many large messages are incomplete.
+ *   QUEUE_FULL    Too many bytes wait to be sent to the node of the target, or that node has reported the target as
+ *                 full. Or too many large messages are incomplete.
  *   GATED         The node of the target cannot be reached at present. An ask that has certainly not arrived there has
  *                 this cause instead of the next two.
  *   QUARANTINED   The node of the target is quarantined.
- *   UNREACHABLE   The association with the node of the target ended before the message was sent.
+ *   UNREACHABLE   The association with the node of the target ended before the message was acknowledged.
  *   TRANSPORT     The message was lost with a broken connection between two nodes. The receiving node counts it. The
  *                 receiving node reports it as a dead letter if a part of it arrived, or if it cannot be read without
  *                 the lost data. The sending node may report it too.

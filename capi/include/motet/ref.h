@@ -5,7 +5,7 @@
  * same actor, or the same entity (motet/entity.h).
  *
  *     int32_t code = motet_ref_tell(target, NULL, type, data, size);
- *     if (code == MOTET_E_QUEUE_FULL) {
+ *     if (code == MOTET_E_MAILBOX_FULL || code == MOTET_E_QUEUE_FULL) {
  *         code = motet_ref_wait_writable(target, size, 5 * MOTET_SECOND); // then try again; not in a handler
  *     }
  *
@@ -52,8 +52,8 @@ MOTET_API uint64_t motet_ref_hash(MOTET_NULLABLE const motet_ref_t *ref);
  *   sender      the actor that receives replies; NULL: none
  *   data, size  the payload
  *
- * Returns MOTET_OK if the message was accepted. It can still be lost: delivery is at most once. Messages from one
- * sender to one target stay in order.
+ * Returns MOTET_OK if the message was accepted. It then arrives once, unless a node or link fails, or its receiver
+ * stops. Messages from one sender to one target stay in order.
  *
  * With one of these codes, the message is a dead letter with this cause: STOPPED, MAILBOX_FULL, QUEUE_FULL, TOO_LARGE,
  * GATED, QUARANTINED, NO_MEMORY. After the close of its system the code is CLOSED, as for an ask. After MAILBOX_FULL
@@ -65,18 +65,17 @@ MOTET_API uint64_t motet_ref_hash(MOTET_NULLABLE const motet_ref_t *ref);
 MOTET_API int32_t motet_ref_tell(const motet_ref_t *target, MOTET_NULLABLE const motet_ref_t *sender, motet_type_t type,
                                  MOTET_NULLABLE const uint8_t *data, size_t size);
 
-/* Waits until the target can accept a message with a payload of size bytes. An actor of this node needs free space in
- * its mailbox. An actor of another node needs free space in the queue to that node.
+/* Waits until the target would accept a message with a payload of size bytes, wherever its receiver runs. A router that
+ * chooses by the key of a message needs room at all its routees, because the key is not known here.
  *
  * timeout_ns: the longest wait; negative: without limit. Do not call it in a handler, because it blocks
- * a thread of the engine. Use motet_ref_notify_writable() there.
+ * a thread of the engine. Use motet_ref_writable() or motet_ref_notify_writable() there.
  *
  * MOTET_OK is not a reservation. If another sender uses the space first, wait again. Errors:
  *
  *   TIMEOUT                             there is still not enough space
  *   STOPPED                             the actor has stopped
  *   TOO_LARGE                           a message of this size is never accepted
- *   QUEUE_FULL                          100,000 callers wait already
  *   GATED, QUARANTINED                  the node cannot be reached at present; or its cluster has removed it
  *   CLOSED, INVALID, NO_MEMORY, FORKED  see motet/error.h
  *

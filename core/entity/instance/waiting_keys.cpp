@@ -8,6 +8,9 @@
 
 namespace motet {
 
+WaitingKeys::Queue::Queue(Cell &parent, const std::string &name)
+    : messages(parent, entities_below(parent)->name() + '/' + name) {}
+
 std::vector<std::string> WaitingKeys::names() const {
     std::vector<std::string> all;
     for (const auto &[name, queue] : queues_) {
@@ -17,7 +20,7 @@ std::vector<std::string> WaitingKeys::names() const {
 }
 
 Code WaitingKeys::add(Cell &parent, const std::string &name, Envelope *message) {
-    Queue &queue = queues_.try_emplace(name, parent).first->second;
+    Queue &queue = queues_.try_emplace(name, parent, name).first->second;
     const Code code = queue.messages.push(message);
     if (queue.messages.size() == 0) {
         queues_.erase(name);
@@ -32,7 +35,7 @@ void WaitingKeys::take_returned(Cell &parent) {
         returned[std::string(path.substr(path.find('/') + 1))].push_back(message);
     }
     for (auto &each : returned) {
-        Queue &queue = queues_.try_emplace(each.first, parent).first->second;
+        Queue &queue = queues_.try_emplace(each.first, parent, each.first).first->second;
         queue.messages.push_front(each.second);
     }
 }

@@ -46,7 +46,7 @@ class WaitingKeys {
 
   private:
     struct Queue {
-        explicit Queue(Cell &parent) : messages(parent) {}
+        Queue(Cell &parent, const std::string &name);
 
         Stash messages;
         int64_t portion = INT64_MAX;

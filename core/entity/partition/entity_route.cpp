@@ -1,6 +1,7 @@
 #include "core/entity/partition/entity_route.h"
 
 #include "core/base/assertion.h"
+#include "core/base/hash.h"
 #include "core/entity/follow/follower.h"
 #include "core/entity/handover/remote_proxy.h"
 #include "core/entity/placement/partition_settings.h"
@@ -52,14 +53,15 @@ Code EntityRoute::deliver(Envelope *envelope, uint64_t hash) {
             lock.unlock();
             return refuse(envelope, Code::STOPPED);
         }
-        // Like a proxy whose stash is full, this accepts the message: a sender could not wait for room here.
-        if (is_full()) {
+        const bool has_room = !is_full();
+        if (!has_room && !is_accepted(*envelope)) {
             lock.unlock();
             look_up();
-            (void)refuse(envelope, Code::MAILBOX_FULL,
-                         "the messages that wait for hosts of entities on this node fill actor.mailbox-size");
-            return Code::OK;
+            return refuse(envelope, Code::MAILBOX_FULL,
+                          "the messages that wait for hosts of entities on this node fill actor.mailbox-size");
         }
+        const std::string full_key(has_room ? "" : addressed_key(*envelope, name()));
+        envelope->accepted = true;
         is_open_.store(false);
         const bool is_first = waiting_.empty();
         hold_ask(*envelope);
@@ -69,8 +71,19 @@ Code EntityRoute::deliver(Envelope *envelope, uint64_t hash) {
         if (is_first) {
             shared_.wake();
         }
+        if (!has_room) {
+            system.backpressure().note_full(*make_counted<EntityRef>(system, Ptr<EntityGroup>(this), full_key), {});
+        }
         return Code::OK;
     }
+}
+
+Code EntityRoute::check_room(Room &room, std::string_view escaped_key) {
+    if (const Ref next = next_receiver(escaped_key)) {
+        return passed_back(next->check_room(room));
+    }
+    const std::lock_guard lock(mutex_);
+    return is_full() && !is_closed_ ? room.is_full_at(stable_hash(name()), Code::MAILBOX_FULL) : Code::OK;
 }
 
 // A name without a host can fill the limit of the node. The others then still have a reserve, to find their ways.
@@ -127,6 +140,7 @@ void EntityRoute::take_back(std::vector<Envelope *> &messages) {
     const std::lock_guard lock(mutex_);
     for (; !messages.empty() && !is_closed_; messages.pop_back()) {
         is_open_.store(false);
+        messages.back()->accepted = true;
         count(waiting_size(*messages.back()));
         waiting_.push_front(messages.back());
     }
@@ -166,6 +180,7 @@ bool EntityRoute::flush() {
         std::unique_lock lock(mutex_);
         if (waiting_.empty()) {
             is_open_.store(!is_closed_);
+            shared_.system->backpressure().changed(stable_hash(name()));
             return false;
         }
         const uint64_t hash = hash_of_entity(addressed_key(*waiting_.front(), name()));

@@ -46,6 +46,7 @@ class EntityRoute final : public EntityGroup {
 
     // EntityGroup
     Code deliver(Envelope *envelope, uint64_t hash) MOTET_OUTWARD override;
+    Code check_room(Room &room, std::string_view escaped_key) MOTET_OUTWARD override;
     Ref next_receiver(std::string_view escaped_key) const override;
     Ptr<Cell> local_instance(std::string_view escaped_key) const override;
     void look_up() MOTET_OUTWARD override;

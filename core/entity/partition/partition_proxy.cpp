@@ -9,6 +9,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/flow/forwarding.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/next_message.h"
 #include "core/local/actor/stash.h"
@@ -46,6 +47,7 @@ class PartitionProxy final : public Behavior {
   private:
     using Machine = ProxyMachine;
 
+    Code handle(Context &context, const Envelope &envelope);
     bool has_lost_host() const { return session_.has_ended() || is_adrift(); }
     bool is_adrift() const;
     void subscribe(Context &context);
@@ -92,8 +94,9 @@ class PartitionProxy final : public Behavior {
     PeerSession session_;          // with the host, from its confirmation on
     ReturnedMessages inherited_;   // the start of the backlog; the stash has the rest
     int64_t inherited_bytes_ = 0;  // that have come from other nodes since it was last empty
-    uint64_t handed_over_ = 0;     // messages
-    uint64_t followed_ = 0;        // the digest of the last assignment, if follow() has read it
+    Forwarding::Backlog inherited_backlog_;
+    uint64_t handed_over_ = 0;  // messages
+    uint64_t followed_ = 0;     // the digest of the last assignment, if follow() has read it
 
     // See ProxyMachine::Holds.
     std::unique_ptr<PartitionHost::Hold> actor_hold_;
@@ -102,6 +105,14 @@ class PartitionProxy final : public Behavior {
 };
 
 Code PartitionProxy::receive(Context &context, const Envelope &envelope) {
+    const Code code = handle(context, envelope);
+    inherited_bytes_ = inherited_.list.empty() ? 0 : inherited_bytes_;
+    inherited_backlog_.set(context.self(), std::ssize(inherited_.list), inherited_bytes_);
+    context.self().forwarding()->set_next(machine_.route() == Machine::Route::local ? actor_.get() : remote_.get());
+    return code;
+}
+
+Code PartitionProxy::handle(Context &context, const Envelope &envelope) {
     switch (envelope.type()) {
     case types::pre_start:
         subscribe(context);
@@ -350,9 +361,7 @@ void PartitionProxy::route(Context &context, const Envelope &envelope) {
 void PartitionProxy::add_to_backlog(Context &context, const Envelope &envelope) {
     const Machine::Backlog before = backlog(context);
     drop_ended_asks_in_stash(context.self());
-    const auto capacity = static_cast<size_t>(context.self().props().stash_capacity);
-    inherited_bytes_ = inherited_.list.empty() ? 0 : inherited_bytes_;
-    const bool has_room = inherited_.list.size() < capacity && inherited_bytes_ < context.system().mailboxes().size();
+    const bool has_room = is_tell(envelope) || !inherited_backlog_.is_full();
     if (Envelope *copy = context.has_forwarded() && has_room ? envelope.copy() : nullptr) {
         inherited_bytes_ += std::ssize(envelope.payload());
         hold_ask(*copy);
@@ -624,6 +633,7 @@ void PartitionProxy::transfer(Context &context, bool with_stash) {
 void PartitionProxy::hand_over(Context &context, Envelope *message, ActorRef &proxy) {
     ++handed_over_;
     message->pass(transfer_hop(handed_over_, context.system().uid(), shared_path(context.self().tree().local_path())));
+    message->accepted = true;
     (void)proxy.deliver(message);
 }
 

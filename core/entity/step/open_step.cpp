@@ -5,6 +5,7 @@
 #include "core/entity/step/unknown_fields.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/dead_letters.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 
 namespace motet::durable {
@@ -239,7 +240,11 @@ Code OpenStep::tell(StepNumber step, ActorRef &target, Envelope *message) {
         const std::lock_guard lock(mutex);
         follows_its_step = !history_.is_current(step) && !history_.is_dropped(step);
     }
-    return message && follows_its_step && is_settled() ? target.deliver(message) : send(step, &target, message);
+    if (message && follows_its_step && is_settled()) {
+        return target.deliver(message);
+    }
+    const Code code = message ? admit_tell(target, message) : Code::OK;
+    return code == Code::OK ? send(step, &target, message) : code;
 }
 
 // ---- The access of a handler

@@ -6,6 +6,7 @@
 
 #include "core/base/random.h"
 #include "core/features/router/hash_key.h"
+#include "core/features/router/protocol.h"
 
 namespace motet {
 
@@ -134,6 +135,7 @@ class Always final : public RoutingLogic {
     explicit Always(Choice::Who who) : who_(who) {}
 
     Choice choose(const RoutedMessage &, const Routees &) override { return {who_}; }
+    Choice foresee(Room &, const Routees &) const override { return {who_}; }
 
   private:
     const Choice::Who who_;
@@ -150,7 +152,22 @@ class ByKey : public RoutingLogic {
                                     "\" nor in an envelope with a key; a key is a text, bytes or a whole number";
     }
 
+    bool has_owners() const override { return true; }
+
+    Choice foresee(Room &room, const Routees &routees) const final {
+        if (!has_owners() || room.type == 0) {
+            return {has_owners() ? Choice::Who::all : Choice::Who::first_idle};
+        }
+        room.needs_payload = true;
+        const std::optional<uint64_t> key = room.type == types::consistent_hashable_envelope
+                                                ? key_of_wrapper(room.payload)
+                                                : hash_of_key(find_key_field(room.type, room.payload, field_));
+        return key ? Choice{Choice::Who::one, first_owner(*key, routees)} : Choice{Choice::Who::none};
+    }
+
   protected:
+    virtual size_t first_owner(uint64_t key, const Routees &routees) const = 0;
+
     std::optional<uint64_t> key_of(const RoutedMessage &routed) const {
         return routed.key ? routed.key
                           : hash_of_key(find_key_field(routed.message.type(), routed.message.payload(), field_));
@@ -180,8 +197,9 @@ class ConsistentHashing : public ByKey {
     }
 
   private:
+    size_t first_owner(uint64_t key, const Routees &routees) const final { return routees.ring.owner(key); }
     virtual size_t owner(uint64_t key, const RoutedMessage &, const Routees &routees) const {
-        return routees.ring.owner(key);
+        return first_owner(key, routees);
     }
 
     const int virtual_nodes_factor_;
@@ -194,6 +212,7 @@ class Affinity final : public ConsistentHashing {
   public:
     using ConsistentHashing::ConsistentHashing;
 
+    bool has_owners() const override { return false; }
     bool counts_asks() const override { return true; }
 
   private:
@@ -232,10 +251,12 @@ class Partitioning final : public ByKey {
 
     Choice choose(const RoutedMessage &routed, const Routees &routees) override {
         const std::optional<uint64_t> key = key_of(routed);
-        return key ? Choice{Choice::Who::one, *key % routees.size()} : Choice{Choice::Who::none};
+        return key ? Choice{Choice::Who::one, first_owner(*key, routees)} : Choice{Choice::Who::none};
     }
 
   private:
+    size_t first_owner(uint64_t key, const Routees &routees) const override { return key % routees.size(); }
+
     const bool keeps_wrappers_;
 };
 

@@ -39,6 +39,12 @@ class RoutingLogic {
     // Selects routees for a message. Can be called from any thread. REQUIRES: there are routees.
     virtual Choice choose(const RoutedMessage &routed, const Routees &routees) = 0;
 
+    // Returns the routees that must have room for a message: one, all, none, or any (first_idle).
+    virtual Choice foresee(Room &, const Routees &) const { return {Choice::Who::first_idle}; }
+
+    // Returns whether a message must go to the routee that choose() has returned, even if that is full.
+    virtual bool has_owners() const { return false; }
+
     // Returns whether it needs Routee::asks.
     virtual bool counts_asks() const { return false; }
 

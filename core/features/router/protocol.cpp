@@ -42,6 +42,11 @@ std::optional<std::string> decode_routee(Bytes body) {
 
 std::optional<int64_t> decode_change(Bytes body) { return decode_field<int64_t>(body, "change"); }
 
+std::optional<uint64_t> key_of_wrapper(Bytes wrapper) {
+    const auto fields = decode<RoutedFields>(wrapper);
+    return fields ? hash_of_key(fields->key) : std::nullopt;
+}
+
 Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner) {
     const auto fields = decode<RoutedFields>(wrapper.payload());
     if (!fields) {
@@ -53,8 +58,11 @@ Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner) {
         return Code::MALFORMED;
     }
     const Code code = make_inner(wrapper, name, payload, system, inner.envelope);
-    if (code == Code::OK && wrapper.passed_on()) {
-        inner.envelope->set_hops(wrapper.hops());
+    if (code == Code::OK) {
+        inner.envelope->accepted = wrapper.accepted;
+        if (wrapper.passed_on()) {
+            inner.envelope->set_hops(wrapper.hops());
+        }
     }
     return code;
 }

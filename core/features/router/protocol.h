@@ -27,4 +27,7 @@ struct Unwrapped {
 };
 Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner);
 
+// Returns the hash of the key in the payload of a ConsistentHashableEnvelope; nothing if that is malformed.
+std::optional<uint64_t> key_of_wrapper(Bytes wrapper);
+
 }  // namespace motet

@@ -10,6 +10,7 @@
 #include "core/features/router/protocol.h"
 #include "core/features/router/race.h"
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -29,6 +30,10 @@ class Depth {
     static thread_local int depth_;
 };
 thread_local int Depth::depth_ = 0;
+
+ReceiverAt targets_of(const Routees &routees) {
+    return [&routees](size_t index) -> ActorRef & { return routees[index].target(); };
+}
 
 void shuffle_racers(std::vector<Ref> &racers, Random random) {
     for (size_t i = racers.size(); i > 1; --i) {
@@ -146,6 +151,11 @@ Code Router::route(Envelope *envelope, Cell &router) {
     if (depth.too_deep()) {
         return router.system().dead_letters().take(envelope, Code::INVALID, router);
     }
+    if (envelope->type() == types::broadcast || settings_.logic == Logic::broadcast) {  // all get it, or none
+        if (const Code refusal = admit_tell(router, envelope); refusal != Code::OK) {
+            return refusal;
+        }
+    }
     if (envelope->type() != types::broadcast && envelope->type() != types::consistent_hashable_envelope) [[likely]] {
         return choose_and_send(envelope, std::nullopt, false, router);
     }
@@ -162,6 +172,29 @@ Code Router::route(Envelope *envelope, Cell &router) {
         return stop_pool(inner.envelope, router);
     }
     return choose_and_send(inner.envelope, inner.key, to_all, router);
+}
+
+Code Router::check_room(Room &room, Cell &router) {
+    const Snapshot<Routees>::Reading routees = this->routees();
+    if (routees->empty()) {
+        return routees->is_closed ? Code::STOPPED : Code::OK;
+    }
+    const bool to_all = room.type == types::broadcast;
+    room.needs_payload = room.needs_payload || to_all;
+    if (mailbox_ && !to_all) {
+        return mailbox_->check_room(room, router);
+    }
+    const Choice choice = to_all ? Choice{Choice::Who::all} : logic_->foresee(room, *routees);
+    switch (choice.who) {
+    case Choice::Who::one:
+        return passed_back((*routees)[choice.index].target().check_room(room));
+    case Choice::Who::all:
+        return check_all(room, routees->size(), targets_of(*routees));
+    case Choice::Who::none:
+        return Code::OK;
+    default:
+        return check_any(room, routees->size(), targets_of(*routees));
+    }
 }
 
 // The pool passes the pill on to its own routees, so it does not replace them, and no pill overtakes a shared mailbox.
@@ -211,7 +244,7 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
         }
         switch (choice.who) {
         case Choice::Who::one:
-            return send_to_one(envelope, (*routees)[choice.index], router);
+            return send_to_one(envelope, choice.index, *routees, router);
         case Choice::Who::all:
             if (routees->size() == 1 || !envelope->sender() || !envelope->sender()->awaits_answer()) {
                 return send_to_all(envelope, *routees, router);
@@ -242,7 +275,11 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
     return Race::start(envelope, std::move(racers), settings_.within, in_turn ? settings_.interval : 0, hold(&router));
 }
 
-Code Router::send_to_one(Envelope *envelope, const Routee &routee, Cell &router) {
+Code Router::send_to_one(Envelope *envelope, size_t chosen, const Routees &routees, Cell &router) {
+    if (router.system().backpressure().is_strained() && !logic_->has_owners()) [[unlikely]] {
+        chosen = pass_over_full(*envelope, chosen, routees.size(), targets_of(routees));
+    }
+    const Routee &routee = routees[chosen];
     if (routee.asks) {
         routee.asks->count(envelope->sender());
     }
@@ -253,13 +290,16 @@ Code Router::send(Envelope *envelope, const Routee &routee, Cell &router) {
     if (routee.stale()) [[unlikely]] {
         ask_for_check(router);
     }
-    return routee.target().deliver(envelope);
+    return deliver_to_choice(routee.target(), envelope);
 }
 
 Code Router::send_to_all(Envelope *envelope, const Routees &routees, Cell &router) {
     Code code = Code::OK;
     for (size_t i = 0; i + 1 < routees.size(); ++i) {
         Envelope *copy = envelope->copy();
+        if (copy) {
+            copy->accepted = envelope->accepted;
+        }
         const Code sent = copy ? send(copy, routees[i], router) : Code::NO_MEMORY;
         code = code == Code::OK ? sent : code;
     }

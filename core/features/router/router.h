@@ -29,6 +29,7 @@ class Router : public Routing {
     // Routing
     bool routes(TypeId type) const override;
     Code route(Envelope *envelope, Cell &router) override;
+    Code check_room(Room &room, Cell &router) override;
     int64_t waiting() const override { return mailbox_ ? mailbox_->waiting() : 0; }
     void close(Cell &router) override;
 
@@ -73,7 +74,7 @@ class Router : public Routing {
 
   private:
     Code choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bool to_all, Cell &router);
-    Code send_to_one(Envelope *envelope, const Routee &routee, Cell &router);
+    Code send_to_one(Envelope *envelope, size_t chosen, const Routees &routees, Cell &router);
     Code send(Envelope *envelope, const Routee &routee, Cell &router);
     Code send_to_all(Envelope *envelope, const Routees &routees, Cell &router);
     Code stop_pool(Envelope *pill, Cell &router);

@@ -113,7 +113,11 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     LockedMailbox::Pushed pushed;
     int64_t waiting = 0;
     DeadLetters &dead_letters = router.system().dead_letters();
-    if (router.system().mailboxes().crowded(*envelope, queue_) && !router.tree().is_system_actor()) {
+    const bool must_fit = is_accepted(*envelope);
+    if (Room room{envelope->payload().size()}; must_fit && check_room(room, router) != Code::OK) {
+        router.system().backpressure().note_full(router, room);
+    } else if (!must_fit && router.system().mailboxes().crowded(*envelope, queue_) &&
+               !router.tree().is_system_actor()) {
         return dead_letters.take(envelope, Code::MAILBOX_FULL, router);
     }
     {
@@ -124,7 +128,7 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
             slot->in_flight.fetch_add(1, std::memory_order_relaxed);
             routee = Ptr<Cell>(slot->cell);  // it exists, because its instance has not left
         } else {
-            pushed = queue_.push(envelope);
+            pushed = queue_.push(envelope, must_fit);
             waiting = queue_.waiting();
         }
     }
@@ -138,6 +142,16 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
         dead_letters.take(dropped, Code::MAILBOX_FULL, router);
     }
     return pushed.code == Code::OK ? Code::OK : dead_letters.take(envelope, pushed.code, router);
+}
+
+Code SharedMailbox::check_room(Room &room, Cell &router) const {
+    const int64_t waiting = queue_.waiting();
+    if (const int64_t capacity = queue_.settings().capacity; capacity > waiting) {
+        room.free = std::min(room.free, static_cast<size_t>(capacity - waiting));
+    }
+    const bool is_crowded =
+        router.system().mailboxes().is_filled(1) && (room.size >= kHeavy || waiting >= Mailboxes::kFew);
+    return is_crowded || !queue_.is_writable(room.size) ? Code::MAILBOX_FULL : Code::OK;
 }
 
 bool SharedMailbox::is_empty_or_notify() {
@@ -168,6 +182,7 @@ void SharedMailbox::take_next(const std::shared_ptr<RouteeSlot> &slot, bool has_
         routee = Ptr<Cell>(slot->cell);
     }
     if (next) {
+        routee->parent()->report_room();
         give(next, slot, std::move(routee));
     } else {
         routee->parent()->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
@@ -176,9 +191,10 @@ void SharedMailbox::take_next(const std::shared_ptr<RouteeSlot> &slot, bool has_
 
 Code SharedMailbox::give(Envelope *envelope, const std::shared_ptr<RouteeSlot> &slot, Ptr<Cell> routee) {
     slot->given.store(envelope, std::memory_order_relaxed);
+    envelope->accepted = true;
     const Code code = routee->deliver(envelope);
     slot->in_flight.fetch_sub(1, std::memory_order_release);
-    if (code != Code::OK) {  // its own mailbox is full of other messages, or it has stopped
+    if (code != Code::OK) {  // it has stopped, or its own mailbox has no room for an ask
         std::lock_guard lock(lock_);
         slot->given.store(nullptr, std::memory_order_relaxed);
         if (!slot->left) {

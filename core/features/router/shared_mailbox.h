@@ -28,6 +28,9 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
     // dead letter.
     Code put(Envelope *envelope, Cell &router);
 
+    // Answers ActorRef::check_room() for put().
+    Code check_room(Room &room, Cell &router) const;
+
     // Returns the number of messages that wait for a routee.
     int64_t waiting() const { return queue_.waiting(); }
 

@@ -169,6 +169,7 @@ void DirectoryActor::work() {
         for (TopicTable::Queued &queued : topic_table_->take(kEnvelopesPerTurn)) {
             handle(std::move(queued));
         }
+        system_.backpressure().changed(TopicTable::kQueue);
     } else {
         topic_table_->pause();
     }

@@ -4,6 +4,7 @@
 #include "core/features/topic/topic_path.h"
 #include "core/local/actor/busyness.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -30,6 +31,16 @@ template <typename Visit> static void for_each_receiver(const Receivers &receive
     }
 }
 
+// Returns the chosen actor of a service, or another one if that is full.
+static ActorRef &with_room(ActorRef &chosen, const RefList &service, const Envelope &message) {
+    const std::vector<Ref> &all = service.refs;
+    const auto found =
+        chosen.system().backpressure().is_strained() ? std::ranges::find(all, &chosen, &Ref::get) : all.end();
+    const auto at = [&all](size_t index) -> ActorRef & { return *all[index]; };
+    return found == all.end() ? chosen
+                              : at(pass_over_full(message, static_cast<size_t>(found - all.begin()), all.size(), at));
+}
+
 std::optional<Code> Receivers::send(const Envelope &message) const {
     if (message.sender() && message.sender()->awaits_answer()) {
         std::vector<ActorRef *> asked;
@@ -47,7 +58,9 @@ std::optional<Code> Receivers::send(const Envelope &message) const {
         Code code = Code::NO_MEMORY;
         if (Envelope *copy = message.copy()) {
             copy->pass(hop);
-            code = receiver.deliver(copy);
+            copy->accepted = service && message.accepted;
+            code = service ? deliver_to_choice(load ? receiver : with_room(receiver, *service, message), copy)
+                           : receiver.deliver(copy);
         }
         result = result == Code::OK ? Code::OK : code;
     });
@@ -108,8 +121,23 @@ Receivers TopicSubscribers::select(std::optional<Nanos> asked_at) {
     receivers.chosen.reserve(groups_.size());
     for (auto &[name, group] : groups_) {
         group.choose(asked_at, receivers);
+        if (is_service_) {
+            receivers.service = (group.reachable.empty() ? group.unreachable : group.reachable).list();
+        }
     }
     return receivers;
+}
+
+std::vector<Ptr<const RefList>> TopicSubscribers::candidates(bool only_here) const {
+    std::vector<Ptr<const RefList>> lists = {here_.list()};
+    if (!only_here) {
+        lists.push_back(nodes_.list());
+        for (const auto &[name, group] : groups_) {
+            lists.push_back((group.reachable.empty() ? group.unreachable : group.reachable).list());
+        }
+    }
+    std::erase_if(lists, [](const Ptr<const RefList> &list) { return !list || list->refs.empty(); });
+    return lists;
 }
 
 // A tell goes to the subscriber whose turn it is. An ask goes to the least busy one from there on. The search holds the

@@ -24,10 +24,11 @@ struct RefList final : RefCounted {
 // The receivers of one message. Later changes of the subscribers do not affect them.
 struct Receivers {
     Ptr<const Hop> hop = {};
-    Ptr<const RefList> here = {};   // the subscribers without a group
-    Ptr<const RefList> nodes = {};  // the topic on each other node with such subscribers
-    std::vector<Ref> chosen = {};   // one of each group
-    Ptr<AskLoad> load = {};         // of the one that was last chosen for an ask
+    Ptr<const RefList> here = {};     // the subscribers without a group
+    Ptr<const RefList> nodes = {};    // the topic on each other node with such subscribers
+    std::vector<Ref> chosen = {};     // one of each group
+    Ptr<AskLoad> load = {};           // of the one that was last chosen for an ask
+    Ptr<const RefList> service = {};  // all reachable actors of a service, which skips no message
 
     // Sends each one a copy. Returns OK if one has accepted it, and nothing if there is none. A refused copy is a dead
     // letter.
@@ -39,7 +40,8 @@ class TopicSubscribers {
   public:
     // path: of the topic, with the address of this node. turn: a random number, so that not all nodes begin with the
     // same subscriber of a group.
-    TopicSubscribers(const std::string &path, uint64_t turn) : hop_(make_counted<Hop>(path)), first_turn_(turn) {}
+    TopicSubscribers(const std::string &path, bool is_service, uint64_t turn)
+        : hop_(make_counted<Hop>(path)), is_service_(is_service), first_turn_(turn) {}
 
     // Returns the receiver that a change adds; nullptr: none.
     static Ref receiver_of(System &system, const Directory::Change &change);
@@ -53,6 +55,9 @@ class TopicSubscribers {
     // Return the receivers of the next message: all, or those of this node without a group. asked_at: now, for an ask.
     Receivers select(std::optional<Nanos> asked_at);
     Receivers select_here() const { return {hop_, here_.list()}; }
+
+    // Returns all receivers from which these two choose.
+    std::vector<Ptr<const RefList>> candidates(bool only_here) const;
 
   private:
     // Refs by their paths, in no order. A change copies the list only while a sender uses it.
@@ -89,6 +94,7 @@ class TopicSubscribers {
     void remove(const Directory::Change &change, std::vector<Ref> &released);
 
     const Ptr<const Hop> hop_;
+    const bool is_service_;
     const uint64_t first_turn_;
     Roster here_;
     Roster nodes_;

@@ -5,13 +5,17 @@
 
 #include "core/cluster/state/available_nodes.h"
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
 
-static size_t queued_size(const Envelope &envelope) {
-    constexpr size_t kAroundPayload = 512;  // its envelope, and the path of its topic
-    return kAroundPayload + envelope.payload().size();
+constexpr size_t kAroundPayload = 512;  // the envelope of a queued message, and the path of its topic
+
+static size_t queued_size(const Envelope &envelope) { return kAroundPayload + envelope.payload().size(); }
+
+static bool fits(size_t queued, size_t size, System &system) {
+    return queued == 0 || queued + kAroundPayload + size <= static_cast<size_t>(system.mailboxes().size());
 }
 
 static bool closes_topic_table(TypeId type) {
@@ -77,6 +81,35 @@ Code TopicTable::publish(System &system, const TopicPath &topic, OwnedEnvelope e
     return system.dead_letters().take(envelope.release(), Code::STOPPED, target, 0, "no actor is subscribed to it");
 }
 
+Code TopicTable::check_room(System &system, const TopicPath &topic, Room &room) {
+    const bool is_local = topic.option == TopicPath::Option::local;
+    std::vector<Ptr<const RefList>> lists;
+    std::string relay;
+    {
+        const std::lock_guard lock(mutex_);
+        if (!is_local && !fits(ordered_.bytes, room.size, system)) {
+            return room.is_full_at(kQueue, Code::MAILBOX_FULL);
+        }
+        if (!is_local && !relay_.empty()) {
+            relay = relay_;
+        } else if (const auto found = subscribers_.find(topic.name); found != subscribers_.end()) {
+            lists = found->second.candidates(is_local);
+        }
+    }
+    if (!relay.empty()) {
+        const Result<Ref> there = system.resolve(relay + topic.text());
+        return there.ok() ? passed_back(there.value()->check_room(room)) : Code::OK;
+    }
+    Code code = lists.empty() && is_service(topic.name) && is_open(system) ? Code::STOPPED : Code::OK;
+    for (const Ptr<const RefList> &list : lists) {
+        code = check_any(room, list->refs.size(), [&](size_t index) -> ActorRef & { return *list->refs[index]; });
+        if (code == Code::OK) {
+            break;
+        }
+    }
+    return code;
+}
+
 Code TopicTable::enqueue(System &system, const TopicPath &topic, OwnedEnvelope &envelope, bool &wakes) {
     const size_t size = queued_size(*envelope);
     const std::lock_guard lock(mutex_);
@@ -85,10 +118,11 @@ Code TopicTable::enqueue(System &system, const TopicPath &topic, OwnedEnvelope &
     }
     const bool closes = closes_topic_table(envelope->type());
     Queue &queue = closes ? ordered_ : questions_;
-    if (!queue.envelopes.empty() && queue.bytes + size > static_cast<size_t>(system.mailboxes().size())) {
+    if (!fits(queue.bytes, envelope->payload().size(), system) && !(closes && is_accepted(*envelope))) {
         return Code::MAILBOX_FULL;
     }
     const bool publishes = envelope->type() >= types::first_user;
+    envelope->accepted = publishes;
     queue.envelopes.push_back({topic, std::move(envelope)});
     has_unpublished_ = has_unpublished_ || publishes;
     has_subscriptions_ = has_subscriptions_ || (closes && !publishes);
@@ -211,7 +245,8 @@ void TopicTable::change_subscribers(System &system, const std::vector<Directory:
     const std::lock_guard lock(mutex_);
     for (size_t place = 0; place < changes.size() && !closed_; ++place) {
         const std::string &topic = changes[place].topic;
-        const auto subscribers = subscribers_.try_emplace(topic, system.address().text() + topic, turn).first;
+        const auto subscribers =
+            subscribers_.try_emplace(topic, system.address().text() + topic, is_service(topic), turn).first;
         subscribers->second.apply(changes[place], added[place], released);
         if (subscribers->second.empty()) {
             subscribers_.erase(subscribers);

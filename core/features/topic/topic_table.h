@@ -52,6 +52,9 @@ class TopicTable final : public RefCounted {
     // Sends a message of a program to the subscribers. Returns OK, or the cause of a dead letter.
     Code publish(System &system, const TopicPath &topic, OwnedEnvelope envelope) MOTET_OUTWARD;
 
+    // Answers ActorRef::check_room(). A publication is accepted if any receiver has room.
+    Code check_room(System &system, const TopicPath &topic, Room &room) MOTET_OUTWARD;
+
     // Takes the envelope unless it fails. wakes: the caller must wake the actor. Errors: MAILBOX_FULL, CLOSED.
     Code enqueue(System &system, const TopicPath &topic, OwnedEnvelope &envelope, bool &wakes);
 
@@ -67,6 +70,8 @@ class TopicTable final : public RefCounted {
     void close(System &system) MOTET_OUTWARD;
 
     // ---- For the actor
+
+    static constexpr uint64_t kQueue = 1;  // the number under which the queue reports to Backpressure
 
     bool has_queued() const;
     std::vector<Queued> take(size_t most);

@@ -3,6 +3,7 @@
 #include "core/base/config/cluster_use.h"
 #include "core/cluster/state/available_nodes.h"
 #include "core/features/topic/directory_actor.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/path_provider.h"
 #include "core/local/actor/system.h"
 
@@ -16,6 +17,8 @@ class TopicRef final : public ActorRef {
         : system_(&system), topic_table_(std::move(topic_table)), topic_(std::move(topic)) {}
 
     Code deliver(Envelope *envelope) override { return accept(TopicTable::OwnedEnvelope(envelope)); }
+
+    Code check_room(Room &room) override { return topic_table_->check_room(*system_, topic_, room); }
 
     // A topic never stops, so it has nothing to report to a watcher.
     void deliver_system(SystemMessage *message) override { delete message; }
@@ -33,6 +36,14 @@ class TopicRef final : public ActorRef {
         if (envelope->type() == types::identify && envelope->sender()) {
             (void)hold(envelope->sender())->tell(types::actor_identity, envelope->payload(), this, envelope->trace());
             return Code::OK;
+        }
+        if (publishes && is_tell(*envelope)) {  // it will wait, so its receivers cannot refuse it
+            Room room = room_for(*envelope);
+            if (const Code lack = passed_back(check_room(room)); lack != Code::OK && !envelope->accepted) {
+                return system_->dead_letters().take(envelope.release(), lack, *this);
+            } else if (lack != Code::OK) {
+                system_->backpressure().note_full(*this, room);
+            }
         }
         const Ptr<Cell> actor = directory_actor(*system_, topic_table_);
         bool wakes = false;

@@ -3,6 +3,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/entity_ref.h"
+#include "core/local/actor/flow/forwarding.h"
 #include "core/local/actor/remote_family.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"

@@ -21,6 +21,7 @@ namespace motet {
 
 class ActorTimers;
 class Continuations;
+class Forwarding;
 class Stash;
 class System;
 
@@ -75,6 +76,7 @@ struct ColdState : Pooled {
     std::unique_ptr<Routing> routing;               // of a router
     std::unique_ptr<LockedMailbox> locked_mailbox;  // of an actor whose mailbox is not plain
     Ptr<EntityGroup> entities;                      // see Props
+    std::unique_ptr<Forwarding> forwarding;         // of an actor of the engine that passes messages on
     Gates gates;                                    // an actor with a gate of its own has a locked mailbox
     RemoteFamily remote_family;                     // this and the next: see Props
     bool is_proxy = false;
@@ -111,7 +113,8 @@ struct ColdState : Pooled {
 
 class ActorState {
   public:
-    ActorState(const Props &props, bool is_entity) : lifecycle_(props.run_elsewhere()), is_entity_(is_entity) {}
+    ActorState(const Props &props, bool is_entity)
+        : lifecycle_(props.run_elsewhere()), flags_(is_entity ? kEntity : 0) {}
 
     ActorLifecycle &lifecycle() { return lifecycle_; }
     const ActorLifecycle &lifecycle() const { return lifecycle_; }
@@ -125,8 +128,12 @@ class ActorState {
     void set_tag(MonitorTag tag) { tag_ = tag; }
 
     // Inbox has the same flag for senders. A turn reads this one, so that it need not fetch their cache line.
-    bool is_entity() const { return is_entity_; }
+    bool is_entity() const { return (flags_.load(std::memory_order_relaxed) & kEntity) != 0; }
     Usage &usage() { return usage_; }
+
+    // Whether a sender waits for room; see Cell::report_room(). Any thread can use these.
+    bool is_awaited() const { return (flags_.load(std::memory_order_relaxed) & kAwaited) != 0; }
+    void set_awaited(bool is_awaited) { is_awaited ? flags_.fetch_or(kAwaited) : flags_.fetch_and(kEntity); }
 
     // Creates the cold state if needed.
     ColdState &cold();
@@ -138,11 +145,14 @@ class ActorState {
     std::string take_explanation() { return cold_ ? std::exchange(cold_->explanation, {}) : std::string(); }
 
   private:
+    static constexpr uint8_t kEntity = 1;
+    static constexpr uint8_t kAwaited = 2;
+
     std::unique_ptr<Behavior> behavior_;
     std::unique_ptr<ColdState> cold_;
     ActorLifecycle lifecycle_;
     MonitorTag tag_;
-    const bool is_entity_;
+    std::atomic<uint8_t> flags_;
     Usage usage_;
 };
 

@@ -7,6 +7,9 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
+#include "core/local/actor/flow/admission.h"
+#include "core/local/actor/flow/forwarding.h"
+#include "core/local/actor/inner_message.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/proxy.h"
 #include "core/local/actor/remote_family.h"
@@ -15,7 +18,6 @@
 #include "core/local/actor/turn.h"
 #include "core/local/message/inline_envelope.h"
 #include "core/local/message/signals.h"
-#include "core/local/message/wrapper.h"
 
 namespace motet {
 
@@ -71,6 +73,11 @@ void announce_message(Cell &cell) {
     LockedMailbox::Pushed pushed = is_full ? LockedMailbox::Pushed{Code::MAILBOX_FULL} : locked.push(envelope);
     if (pushed.code == Code::MAILBOX_FULL) {
         apply_overflow(cell, *envelope);
+        if (is_accepted(*envelope) && locked.settings().overflow != Overflow::stop) {
+            cell.system().backpressure().note_full(cell, {envelope->payload().size()});
+            envelope = polled ? polled->numbered(envelope) : envelope;
+            pushed = locked.push(envelope, true);
+        }
     }
     if (pushed.code != Code::OK) {
         return refuse(cell, envelope, pushed.code);
@@ -97,19 +104,43 @@ void announce_message(Cell &cell) {
     return lasting->deliver(envelope);
 }
 
+// For a message that finds the plain mailbox full.
+[[gnu::noinline]] Code overflow(Cell &cell, Envelope *envelope) {
+    if (!is_accepted(*envelope)) {
+        return refuse(cell, envelope, Code::MAILBOX_FULL);
+    }
+    Inbox &inbox = cell.inbox();
+    cell.system().backpressure().note_full(cell, {envelope->payload().size()});
+    envelope->weighed = inbox.weighs(envelope->payload().size()) && inbox.weigh(*envelope, INT64_MAX);
+    const Mailbox::Pushed pushed =
+        inbox.is_polled() ? cell.polled()->push_beyond_limit(inbox, envelope) : inbox.push_beyond_limit(*envelope);
+    if (pushed == Mailbox::Pushed::woken) {
+        cell.dispatcher().schedule(&cell);
+    } else if (pushed == Mailbox::Pushed::closed) {
+        inbox.unweigh(*envelope);
+        return refuse(cell, envelope, Code::STOPPED);
+    }
+    return Code::OK;
+}
+
 [[gnu::always_inline]] inline Code accept(Cell &cell, Envelope *envelope, bool is_from_parent = false) {
     Inbox &inbox = cell.inbox();
     hold_ask(*envelope);
     if (envelope->question && !cell.is_proxy()) [[unlikely]] {
         note_place(cell, envelope->sender());
     }
-    if (inbox.is_diverted() || inbox.is_entity()) [[unlikely]] {
-        if (!is_from_parent && inbox.is_entity() &&
-            (envelope->type() >= types::first_user || contains_message(envelope->type()))) {
+    if (inbox.is_diverted() || inbox.is_entity() || envelope->type() == types::child_envelope) [[unlikely]] {
+        if (!is_from_parent && inbox.is_entity() && is_held_back(envelope->type())) {
             return send_to_entity(cell, envelope);
         }
         if (Routing *routing = cell.routing(); routing && routing->routes(envelope->type())) {
             return routing->route(envelope, cell);
+        }
+        if (!envelope->accepted && (cell.forwarding() || envelope->type() == types::child_envelope)) {
+            if (const Code code = admit_tell(cell, envelope); code != Code::OK) {
+                return code;
+            }
+            envelope->accepted = true;  // also one of the engine, which a flood must not push out
         }
         if (cell.is_proxy()) {
             if (envelope->type() >= types::first_user && pass_proxy(cell, envelope)) {
@@ -123,7 +154,7 @@ void announce_message(Cell &cell) {
     }
     if (inbox.mailbox().is_at_multiple(Mailboxes::kFew)) [[unlikely]] {
         if (MailboxLoad(cell).is_crowded(*envelope)) {
-            return refuse(cell, envelope, Code::MAILBOX_FULL);
+            return overflow(cell, envelope);
         }
         if (inbox.mailbox().is_at_multiple(TopActors::kBacklog)) {
             cell.system().monitor().top_actors().note_backlog(cell);
@@ -132,7 +163,7 @@ void announce_message(Cell &cell) {
     if (!inbox.weighs(envelope->payload().size())) [[likely]] {
         envelope->weighed = false;  // another inbox may have weighed it
     } else if (!inbox.weigh(*envelope, MailboxLoad(cell).byte_limit(*envelope))) {
-        return refuse(cell, envelope, Code::MAILBOX_FULL);
+        return overflow(cell, envelope);
     }
     const Mailbox::Pushed pushed =
         inbox.is_polled() ? cell.polled()->push(inbox, envelope, true) : inbox.push(*envelope);
@@ -140,9 +171,23 @@ void announce_message(Cell &cell) {
         cell.dispatcher().schedule(&cell);
     } else if (pushed != Mailbox::Pushed::queued) [[unlikely]] {
         inbox.unweigh(*envelope);
-        return refuse(cell, envelope, pushed == Mailbox::Pushed::full ? Code::MAILBOX_FULL : Code::STOPPED);
+        return pushed == Mailbox::Pushed::full ? overflow(cell, envelope) : refuse(cell, envelope, Code::STOPPED);
     }
     return Code::OK;
+}
+
+Code check_queues(Cell &cell, Room &room) {
+    if (Routing *routing = cell.routing(); routing && (room.type == 0 || routing->routes(room.type))) {
+        return routing->check_room(room, cell);
+    }
+    const MailboxLoad load(cell);
+    if (!load.is_writable(room.size)) {
+        return Code::MAILBOX_FULL;
+    }
+    room.free = std::min(room.free, load.free());
+    return cell.forwarding()                    ? cell.forwarding()->check_room(room)
+           : room.type == types::child_envelope ? check_room_of_child(cell, room)
+                                                : Code::OK;
 }
 
 template <typename Part> Part &create_once(std::unique_ptr<Part> &part, Cell &owner) {
@@ -167,6 +212,9 @@ Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dis
         cold->remote_family = props.remote_family;
         cold->is_proxy = props.is_proxy;
         cold->entities = props.entities;
+        if (props.is_proxy || props.entities || props.remote_family.stand_in) {
+            cold->forwarding = std::make_unique<Forwarding>(*this);
+        }
         cold->locked_mailbox =
             mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<LockedMailbox>(mailbox);
         state_.set_cold(std::move(cold));
@@ -195,7 +243,33 @@ Code Cell::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceC
 
 Code Cell::deliver(Envelope *envelope) { return accept(*this, envelope); }
 
-Code deliver_to_instance(Cell &instance, Envelope *envelope) { return accept(instance, envelope, true); }
+Code deliver_to_instance(Cell &instance, Envelope *envelope) {
+    envelope->accepted = true;
+    return accept(instance, envelope, true);
+}
+
+Code Cell::check_room(Room &room) {
+    constexpr int kMaxDepth = 32;  // routers can form a circle, which their messages do not survive either
+    if (room.waits) {
+        state_.set_awaited(true);
+    }
+    if (stopped()) {
+        return Code::STOPPED;
+    }
+    if (room.depth >= kMaxDepth) {
+        room.depth = 2 * kMaxDepth;  // it stays too deep on the way back, so that no other way is tried
+        return Code::OK;
+    }
+    ++room.depth;
+    const Code code = check_queues(*this, room);
+    --room.depth;
+    return is_lack_of_room(code) ? room.is_full_at(incarnation_, code) : code;
+}
+
+void Cell::wake_senders() {
+    state_.set_awaited(false);
+    system_.backpressure().changed(incarnation_);
+}
 
 void Cell::deliver_unbounded(Envelope *envelope) {
     if (LockedMailbox *locked = this->locked_mailbox()) [[unlikely]] {
@@ -261,6 +335,10 @@ bool is_below(const Cell &ancestor, const Cell *actor) {
         actor = actor->parent();
     }
     return actor != nullptr;
+}
+
+int64_t stash_capacity_of(const Cell &cell) {
+    return cell.props().stash_capacity > 0 ? cell.props().stash_capacity : cell.system().mailboxes().stash_capacity();
 }
 
 std::string_view end_reason_of(const Cell &cell) {

@@ -48,6 +48,7 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     // ActorRef
     Code deliver(Envelope *envelope) MOTET_OUTWARD override;
     Code tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) MOTET_OUTWARD override;
+    Code check_room(Room &room) MOTET_OUTWARD override;
     void deliver_system(SystemMessage *message) MOTET_OUTWARD override;
     std::string path() const override;
     std::string lasting_path() const override;
@@ -57,6 +58,13 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     // Takes a message that a full mailbox must not refuse, such as the tick of a timer. It is dropped if the actor has
     // stopped.
     void deliver_unbounded(Envelope *envelope);
+
+    // Call it after a message has left one of the queues of the actor. It tells the senders that wait for room.
+    void report_room() {
+        if (state_.is_awaited()) [[unlikely]] {
+            wake_senders();
+        }
+    }
 
     // Makes sure that the actor gets a turn, after work was put beside its mailbox.
     void wake();
@@ -84,6 +92,9 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     LockedMailbox *locked_mailbox() const {
         return inbox_.is_diverted() ? state_.cold_if_any()->locked_mailbox.get() : nullptr;
     }
+
+    // Returns nullptr unless it is an actor of the engine that passes messages on.
+    Forwarding *forwarding() const { return inbox_.is_diverted() ? state_.cold_if_any()->forwarding.get() : nullptr; }
 
     // Each is mostly nullptr; see gates.h. An entity with a plain mailbox obeys the input gate of its parent.
     InputGate *input_gate() const {
@@ -122,6 +133,8 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     void release_props() { props_.reset(); }
 
   private:
+    void wake_senders();
+
     // The first cache line ends in the middle of the mailbox, and has all that senders use. The second has what a turn
     // writes. The third rarely changes.
     Dispatcher &dispatcher_;
@@ -147,6 +160,9 @@ bool is_below(const Cell &ancestor, const Cell *actor);
 // For the parent of an entity. Cell::deliver() sends the messages of a program through the lasting reference of the
 // entity, because this instance may be about to end. This puts a message into the mailbox of the instance.
 Code deliver_to_instance(Cell &instance, Envelope *envelope) MOTET_OUTWARD;
+
+// Returns how many messages an actor can stash.
+int64_t stash_capacity_of(const Cell &cell);
 
 // Describes the failure that has stopped an actor; empty if there was none. REQUIRES: stopped(), or a turn.
 std::string_view end_reason_of(const Cell &cell);

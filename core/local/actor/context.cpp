@@ -1,5 +1,6 @@
 #include "core/local/actor/context.h"
 
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/method_rules.h"
 #include "core/local/actor/stash.h"
@@ -45,7 +46,8 @@ Code Context::forward(ActorRef &target) {
     }
     copy->set_trace(trace_);
     copy->pass(self);
-    return cell_.output_gate() ? cell_.output_gate()->send(&target, copy) : target.deliver(copy);
+    copy->accepted = cell_.forwarding() != nullptr;
+    return cell_.output_gate() ? tell_later(*cell_.output_gate(), target, copy) : target.deliver(copy);
 }
 
 Code Context::stash() { return envelope_ ? cell_.stash().push(envelope_->copy()) : Code::INVALID_STATE; }

@@ -66,8 +66,8 @@ class Context {
     Code stash();
     int64_t unstash_all();
 
-    // For a proxy, which keeps messages for another actor, and so leaves out its own signals. The message becomes a
-    // dead letter if the stash is full.
+    // For a proxy, which keeps messages for another actor, and so leaves out its own signals. An ask fails if the stash
+    // is full.
     void stash_or_drop();
 
     // Makes the present message a dead letter. why: for its log line, and for the error of an ask.

@@ -61,6 +61,13 @@ Code EntityRef::deliver(Envelope *envelope) {
     return group_->deliver(envelope, hash_);
 }
 
+Code EntityRef::check_room(Room &room) {
+    const std::string_view outer = std::exchange(room.entity, hop_->who());
+    const Code code = group_->check_room(room, escaped_key());
+    room.entity = outer;
+    return code;
+}
+
 // An entity never ends, so it has nothing to report to a watcher.
 void EntityRef::deliver_system(SystemMessage *message) { delete message; }
 

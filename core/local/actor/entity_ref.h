@@ -32,6 +32,9 @@ class EntityGroup : public RefCounted {
     // Sends a message whose first hop is the entity, or keeps it until a host is known. hash: that of the key.
     virtual Code deliver(Envelope *envelope, uint64_t hash) MOTET_OUTWARD = 0;
 
+    // Answers ActorRef::check_room() for an entity.
+    virtual Code check_room(Room &room, std::string_view escaped_key) MOTET_OUTWARD = 0;
+
     // Returns the receiver to which a message would go next; nullptr if it would wait for a host.
     virtual Ref next_receiver(std::string_view escaped_key) const = 0;
 
@@ -90,6 +93,7 @@ class EntityRef final : public ActorRef, public Pooled {
     }
 
     Code deliver(Envelope *envelope) MOTET_OUTWARD override;
+    Code check_room(Room &room) MOTET_OUTWARD override;
     void deliver_system(SystemMessage *message) MOTET_OUTWARD override;
     System &system() const override { return *system_; }
     std::string path() const override { return hop_->who(); }

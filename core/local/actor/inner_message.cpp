@@ -1,6 +1,7 @@
 #include "core/local/actor/inner_message.h"
 
 #include <msgpack.hpp>
+#include <ranges>
 
 #include "core/base/text.h"
 #include "core/local/actor/ask/open_asks.h"
@@ -44,6 +45,7 @@ Status send_to_child(Cell &cell, const Envelope &wrapper) {
     }
     next->set_hops(wrapper.hops());
     next->pass(cell.hop());
+    next->accepted = true;
     cell.state().cold().ending.has_addressed_children = true;
     (void)child->deliver(next);
     return {};
@@ -64,6 +66,23 @@ Code make_inner(const Envelope &wrapper, std::string_view type, Bytes payload, S
     }
     inner = Envelope::make(number.value(), payload, wrapper.sender(), wrapper.trace());
     return inner ? Code::OK : Code::NO_MEMORY;
+}
+
+Code check_room_of_child(Cell &cell, Room &room) {
+    const auto fields = decode<ChildEnvelopeFields>(room.payload);
+    if (!fields || fields->path.empty() || fields->path.size() > kMaxLocalPathSize) {
+        return Code::OK;
+    }
+    room.needs_payload = true;
+    const TypeId type = std::exchange(room.type, 0);
+    Code code = Code::OK;
+    Ptr<Cell> actor(&cell);
+    for (const auto name : std::views::split(fields->path, '/')) {
+        actor = actor && code == Code::OK ? actor->children().find(std::string_view(name)) : Ptr<Cell>();
+        code = actor ? passed_back(Ref(actor)->check_room(room)) : code;
+    }
+    room.type = type;
+    return code;
 }
 
 void pass_to_child(Cell &cell, Envelope *wrapper) {

@@ -15,4 +15,7 @@ Code make_inner(const Envelope &wrapper, std::string_view type, Bytes payload, S
 // actor on the path does this in its own turn, so the children that it creates at its start exist by then.
 void pass_to_child(Cell &cell, Envelope *wrapper);
 
+// Answers ActorRef::check_room() for the descendant to which a ChildEnvelope leads.
+Code check_room_of_child(Cell &cell, Room &room) MOTET_OUTWARD;
+
 }  // namespace motet

@@ -88,6 +88,7 @@ EnvelopeList take_waiting_messages(Cell &cell, const std::function<bool(const En
     if (LockedMailbox *locked = cell.locked_mailbox()) {
         locked->pop_if(is_wanted).move_if([](const Envelope &) { return true; }, taken);
     }
+    cell.report_room();
     return taken;
 }
 
@@ -237,6 +238,7 @@ Envelope *take_next_message(Cell &cell) {
         if (!message) {
             return nullptr;
         }
+        cell.report_room();
         if (gate) {
             note_usage(cell, popped);
         }

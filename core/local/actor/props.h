@@ -80,6 +80,9 @@ class Routing {
     // Takes the envelope.
     virtual Code route(Envelope *envelope, Cell &router) = 0;
 
+    // Answers ActorRef::check_room() for a message that it routes.
+    virtual Code check_room(Room &room, Cell &router) = 0;
+
     // Returns about how many messages it holds that no routee has taken yet.
     virtual int64_t waiting() const = 0;
 

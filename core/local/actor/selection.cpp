@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "core/local/actor/cell.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 
@@ -118,10 +119,14 @@ Code Selection::deliver(Envelope *envelope) {
     if (receivers.empty()) {
         return system_->dead_letters().take(envelope, Code::STOPPED, *this);
     }
+    if (const Code refusal = admit_tell(*this, envelope); refusal != Code::OK) {
+        return refusal;
+    }
     envelope->pass(hop_);
     Code code = Code::OK;
     for (size_t i = 0; i + 1 < receivers.size(); ++i) {
         if (Envelope *copy = envelope->copy()) {
+            copy->accepted = envelope->accepted;
             receivers[i]->deliver(copy);
         } else {
             code = Code::NO_MEMORY;
@@ -129,6 +134,13 @@ Code Selection::deliver(Envelope *envelope) {
     }
     Code last = receivers.back()->deliver(envelope);
     return last == Code::OK ? code : last;
+}
+
+Code Selection::check_room(Room &room) {
+    const std::vector<Ref> all = receivers();
+    return all.empty() ? Code::STOPPED
+           : !hop_     ? all[0]->check_room(room)
+                       : check_all(room, all.size(), [&](size_t index) -> ActorRef     &{ return *all[index]; });
 }
 
 void Selection::deliver_system(SystemMessage *message) {

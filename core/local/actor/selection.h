@@ -31,6 +31,7 @@ class Selection final : public ActorRef {
     static Ptr<Cell> last_actor_of(ActorRef &ref);
 
     Code deliver(Envelope *envelope) MOTET_OUTWARD override;
+    Code check_room(Room &room) MOTET_OUTWARD override;
     void deliver_system(SystemMessage *message) MOTET_OUTWARD override;
     System &system() const override { return *system_; }
     std::string path() const override;

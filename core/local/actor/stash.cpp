@@ -12,8 +12,12 @@ namespace motet {
 
 Stash::~Stash() {
     forget_refused();
-    while (Envelope *message = pop()) {
+    while (Envelope *message = messages_.pop_front()) {
+        owner_.inbox().unweigh(*message);
         message->destroy();
+    }
+    if (std::exchange(size_, 0) > 0) {
+        report();
     }
 }
 
@@ -26,6 +30,23 @@ static int64_t stash_limit(Cell &owner, const Envelope &message, int64_t stashed
     const bool is_exempt = stashed < Mailboxes::kFew || owner.tree().is_system_actor();
     return is_exempt ? INT64_MAX : limits.is_filled(1) ? INT64_MIN : limits.size();
 }
+
+// The backlogs of an actor that forwards do not count for its mailbox, or that of one entity would hold up the others.
+bool Stash::has_room_for(Envelope &message) {
+    if (owner_.forwarding()) {
+        message.weighed = false;
+        return is_tell(message) ||
+               !(backlog_.is_full() || (size_ >= Mailboxes::kFew && owner_.system().mailboxes().is_filled(1)));
+    }
+    return size_ < stash_capacity_of(owner_) && owner_.inbox().weigh(message, stash_limit(owner_, message, size_));
+}
+
+void Stash::count(const Envelope &message, int sign) {
+    size_ += sign;
+    bytes_ += sign * std::ssize(message.payload());
+}
+
+void Stash::report() { owner_.forwarding() ? backlog_.set(owner_, size_, bytes_) : owner_.report_room(); }
 
 Code Stash::push(Envelope *message) {
     if (!message) {
@@ -40,9 +61,7 @@ Code Stash::push(Envelope *message) {
         keep(message);
         return Code::OK;
     }
-    const int64_t own_capacity = owner_.props().stash_capacity;
-    if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
-        !owner_.inbox().weigh(*message, stash_limit(owner_, *message, size_))) {
+    if (!has_room_for(*message)) {
         forget_refused();
         refused_ = message;
         return Code::MAILBOX_FULL;
@@ -50,7 +69,8 @@ Code Stash::push(Envelope *message) {
     hold_ask(*message);
     note_place(owner_, message->sender(), CallPlace::Stage::stashed);
     messages_.push_back(message);
-    ++size_;
+    count(*message, 1);
+    report();
     return Code::OK;
 }
 
@@ -64,24 +84,26 @@ void Stash::keep(Envelope *message) {
     message->counted = false;
     message->weighed = false;
     messages_.push_back(message);
-    ++size_;
+    count(*message, 1);
 }
 
 void Stash::push_front(std::vector<Envelope *> &messages) {
-    size_ += static_cast<int64_t>(messages.size());
     for (; !messages.empty(); messages.pop_back()) {
         messages.back()->counted = false;  // another inbox may have counted it
         messages.back()->weighed = false;
         messages_.push_front(messages.back());
+        count(*messages.back(), 1);
     }
+    report();
 }
 
 Envelope *Stash::pop() {
     Envelope *oldest = messages_.pop_front();
     if (oldest) {
-        --size_;
+        count(*oldest, -1);
         owner_.inbox().unweigh(*oldest);
         oldest->weighed = false;
+        report();
     }
     return oldest;
 }
@@ -99,11 +121,12 @@ EnvelopeList Stash::pop_if(const std::function<bool(const Envelope &)> &is_wante
     EnvelopeList taken;
     messages_.move_if(is_wanted, found);
     while (Envelope *each = found.pop_front()) {
-        --size_;
+        count(*each, -1);
         owner_.inbox().unweigh(*each);
         each->weighed = false;
         taken.push_back(each);
     }
+    report();
     return taken;
 }
 
@@ -114,7 +137,10 @@ int64_t Stash::unstash_all() {
         owner_.inbox().push_front(messages_);
     }
     forget_refused();
-    return std::exchange(size_, 0);
+    const int64_t unstashed = std::exchange(size_, 0);
+    bytes_ = 0;
+    report();
+    return unstashed;
 }
 
 bool is_stash_overflow(Cell &cell, Code code) {

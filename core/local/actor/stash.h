@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/base/status.h"
+#include "core/local/actor/flow/forwarding.h"
 #include "core/local/message/message.h"
 
 namespace motet {
@@ -15,12 +16,14 @@ class Cell;
 
 class Stash {
   public:
-    explicit Stash(Cell &owner) : owner_(owner) {}
+    // entity: see Forwarding::Backlog.
+    explicit Stash(Cell &owner, std::string entity = {}) : owner_(owner), backlog_(std::move(entity)) {}
     ~Stash();
 
     int64_t size() const { return size_; }
 
     // Appends a message, and always takes it. A Terminated always fits, and its watch lasts until it is taken again.
+    // So does each tell at an actor with Forwarding, which has accepted it.
     // Errors: MAILBOX_FULL, INVALID_STATE (it is a lifecycle signal), NO_MEMORY (message is nullptr).
     Code push(Envelope *message);
 
@@ -48,9 +51,15 @@ class Stash {
     int64_t unstash_all();
 
   private:
+    bool has_room_for(Envelope &message);
+    void count(const Envelope &message, int sign);
+    void report();
+
     Cell &owner_;
     EnvelopeList messages_;
     int64_t size_ = 0;
+    int64_t bytes_ = 0;
+    Forwarding::Backlog backlog_;
     Envelope *refused_ = nullptr;
 };
 

@@ -182,6 +182,7 @@ Status System::shut_down(Nanos timeout) {
     if (timer_thread_) {
         timer_thread_->stop();
     }
+    backpressure_.close();
     monitor_.close();
     if (auto *grace = extensions_.find<GracePeriod>()) {
         grace->abandon();

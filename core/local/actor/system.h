@@ -20,6 +20,7 @@
 #include "core/local/actor/dead_letters.h"
 #include "core/local/actor/event_stream.h"
 #include "core/local/actor/extensions.h"
+#include "core/local/actor/flow/backpressure.h"
 #include "core/local/actor/lifecycle/guardians.h"
 #include "core/local/actor/mailbox/locked_mailbox.h"
 #include "core/local/actor/mailbox/mailboxes.h"
@@ -64,6 +65,7 @@ class System : public RefCounted {
     EventStream &events() { return events_; }
     DeadLetters &dead_letters() { return dead_letters_; }
     const Mailboxes &mailboxes() const { return mailboxes_; }
+    Backpressure &backpressure() { return backpressure_; }
     AskTable &asks() { return asks_; }
     SpanRecorder &recorder() { return recorder_; }
     Dispatchers &dispatchers() { return dispatchers_; }
@@ -153,6 +155,7 @@ class System : public RefCounted {
     std::unique_ptr<TimerThread> timer_thread_;
     Dispatchers dispatchers_;
     Mailboxes mailboxes_;
+    Backpressure backpressure_{*this};
     ActorMonitor monitor_;
     Guardians guardians_;
     alignas(64) SecretNumbers secret_numbers_;  // is written often, so it has a cache line of its own

@@ -193,6 +193,7 @@ inline Envelope *usual_message(Cell &cell) {
 inline bool handle_usual_message(Cell &cell, Envelope &message) {
     Inbox &inbox = cell.inbox();
     inbox.count_taken(message);
+    cell.report_room();
     const Code code = run_behavior(cell, message);
     if (code != Code::OK || !inbox.set_aside().empty() || is_open_ask(message)) [[unlikely]] {
         inbox.mailbox().remove(message);

@@ -11,6 +11,7 @@
 #include "core/base/ref_counted.h"
 #include "core/base/status.h"
 #include "core/local/message/message.h"
+#include "core/local/message/room.h"
 #include "core/local/message/system_message.h"
 
 namespace motet {
@@ -57,6 +58,9 @@ class ActorRef : public RefCounted {
         Envelope *envelope = Envelope::make(type, payload, sender, trace);
         return envelope == nullptr ? Code::NO_MEMORY : deliver(envelope);
     }
+
+    // Returns OK if a tell would be accepted now, and otherwise its code.
+    virtual Code check_room(Room &) MOTET_OUTWARD { return Code::OK; }
 
     // Sends a message of the engine, and always takes it.
     virtual void deliver_system(SystemMessage *message) MOTET_OUTWARD = 0;
@@ -142,5 +146,11 @@ class ActorRef : public RefCounted {
 using Ref = Ptr<ActorRef>;
 
 inline Ref hold(const ActorRef *ref) { return Ref(const_cast<ActorRef *>(ref)); }
+
+// The message of an ask may be refused anywhere on its way, because its caller learns of that.
+inline bool is_tell(const Envelope &message) { return !message.sender() || !message.sender()->is_ask(); }
+
+// Returns whether each queue must take a message, even beyond its limit.
+inline bool is_accepted(const Envelope &message) { return message.accepted && is_tell(message); }
 
 }  // namespace motet

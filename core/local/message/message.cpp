@@ -137,6 +137,7 @@ Envelope *Envelope::numbered(uint32_t arrival) {
     if (contains_message()) {
         sharing = certain_copy();
         sharing->question = question;
+        sharing->accepted = accepted;
         sharing->weighed = weighed;
         destroy();
     }

@@ -160,6 +160,7 @@ class Envelope : public QueueNode {
   public:
     bool counted : 1 = false;   // by the limit of its mailbox, to which this field belongs
     bool question : 1 = false;  // the message of an ask: the ask, which is the sender, counts this envelope as a holder
+    bool accepted : 1 = false;  // its tell has returned OK, so no queue may refuse it. A copy does not have this
 
   private:
     static constexpr uint16_t kMaxPassed = INT16_MAX;

@@ -76,6 +76,7 @@ enum class RecordKind : uint8_t {
     offer_reply = 0x09,
     place = 0x0a,
     trail = 0x0b,
+    full = 0x0c,  // milliseconds for which tells to an actor must be refused, and its path
     define_type = 0x81,
     define_target = 0x82,
     define_sender = 0x83,

@@ -164,6 +164,8 @@ std::string record_text(const Record &record) {
         return decoded("ack", record.body, read_number, number_text);
     case RecordKind::hold:
         return decoded("hold", record.body, read_any_define, hold_text);
+    case RecordKind::full:
+        return decoded("full", record.body, read_any_define, hold_text);
     case RecordKind::call:
         return decoded("call", record.body, read_call, call_text);
     case RecordKind::place:

@@ -41,9 +41,7 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
     item.actors = Barriers::between(message.sender != nullptr ? message.sender->incarnation() : 0, path);
     const size_t bytes = size + item.baggage.size();
     const std::lock_guard lock(mutex_);
-    const auto known = targets_.find(std::string(path));
-    if (!motet::has_space(queue_.size(), bytes, settings_.max_queued, known == targets_.end() ? 0 : known->second) ||
-        !queue_.admits(queue_.size() + bytes)) {
+    if (!fits(bytes, path) && (message.overdraft == 0 || queue_.size() > settings_.max_queued + message.overdraft)) {
         return Code::QUEUE_FULL;
     }
     add_target(path);
@@ -77,9 +75,15 @@ void LargeSender::set_client(bool is_client) {
     queue_.set_client(is_client);
 }
 
-bool LargeSender::has_space(size_t size) const {
+bool LargeSender::fits(size_t size, std::string_view path) const {
+    const auto known = targets_.find(std::string(path));
+    return motet::has_space(queue_.size(), size, settings_.max_queued, known == targets_.end() ? 0 : known->second) &&
+           queue_.admits(queue_.size() + size);
+}
+
+bool LargeSender::has_space(size_t size, std::string_view path) const {
     const std::lock_guard lock(mutex_);
-    return has_common_space(queue_.size(), size, settings_.max_queued) && queue_.admits(queue_.size() + size);
+    return fits(size, path) && (!path.empty() || has_common_space(queue_.size(), size, settings_.max_queued));
 }
 
 // Counts bytes that wait, or no longer wait.

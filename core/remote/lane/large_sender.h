@@ -68,8 +68,8 @@ class LargeSender {
 
     void set_client(bool is_client);  // see SharedBuffer
 
-    // Returns whether a message of this size fits, whichever actor it is for.
-    bool has_space(size_t size) const;
+    // Returns whether a message of this size fits. path: of its actor; empty: whichever actor it is for.
+    bool has_space(size_t size, std::string_view path = {}) const;
 
     // One thread.
 
@@ -134,6 +134,7 @@ class LargeSender {
     };
 
     bool look_up(std::string_view path, TargetCache &cache) const;
+    bool fits(size_t size, std::string_view path) const MOTET_REQUIRES(mutex_);
     void forget(const Item &item) MOTET_REQUIRES(mutex_);
     void add_target(std::string_view path) MOTET_REQUIRES(mutex_);
     void count(std::string_view path, size_t size, bool more = true) MOTET_REQUIRES(mutex_);

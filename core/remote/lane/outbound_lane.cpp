@@ -27,9 +27,12 @@ bool OutboundLane::fits(const Frame &frame, size_t size) const {
     return frame.bytes.size() + size <= std::min(wire::kHeaderSize + settings_.max_frame, kBatch);
 }
 
-bool OutboundLane::has_space(size_t size) const {
+bool OutboundLane::has_space(size_t size, std::string_view target) const {
     const std::lock_guard lock(lock_);
-    return has_common_space(queue_.size(), size, settings_.max_queued) && queue_.admits(queue_.size() + size);
+    const size_t most = settings_.max_queued;
+    return (has_common_space(queue_.size(), size, most) ||
+            (!target.empty() && motet::has_space(queue_.size(), size, most, waiting_for(target)))) &&
+           queue_.admits(queue_.size() + size);
 }
 
 // Returns the frame for a record of at most this size.
@@ -135,7 +138,9 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
     if ((!has_common_space(queue_.size(), payload, settings_.max_queued) &&
          !motet::has_space(queue_.size(), payload, settings_.max_queued, waiting_for(message))) ||
         !queue_.admits(queue_.size() + payload)) {
-        return Code::QUEUE_FULL;
+        if (message.overdraft == 0 || queue_.size() > settings_.max_queued + message.overdraft) {
+            return Code::QUEUE_FULL;
+        }
     }
     if (std::max({types_.names.size(), targets_.names.size(), senders_.names.size()}) >= wire::kMaxTableSize ||
         targets_.size >= kMaxNames || senders_.size >= kMaxNames) {
@@ -233,11 +238,14 @@ QueueShare &OutboundLane::reply_share(const ActorRef *sender) {
 
 // Returns how many bytes may already wait in the share of a message. Only needed if the queue is nearly full.
 size_t OutboundLane::waiting_for(const OutboundMessage &message) {
-    if (message.target_ask != 0) {
-        return reply_share(message.sender).waiting(round_);
-    }
-    const auto known = targets_.numbers.find(std::string(message.target));
-    return known == targets_.numbers.end() ? 0 : target_share(known->second).waiting(round_);
+    return message.target_ask != 0 ? reply_share(message.sender).waiting(round_) : waiting_for(message.target);
+}
+
+size_t OutboundLane::waiting_for(std::string_view target) const {
+    const auto known = targets_.numbers.find(std::string(target));
+    return known == targets_.numbers.end() || known->second >= target_shares_.size()
+               ? 0
+               : target_shares_[known->second].waiting(round_);
 }
 
 Code OutboundLane::append_record(Bytes record, bool &first) {

@@ -83,7 +83,8 @@ struct OutboundMessage {
     std::string_view baggage;  // of the trace
     Bytes payload;
     wire::CallTerms call;
-    bool of_ask = false;  // it is a question or its answer
+    bool of_ask = false;   // it is a question or its answer
+    size_t overdraft = 0;  // by so many bytes it may exceed the limit of the queue
 };
 
 // Returns the full path of the sender of a message. An entity gets its lasting path on this node, so that a late reply
@@ -130,8 +131,8 @@ class OutboundLane {
     // Appends an encoded record, with the results of append().
     Code append_record(Bytes record, bool &first);
 
-    // Returns whether a message of this size fits, whichever actor it is for.
-    bool has_space(size_t size) const;
+    // Returns whether a message of this size fits. target: as in OutboundMessage; empty: whichever actor it is for.
+    bool has_space(size_t size, std::string_view target = {}) const;
 
     // Takes the oldest frame. Returns false if none waits. Its bytes count as waiting until sent() or drop().
     bool take(Frame &frame);
@@ -199,6 +200,7 @@ class OutboundLane {
     QueueShare &target_share(uint32_t number) MOTET_REQUIRES(lock_);
     QueueShare &reply_share(const ActorRef *sender) MOTET_REQUIRES(lock_);
     size_t waiting_for(const OutboundMessage &message) MOTET_REQUIRES(lock_);
+    size_t waiting_for(std::string_view target) const MOTET_REQUIRES(lock_);
     ByteBuffer &reserve(size_t size) MOTET_REQUIRES(lock_);
     void begin_tables() MOTET_REQUIRES(lock_);
     wire::Name name(Table &table, wire::RecordKind define, std::string_view text) MOTET_REQUIRES(lock_);

@@ -6,6 +6,7 @@
 #include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/remote_family.h"
 #include "core/local/actor/selection.h"
@@ -74,6 +75,7 @@ wire::Problem FrameReader::read_record(Now now, wire::Lane lane, const wire::Rec
     case RecordKind::reset_tables:
     case RecordKind::shutdown_notice:
     case RecordKind::hold:
+    case RecordKind::full:
     case RecordKind::call:
     case RecordKind::place:
     case RecordKind::trail:
@@ -320,6 +322,9 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
         if (envelope->type() == types::flush && is_from_its_double(*envelope, target)) [[unlikely]] {
             return HostedActors::catch_up(*Cell::from(target.get()), envelope);
         }
+        if (is_tell(*envelope)) {
+            accept_tell(*envelope, *target, path);
+        }
         const bool heavy = envelope->heavy();
         target->deliver(envelope);
         if (heavy) [[unlikely]] {
@@ -327,6 +332,19 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
             if (actor != nullptr && HoldRequests::is_needed(*actor)) {
                 sink_.hold_back(*actor, path);
             }
+        }
+    }
+}
+
+// The tell has returned OK on the peer, so no queue may refuse it. But a peer that ignores the reports must not use up
+// the memory, and a client not even that of the mailboxes. The protocols of the engine repeat what they lose.
+void FrameReader::accept_tell(Envelope &message, ActorRef &target, const std::string &path) {
+    message.accepted = !path.starts_with("/system/");
+    if (node_.system.backpressure().is_strained() && message.accepted) [[unlikely]] {
+        const Mailboxes &memory = node_.system.mailboxes();
+        message.accepted = rights_ == Rights::client ? !memory.is_filled(2) : !memory.is_overdrawn();
+        if (is_held_back(message.type())) {
+            sink_.report_if_full(target, path, message);
         }
     }
 }

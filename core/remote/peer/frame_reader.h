@@ -85,6 +85,9 @@ class FrameReader {
         // A heavy message was delivered to a mailbox that is filling up.
         virtual void hold_back(Cell &actor, std::string_view path) = 0;
 
+        // A tell is about to be delivered, and its target may be full.
+        virtual void report_if_full(ActorRef &target, std::string_view path, const Envelope &message) = 0;
+
         // Returns a ref to an actor of the peer.
         virtual Ref actor(const ActorPath &path) = 0;
 
@@ -163,6 +166,7 @@ class FrameReader {
     Ref find_sender(const wire::Envelope &envelope, const Ask *answered);
     Result<TypeId> learn_type(std::string_view name, const Ref &target, const std::string &path);
     void set_hops(Envelope &envelope, std::string_view hops) const;
+    void accept_tell(Envelope &message, ActorRef &target, const std::string &path);
     void deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane);
     bool deliver_to_stream(Envelope *envelope, const ActorRef &target);
     std::string_view why_untrusted(const Envelope &envelope, const Ref &target, const std::string &path) const;

@@ -196,11 +196,13 @@ void Peer::end_session(Now now, bool repeats) {
     forget_received(now);
     receiver.connections().end_session();
     connection.restart();
+    queue.expire_full(INT64_MAX);
     messenger.end_session(now, repeats);
 }
 
 void Peer::forget_received(Now now) {
     node.holds.forget(*this);
+    node.full_reports.forget(*this);
     resets_ = 0;
     messenger.forget_received(now);
     receiver.restart();
@@ -375,6 +377,7 @@ void Peer::scan(Now now) {
     }
     receiver.reader().deliver_large(now, receiver.reader().last_sequence(Lane::ordinary));
     node.io_tasks.scan_by(queue.large().release(now.mono));
+    queue.expire_full(now.mono);
     if (connection.unacknowledged() > 0) {
         connection.check_silence(now.mono);
     }
@@ -396,7 +399,8 @@ Nanos Peer::deadline(Now now) const {
         next = std::min(next,
                         std::max(messenger.unacknowledged().deadline().value_or(INT64_MAX), now.mono + kMillisecond));
     }
-    next = std::min(next, connection.unacknowledged() > 0 ? now.mono + kSecond : INT64_MAX);
+    next =
+        std::min(next, connection.unacknowledged() > 0 || queue.full_targets().any() ? now.mono + kSecond : INT64_MAX);
     return std::min(next, queue.has_waiters() ? now.mono + kWritableCheck : INT64_MAX);
 }
 

@@ -386,15 +386,15 @@ void PeerConnection::restart() {
 
 void PeerConnection::drop(Code cause) {
     constexpr Lane kLanes[] = {Lane::control, Lane::ordinary, Lane::large};
-    // The peer counts what it has not received, unless one of the two nodes has shut down.
-    if (association_.is_over() || cause == Code::CLOSED) {
-        for (const Lane which : kLanes) {
-            for (const SentFrames::Frame &frame : lane(which).sent()) {
-                // A process that has crashed may have handled them, so their cause must not allow a retry.
-                const bool is_unread = !peer_.has_crashed();
-                queue_.drop_sent(which, frame, is_unread || cause == Code::CLOSED ? cause : Code::UNREACHABLE,
-                                 is_unread);
-            }
+    // Only a peer that has shut down has said what it has read. Any other may have handled these messages, so their
+    // cause must not allow a retry. If it returns, it counts those that have not arrived.
+    const bool is_final = association_.is_over() || cause == Code::CLOSED;
+    const bool is_unread = is_final && !peer_.has_crashed();
+    for (const Lane which : kLanes) {
+        for (const SentFrames::Frame &frame : lane(which).sent()) {
+            queue_.drop_sent(which, frame, is_unread || cause == Code::CLOSED ? cause : Code::UNREACHABLE, is_unread);
+        }
+        if (is_final) {
             lane(which).forget_sent();
         }
     }

@@ -143,7 +143,8 @@ wire::Problem PeerReceiver::on_record(Now now, Lane lane, const wire::Record &re
     case RecordKind::trail:
         return node_.calls.on_trail(peer_, record.body);
     case RecordKind::hold:
-        return on_hold(now, record.body);
+    case RecordKind::full:
+        return on_hold(now, record);
     case RecordKind::offer:
         return lane == Lane::large ? on_offer(now, record.body) : "offer: not on the large lane";
     case RecordKind::offer_reply:
@@ -186,15 +187,20 @@ wire::Problem PeerReceiver::on_offer_reply(Bytes body) {
     return nullptr;
 }
 
-// The mailbox of an actor of the peer is filling up.
-wire::Problem PeerReceiver::on_hold(Now now, Bytes body) {
+// The mailbox of an actor of the peer is filling up, or is full.
+wire::Problem PeerReceiver::on_hold(Now now, const wire::Record &record) {
     wire::Define hold;
-    if (const wire::Problem problem = wire::read_define(body, wire::kMaxPath, hold)) {
+    if (const wire::Problem problem = wire::read_define(record.body, wire::kMaxPath, hold)) {
         return problem;
     }
     const Nanos until = hold.number == 0 ? 0 : now.mono + hold.number * kMillisecond;
-    peer_.queue.large().hold(hold.text, until);
-    node_.io_tasks.scan_by(until);
+    if (record.kind == static_cast<uint8_t>(RecordKind::hold)) {
+        peer_.queue.large().hold(hold.text, until);
+        node_.io_tasks.scan_by(until);
+    } else {
+        peer_.queue.set_full(hold.text, until);
+        node_.io_tasks.scan_by(until == 0 ? INT64_MAX : until);
+    }
     return nullptr;
 }
 
@@ -238,6 +244,10 @@ void PeerReceiver::refuse_client() {
 
 void PeerReceiver::hold_back(Cell &receiver, std::string_view path) {
     node_.holds.add(peer_, receiver, path, node_.system.clock().mono());
+}
+
+void PeerReceiver::report_if_full(ActorRef &target, std::string_view path, const Envelope &message) {
+    node_.full_reports.check(peer_, target, path, message);
 }
 
 Ref PeerReceiver::actor(const ActorPath &path) { return make_counted<RemoteRef>(Ptr<Peer>(&peer_), path); }

@@ -36,11 +36,12 @@ class PeerReceiver final : private FrameReader::Sink {
     wire::Problem on_record(Now now, wire::Lane lane, const wire::Record &record) override;
     wire::Problem on_offer(Now now, Bytes body);
     wire::Problem on_offer_reply(Bytes body);
-    wire::Problem on_hold(Now now, Bytes body);
+    wire::Problem on_hold(Now now, const wire::Record &record);
     wire::Problem on_shutdown_notice(wire::Lane lane, Bytes body);
     void request_tables(const wire::ResetTables &request) override;
     void refuse_client() override;
     void hold_back(Cell &receiver, std::string_view path) override;
+    void report_if_full(ActorRef &target, std::string_view path, const Envelope &message) override;
     Ref actor(const ActorPath &path) override;
     Ref ask(uint64_t incarnation, const wire::CallTerms &terms) override;
     Ref forwarded_ask(const ActorPath &path, const wire::CallTerms &terms) override;

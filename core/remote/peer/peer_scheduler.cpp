@@ -30,6 +30,9 @@ Nanos PeerScheduler::work(Now now) {
     if (now.mono >= node_.holds.deadline()) {
         node_.holds.renew(now);
     }
+    if (now.mono >= node_.full_reports.deadline()) {
+        node_.full_reports.renew(now);
+    }
     if (flushed_) {
         continue_flush(now);
     }
@@ -39,7 +42,8 @@ Nanos PeerScheduler::work(Now now) {
             peer->receiver.acknowledge_all();
         }
     }
-    Nanos next = std::min({node_.io_tasks.next_scan(), node_.io_tasks.acknowledge_at(), node_.holds.deadline()});
+    Nanos next = std::min({node_.io_tasks.next_scan(), node_.io_tasks.acknowledge_at(), node_.holds.deadline(),
+                           node_.full_reports.deadline()});
     for (const Peer *peer : node_.io_tasks.retried()) {
         const bool active = peer->association.state() == Association::State::active;
         next = std::min(next, now.mono + (active ? kFullRetry : kHelloRetry));

@@ -122,6 +122,7 @@ void PeerTable::remove_unreferenced(Peer &peer) {
     }
     node_.io_tasks.forget(peer);
     node_.holds.forget(peer);
+    node_.full_reports.forget(peer);
     peers_.erase(peer.address);
 }
 

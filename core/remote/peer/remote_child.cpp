@@ -6,6 +6,7 @@
 
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/flow/forwarding.h"
 #include "core/local/actor/remote_family.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/signals.h"
@@ -152,6 +153,7 @@ void RemoteChild::on_report(Context &context, const Notice &report) {
         on_silence(proxy);
     } else if (report.name == "created" && state_ == State::requested) {
         state_ = State::created;
+        proxy.forwarding()->set_next(actor_.get());
         (void)context.unstash_all();
         for (const Ref &sender : std::exchange(marks_, {})) {  // behind the unstashed messages
             proxy.deliver_unbounded(Envelope::certain(types::catch_up_mark, {}, sender.get(), {}));

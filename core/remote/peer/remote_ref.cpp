@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/flow/admission.h"
 #include "core/local/actor/remote_family.h"
 #include "core/remote/peer/aliases.h"
 #include "core/remote/peer/remoting_node.h"
@@ -104,6 +105,10 @@ Code RemoteRef::transmit(Envelope *envelope, bool &in_pieces) {
     if (!may_answer(envelope->sender(), envelope->question)) {
         return give_up(envelope, Code::UNREACHABLE);
     }
+    if (is_reported_full() && !envelope->accepted && is_tell(*envelope) && is_held_back(envelope->type()))
+        [[unlikely]] {
+        return peer_->queue.give_up(envelope, *this, Code::QUEUE_FULL, "its node has reported that it is full");
+    }
     OutboundMessage message = describe(envelope->type(), envelope->payload(), envelope->sender(), envelope->trace());
     std::string hops;
     if (envelope->passed_on()) {
@@ -113,8 +118,15 @@ Code RemoteRef::transmit(Envelope *envelope, bool &in_pieces) {
     const std::string baggage = peer_->system->recorder().baggage().get(envelope->trace());
     message.baggage = baggage;
     const bool large = in_pieces || goes_in_pieces(message.payload.size() + baggage.size());
-    const Code code =
-        large ? peer_->queue.append_large(Ref(this), path_, message, envelope) : peer_->send(lane_, message);
+    const auto append = [&] {
+        return large ? peer_->queue.append_large(Ref(this), path_, message, envelope) : peer_->send(lane_, message);
+    };
+    Code code = append();
+    if (code == Code::QUEUE_FULL && is_accepted(*envelope) && !is_ask()) [[unlikely]] {
+        system().backpressure().note_full(*this, {message.payload.size()});
+        message.overdraft = system().mailboxes().overdraft();
+        code = append();
+    }
     if (code != Code::OK) {
         return give_up(envelope, code);
     }
@@ -127,7 +139,7 @@ Code RemoteRef::transmit(Envelope *envelope, bool &in_pieces) {
 
 // A message that fits in a frame and has no baggage is written into it without an envelope.
 Code RemoteRef::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
-    if (trace.baggage() != 0 || goes_in_pieces(payload.size())) {
+    if (trace.baggage() != 0 || goes_in_pieces(payload.size()) || is_reported_full()) {
         return ActorRef::tell(type, payload, sender, trace);
     }
     const Code code =
@@ -142,10 +154,9 @@ Code RemoteRef::tell(TypeId type, Bytes payload, const ActorRef *sender, const T
     return lost == nullptr ? Code::NO_MEMORY : give_up(lost, code);
 }
 
-void RemoteRef::notify_writable(size_t bytes, WritableWaiters::Callback callback, const void *token) {
+void RemoteRef::notify_writable(size_t bytes, WritableWaiters::Callback callback) {
     peer_->queue.notify_writable(
-        {path_, bytes, [self = Ptr<RemoteRef>(this), callback = std::move(callback)](Code code) { callback(code); },
-         token});
+        {path_, bytes, [self = Ptr<RemoteRef>(this), callback = std::move(callback)](Code code) { callback(code); }});
 }
 
 void RemoteRef::deliver_system(SystemMessage *message) {

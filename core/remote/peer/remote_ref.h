@@ -15,6 +15,7 @@ class RemoteRef : public ActorRef, public Pooled {
 
     Code deliver(Envelope *envelope) MOTET_OUTWARD override;
     Code tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) MOTET_OUTWARD override;
+    Code check_room(Room &room) MOTET_OUTWARD override { return peer_->queue.check_room(room, *this); }
     void deliver_system(SystemMessage *message) MOTET_OUTWARD override;
     System &system() const override { return *peer_->system; }
     std::string path() const override { return peer_->text + own_path(); }
@@ -27,15 +28,13 @@ class RemoteRef : public ActorRef, public Pooled {
     // Returns the path on its own node, without the incarnation. It is empty for an ask.
     const std::string &name() const { return path_; }
 
-    // Returns whether a message with this many bytes of payload would be refused with QUEUE_FULL now.
-    bool is_full(size_t bytes) const { return peer_->queue.writable({path_, bytes, {}, nullptr}) == Code::QUEUE_FULL; }
+    // Returns whether the queue to its node has no space for a message with this many bytes of payload.
+    bool is_full(size_t bytes) const { return peer_->queue.writable({path_, bytes, {}}) == Code::QUEUE_FULL; }
 
     // Calls callback once: with OK when a message with this many bytes of payload fits, or with the reason why it will
     // not. Reasons: TOO_LARGE, QUEUE_FULL (too many senders wait), GATED, QUARANTINED, CLOSED. The call is on the
-    // thread of the transport, or on this one. token: identifies the request for withdraw(), which returns false if
-    // callback was called.
-    void notify_writable(size_t bytes, WritableWaiters::Callback callback, const void *token = nullptr);
-    bool withdraw(const void *token) { return peer_->queue.withdraw(token); }
+    // thread of the transport, or on this one.
+    void notify_writable(size_t bytes, WritableWaiters::Callback callback);
 
     // Returns the path on its own node, with the incarnation: "/user/a#17".
     std::string local_path() const { return with_incarnation(own_path(), incarnation_); }
@@ -52,6 +51,7 @@ class RemoteRef : public ActorRef, public Pooled {
     std::string own_path() const { return is_ask() ? ask_path(incarnation_) : path_; }
     OutboundMessage describe(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace);
     bool goes_in_pieces(size_t size);
+    bool is_reported_full() const { return peer_->queue.full_targets().has(path_) && !is_ask(); }
     Code give_up(Envelope *envelope, Code cause);
     bool may_answer(const ActorRef *sender, bool counted) const;
 

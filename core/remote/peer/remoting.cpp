@@ -57,6 +57,7 @@ void Remoting::stop(Nanos most) {
     node_.deployment.close();
     node_.hosted.close();
     node_.holds.clear();
+    node_.full_reports.clear();
     node_.forwarded.close();
     for (const Ptr<Peer> &peer : *peers) {
         peer->close(most > 0);

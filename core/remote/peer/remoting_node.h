@@ -8,6 +8,7 @@
 
 #include "core/local/actor/system.h"
 #include "core/remote/peer/forwarded_calls.h"
+#include "core/remote/peer/full_reports.h"
 #include "core/remote/peer/handshake.h"
 #include "core/remote/peer/hold_requests.h"
 #include "core/remote/peer/hosted_actors.h"
@@ -71,6 +72,7 @@ struct RemotingNode {
     RemoteDeployment deployment;
     HostedActors hosted;
     HoldRequests holds;
+    FullReports full_reports;
     RemotingCounters counters;
 };
 

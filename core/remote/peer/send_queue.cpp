@@ -1,5 +1,6 @@
 #include "core/remote/peer/send_queue.h"
 
+#include "core/base/hash.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remote_ref.h"
@@ -80,6 +81,37 @@ Code SendQueue::writable(const WritableWaiters::Waiter &waiter) const {
                                                           : Code::QUEUE_FULL;
 }
 
+// Returns the number under which the end of a report of the peer is passed to Backpressure.
+uint64_t SendQueue::number_of(std::string_view full_target) const { return peer_.secret + stable_hash(full_target); }
+
+Code SendQueue::check_room(Room &room, const RemoteRef &target) {
+    if (room.waits) {
+        is_awaited_ = true;
+    }
+    if (const Code refusal = refusal_.load(); refusal != Code::OK || room.size > large_.settings().max_message) {
+        return refusal != Code::OK ? refusal : Code::TOO_LARGE;
+    }
+    const std::string &path = target.name();
+    if (full_targets_.any() && !target.is_ask()) {
+        for (const std::string &name : {path, std::string(kEntitiesPrefix).append(room.entity)}) {
+            if (full_targets_.has(name)) {
+                return room.is_full_at(number_of(name), Code::QUEUE_FULL);
+            }
+        }
+    }
+    LargeSender::TargetCache looked_up{0};
+    const bool has_space = large_.wants(path, room.size, looked_up)
+                               ? large_.has_space(room.size, path)
+                               : lane(target.lane()).has_space(room.size, target.is_ask() ? "" : target.local_path());
+    return has_space ? Code::OK : room.is_full_at(peer_.secret, Code::QUEUE_FULL);
+}
+
+void SendQueue::set_full(std::string_view path, Nanos until) {
+    full_targets_.set(path, until);
+    Backpressure &backpressure = peer_.system->backpressure();
+    until == 0 ? backpressure.changed(number_of(path)) : backpressure.strain_until(until);
+}
+
 void SendQueue::notify_writable(const WritableWaiters::Waiter &waiter) {
     if (!waiters_.add(waiter)) {
         waiter.callback(Code::QUEUE_FULL);
@@ -92,6 +124,9 @@ void SendQueue::notify_writable(const WritableWaiters::Waiter &waiter) {
 }
 
 void SendQueue::notify_waiters() {
+    if (is_awaited_.load(std::memory_order_relaxed) && is_awaited_.exchange(false)) {
+        peer_.system->backpressure().changed(peer_.secret);
+    }
     if (waiters_.any()) {
         waiters_.notify([this](const WritableWaiters::Waiter &waiter) { return writable(waiter); });
     }

@@ -16,6 +16,7 @@
 #include "core/remote/lane/large_sender.h"
 #include "core/remote/lane/outbound_lane.h"
 #include "core/remote/lane/sent_frames.h"
+#include "core/remote/peer/full_targets.h"
 #include "core/remote/peer/peer_settings.h"
 #include "core/remote/peer/writable_waiters.h"
 
@@ -41,10 +42,13 @@ class SendQueue {
 
     // Notifies a sender once, when its message fits or cannot be sent. See RemoteRef::notify_writable().
     void notify_writable(const WritableWaiters::Waiter &waiter);
-    bool withdraw(const void *token) { return waiters_.remove(token); }
     Code writable(const WritableWaiters::Waiter &waiter) const;  // what the waiter would get now, or QUEUE_FULL
-    bool has_waiters() const { return waiters_.any(); }
+    bool has_waiters() const { return waiters_.any() || is_awaited_.load(std::memory_order_relaxed); }
     void notify_waiters();
+
+    // Answers ActorRef::check_room() for an actor of the peer.
+    Code check_room(Room &room, const RemoteRef &target);
+    const FullTargets &full_targets() const { return full_targets_; }
 
     OutboundLane &lane(wire::Lane which) { return lanes_[static_cast<size_t>(which)]; }
     const OutboundLane &lane(wire::Lane which) const { return lanes_[static_cast<size_t>(which)]; }
@@ -61,6 +65,10 @@ class SendQueue {
     void note_ended_ask();
 
     // Thread of the transport.
+
+    // The peer reports that an actor is full until then; 0: it has room again.
+    void set_full(std::string_view path, Nanos until);
+    void expire_full(Nanos now) { full_targets_.expire(now); }
 
     // The frame is about to be sent for the first time. Gives its asks the time that they have left, and takes out
     // those that have failed.
@@ -96,6 +104,7 @@ class SendQueue {
 
   private:
     Code admit(const OutboundMessage &message);
+    uint64_t number_of(std::string_view full_target) const;
     void withdraw_asks(QueuedAsks::Which which, std::string_view why);
     bool send_to_next_host(Envelope *unsent, std::string_view path, Code cause);
     void drop_message(const OutboundLane::Dropped &message, Code cause, std::string_view why, bool is_unread = true);
@@ -104,6 +113,8 @@ class SendQueue {
     std::array<OutboundLane, wire::kLanes> lanes_;
     LargeSender large_;
     WritableWaiters waiters_;
+    FullTargets full_targets_;
+    std::atomic<bool> is_awaited_{false};  // see Room::waits
     std::atomic<Code> refusal_{Code::OK};
     std::atomic<bool> wanted_{false};
     std::atomic<bool> is_sweep_due_{false};

@@ -1,4 +1,4 @@
-// WritableWaiters are the senders that wait until the queues to a peer are writable.
+// WritableWaiters are the streams and replies that wait until the queues to a peer are writable.
 #pragma once
 
 #include <atomic>
@@ -20,7 +20,6 @@ class WritableWaiters {
         std::string_view target;  // valid until the call
         size_t bytes;
         Callback callback;
-        const void *token = nullptr;  // identifies it for remove()
     };
 
     // Returns false if too many wait already.
@@ -32,12 +31,6 @@ class WritableWaiters {
         waiters_.push_back(waiter);
         any_ = true;
         return true;
-    }
-
-    // Removes a sender. Returns false if it was notified, or is being notified now.
-    bool remove(const void *token) {
-        const std::lock_guard lock(mutex_);
-        return std::erase_if(waiters_, [token](const Waiter &waiter) { return waiter.token == token; }) > 0;
     }
 
     bool any() const { return any_.load(std::memory_order_relaxed); }

@@ -198,6 +198,14 @@ template <class Result> class [[nodiscard]] Invocation {
             motet_ref_tell(call_.target.get(), nullptr, call_.type, call_.data(), call_.payload.size()));
     }
 
+    // Returns a future that completes when tell() would accept the call; see Ref::writable().
+    [[nodiscard]] auto writable(Duration timeout = detail::usual_timeout) const {
+        motet_future_t *future = nullptr;
+        detail::check(motet_ref_writable(call_.target.get(), call_.type, call_.data(), call_.payload.size(),
+                                         timeout.nanoseconds(), &future));
+        return Future<std::monostate>(system(), future, [](const Message &) { return std::monostate(); });
+    }
+
     // Sends the call of a method that returns a motet::Generator, and returns the Stream of its items. timeout: for the
     // whole stream.
     [[nodiscard]] auto stream(Duration timeout = std::chrono::seconds(60), const StreamOptions &options = {},

@@ -122,11 +122,15 @@ class Ref {
     [[nodiscard]] auto graceful_stop(Duration timeout = detail::usual_timeout, const T &message = {}) const;
 
     // Waits until the actor can accept a message with a payload of this size in bytes. Returns Code::ok, Code::timeout,
-    // or why the actor will not accept it. See motet_ref_wait_writable(). In a handler, use notify_writable().
+    // or why the actor will not accept it. See motet_ref_wait_writable(). In a handler, use writable().
     [[nodiscard]] Code wait_writable(std::size_t size,
                                      std::chrono::milliseconds timeout = detail::usual_timeout) const {
         return static_cast<Code>(motet_ref_wait_writable(ref_, size, Duration(timeout).nanoseconds()));
     }
+
+    // Returns a future that completes when the actor can accept this message, so that a handler can co_await it. It
+    // fails with the other codes of wait_writable().
+    template <class T> [[nodiscard]] auto writable(const T &message, Duration timeout = detail::usual_timeout) const;
 
     // Sends a motet::Writable to an actor of this node as soon as wait_writable() would return. Its sender is the actor
     // of this Ref.

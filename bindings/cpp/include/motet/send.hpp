@@ -102,6 +102,14 @@ auto Ref::stream(const T &message, Duration timeout, const StreamOptions &option
     return Stream<detail::FoundReply<Item>>(motet_ref_system(ref_), opened);
 }
 
+template <class T> auto Ref::writable(const T &message, Duration timeout) const {
+    motet_future_t *future = nullptr;
+    detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {
+        return motet_ref_writable(ref_, type, bytes.data(), bytes.size(), timeout.nanoseconds(), &future);
+    });
+    return Future<std::monostate>(motet_ref_system(ref_), future, [](const Message &) { return std::monostate(); });
+}
+
 template <class T> auto Ref::graceful_stop(Duration timeout, const T &message) const {
     motet_future_t *future = nullptr;
     detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {

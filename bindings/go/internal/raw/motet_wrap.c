@@ -966,23 +966,6 @@ long long _wrap_ref_hash_raw(motet_ref_t *_swig_go_0) {
 }
 
 
-intgo _wrap_ref_wait_writable_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, long long _swig_go_2) {
-  motet_ref_t *arg1 = 0 ;
-  size_t arg2 ;
-  int64_t arg3 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = (size_t)_swig_go_1; 
-  arg3 = (int64_t)_swig_go_2; 
-  
-  result = (int32_t)motet_ref_wait_writable((struct motet_ref const *)arg1,arg2,arg3);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
 intgo _wrap_ref_notify_writable_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_ref_t *_swig_go_2) {
   motet_ref_t *arg1 = 0 ;
   size_t arg2 ;
@@ -2958,6 +2941,33 @@ intgo _wrap_dispatcher_wait_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_sw
   arg4 = (int32_t)_swig_go_3; 
   
   result = (int32_t)motet_dispatcher_wait(arg1,(struct motet_ref const *)arg2,arg3,arg4);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_dispatcher_writable_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, long long _swig_go_5) {
+  motet_dispatcher_t *arg1 = 0 ;
+  motet_ref_t *arg2 = 0 ;
+  uint64_t arg3 ;
+  motet_type_t arg4 ;
+  uint8_t *arg5 = 0 ;
+  size_t arg6 ;
+  int64_t arg7 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (uint64_t)_swig_go_2; 
+  arg4 = (motet_type_t)_swig_go_3; 
+  
+  arg5 = (uint8_t *)_swig_go_4.array;
+  arg6 = (size_t)_swig_go_4.len;
+  
+  arg7 = (int64_t)_swig_go_5; 
+  
+  result = (int32_t)motet_dispatcher_writable(arg1,(struct motet_ref const *)arg2,arg3,arg4,(unsigned char const *)arg5,arg6,arg7);
   _swig_go_result = result; 
   return _swig_go_result;
 }

@@ -67,278 +67,279 @@ typedef long long swig_type_37;
 typedef _goslice_ swig_type_38;
 typedef long long swig_type_39;
 typedef long long swig_type_40;
-typedef long long swig_type_41;
+typedef _goslice_ swig_type_41;
 typedef long long swig_type_42;
 typedef _goslice_ swig_type_43;
-typedef long long swig_type_44;
-typedef _goslice_ swig_type_45;
-typedef _goslice_ swig_type_46;
-typedef long long swig_type_47;
-typedef _gostring_ swig_type_48;
+typedef _goslice_ swig_type_44;
+typedef long long swig_type_45;
+typedef _gostring_ swig_type_46;
+typedef _gostring_ swig_type_47;
+typedef _goslice_ swig_type_48;
 typedef _gostring_ swig_type_49;
-typedef _goslice_ swig_type_50;
-typedef _gostring_ swig_type_51;
-typedef _gostring_ swig_type_52;
-typedef _goslice_ swig_type_53;
-typedef long long swig_type_54;
-typedef long long swig_type_55;
+typedef _gostring_ swig_type_50;
+typedef _goslice_ swig_type_51;
+typedef long long swig_type_52;
+typedef long long swig_type_53;
+typedef _gostring_ swig_type_54;
+typedef _goslice_ swig_type_55;
 typedef _gostring_ swig_type_56;
-typedef _goslice_ swig_type_57;
+typedef _gostring_ swig_type_57;
 typedef _gostring_ swig_type_58;
 typedef _gostring_ swig_type_59;
-typedef _gostring_ swig_type_60;
+typedef _goslice_ swig_type_60;
 typedef _gostring_ swig_type_61;
 typedef _goslice_ swig_type_62;
 typedef _gostring_ swig_type_63;
-typedef _goslice_ swig_type_64;
-typedef _gostring_ swig_type_65;
-typedef long long swig_type_66;
-typedef _goslice_ swig_type_67;
-typedef _gostring_ swig_type_68;
-typedef _gostring_ swig_type_69;
-typedef _goslice_ swig_type_70;
+typedef long long swig_type_64;
+typedef _goslice_ swig_type_65;
+typedef _gostring_ swig_type_66;
+typedef _gostring_ swig_type_67;
+typedef _goslice_ swig_type_68;
+typedef long long swig_type_69;
+typedef long long swig_type_70;
 typedef long long swig_type_71;
 typedef long long swig_type_72;
 typedef long long swig_type_73;
 typedef long long swig_type_74;
-typedef long long swig_type_75;
+typedef _gostring_ swig_type_75;
 typedef long long swig_type_76;
-typedef _gostring_ swig_type_77;
+typedef _goslice_ swig_type_77;
 typedef long long swig_type_78;
-typedef _goslice_ swig_type_79;
-typedef long long swig_type_80;
-typedef long long swig_type_81;
+typedef long long swig_type_79;
+typedef _goslice_ swig_type_80;
+typedef _goslice_ swig_type_81;
 typedef _goslice_ swig_type_82;
 typedef _goslice_ swig_type_83;
-typedef _goslice_ swig_type_84;
-typedef _goslice_ swig_type_85;
-typedef long long swig_type_86;
-typedef _gostring_ swig_type_87;
-typedef _gostring_ swig_type_88;
-typedef _goslice_ swig_type_89;
+typedef long long swig_type_84;
+typedef _gostring_ swig_type_85;
+typedef _gostring_ swig_type_86;
+typedef _goslice_ swig_type_87;
+typedef long long swig_type_88;
+typedef _gostring_ swig_type_89;
 typedef long long swig_type_90;
-typedef _gostring_ swig_type_91;
-typedef long long swig_type_92;
+typedef long long swig_type_91;
+typedef _gostring_ swig_type_92;
 typedef long long swig_type_93;
-typedef _gostring_ swig_type_94;
+typedef long long swig_type_94;
 typedef long long swig_type_95;
-typedef long long swig_type_96;
+typedef _gostring_ swig_type_96;
 typedef long long swig_type_97;
 typedef _gostring_ swig_type_98;
-typedef long long swig_type_99;
-typedef _gostring_ swig_type_100;
-typedef _goslice_ swig_type_101;
-typedef long long swig_type_102;
+typedef _goslice_ swig_type_99;
+typedef long long swig_type_100;
+typedef long long swig_type_101;
+typedef _gostring_ swig_type_102;
 typedef long long swig_type_103;
 typedef _gostring_ swig_type_104;
-typedef long long swig_type_105;
-typedef _gostring_ swig_type_106;
-typedef _gostring_ swig_type_107;
-typedef _goslice_ swig_type_108;
-typedef long long swig_type_109;
-typedef _gostring_ swig_type_110;
+typedef _gostring_ swig_type_105;
+typedef _goslice_ swig_type_106;
+typedef long long swig_type_107;
+typedef _gostring_ swig_type_108;
+typedef _gostring_ swig_type_109;
+typedef long long swig_type_110;
 typedef _gostring_ swig_type_111;
 typedef long long swig_type_112;
-typedef _gostring_ swig_type_113;
-typedef long long swig_type_114;
-typedef long long swig_type_115;
-typedef _gostring_ swig_type_116;
+typedef long long swig_type_113;
+typedef _gostring_ swig_type_114;
+typedef _gostring_ swig_type_115;
+typedef long long swig_type_116;
 typedef _gostring_ swig_type_117;
-typedef long long swig_type_118;
+typedef _gostring_ swig_type_118;
 typedef _gostring_ swig_type_119;
-typedef _gostring_ swig_type_120;
+typedef long long swig_type_120;
 typedef _gostring_ swig_type_121;
-typedef long long swig_type_122;
+typedef _gostring_ swig_type_122;
 typedef _gostring_ swig_type_123;
-typedef _gostring_ swig_type_124;
-typedef _gostring_ swig_type_125;
+typedef _goslice_ swig_type_124;
+typedef _goslice_ swig_type_125;
 typedef _goslice_ swig_type_126;
 typedef _goslice_ swig_type_127;
-typedef _goslice_ swig_type_128;
-typedef _goslice_ swig_type_129;
-typedef long long swig_type_130;
-typedef _gostring_ swig_type_131;
+typedef long long swig_type_128;
+typedef _gostring_ swig_type_129;
+typedef _gostring_ swig_type_130;
+typedef long long swig_type_131;
 typedef _gostring_ swig_type_132;
 typedef long long swig_type_133;
 typedef _gostring_ swig_type_134;
 typedef long long swig_type_135;
-typedef _gostring_ swig_type_136;
-typedef long long swig_type_137;
-typedef _goslice_ swig_type_138;
+typedef _goslice_ swig_type_136;
+typedef _goslice_ swig_type_137;
+typedef long long swig_type_138;
 typedef _goslice_ swig_type_139;
-typedef long long swig_type_140;
-typedef _goslice_ swig_type_141;
+typedef _goslice_ swig_type_140;
+typedef long long swig_type_141;
 typedef _goslice_ swig_type_142;
-typedef long long swig_type_143;
-typedef _goslice_ swig_type_144;
-typedef _goslice_ swig_type_145;
-typedef _gostring_ swig_type_146;
-typedef _gostring_ swig_type_147;
+typedef _goslice_ swig_type_143;
+typedef _gostring_ swig_type_144;
+typedef _gostring_ swig_type_145;
+typedef long long swig_type_146;
+typedef long long swig_type_147;
 typedef long long swig_type_148;
 typedef long long swig_type_149;
 typedef long long swig_type_150;
-typedef long long swig_type_151;
-typedef long long swig_type_152;
-typedef _gostring_ swig_type_153;
+typedef _gostring_ swig_type_151;
+typedef _goslice_ swig_type_152;
+typedef _goslice_ swig_type_153;
 typedef _goslice_ swig_type_154;
 typedef _goslice_ swig_type_155;
-typedef _goslice_ swig_type_156;
+typedef long long swig_type_156;
 typedef _goslice_ swig_type_157;
-typedef long long swig_type_158;
+typedef _goslice_ swig_type_158;
 typedef _goslice_ swig_type_159;
 typedef _goslice_ swig_type_160;
-typedef _goslice_ swig_type_161;
+typedef long long swig_type_161;
 typedef _goslice_ swig_type_162;
 typedef long long swig_type_163;
 typedef _goslice_ swig_type_164;
 typedef long long swig_type_165;
-typedef _goslice_ swig_type_166;
+typedef long long swig_type_166;
 typedef long long swig_type_167;
 typedef long long swig_type_168;
-typedef long long swig_type_169;
-typedef long long swig_type_170;
-typedef _gostring_ swig_type_171;
+typedef _gostring_ swig_type_169;
+typedef _goslice_ swig_type_170;
+typedef long long swig_type_171;
 typedef _goslice_ swig_type_172;
-typedef long long swig_type_173;
-typedef _goslice_ swig_type_174;
-typedef _goslice_ swig_type_175;
+typedef _goslice_ swig_type_173;
+typedef long long swig_type_174;
+typedef long long swig_type_175;
 typedef long long swig_type_176;
 typedef long long swig_type_177;
 typedef long long swig_type_178;
 typedef long long swig_type_179;
-typedef long long swig_type_180;
-typedef long long swig_type_181;
-typedef _goslice_ swig_type_182;
-typedef _goslice_ swig_type_183;
+typedef _goslice_ swig_type_180;
+typedef _goslice_ swig_type_181;
+typedef long long swig_type_182;
+typedef long long swig_type_183;
 typedef long long swig_type_184;
 typedef long long swig_type_185;
-typedef long long swig_type_186;
-typedef long long swig_type_187;
-typedef _gostring_ swig_type_188;
+typedef _gostring_ swig_type_186;
+typedef _gostring_ swig_type_187;
+typedef long long swig_type_188;
 typedef _gostring_ swig_type_189;
 typedef long long swig_type_190;
-typedef _gostring_ swig_type_191;
+typedef _goslice_ swig_type_191;
 typedef long long swig_type_192;
-typedef _goslice_ swig_type_193;
+typedef long long swig_type_193;
 typedef long long swig_type_194;
-typedef long long swig_type_195;
+typedef _goslice_ swig_type_195;
 typedef long long swig_type_196;
-typedef _goslice_ swig_type_197;
+typedef long long swig_type_197;
 typedef long long swig_type_198;
 typedef long long swig_type_199;
-typedef long long swig_type_200;
+typedef _goslice_ swig_type_200;
 typedef long long swig_type_201;
 typedef long long swig_type_202;
 typedef long long swig_type_203;
 typedef long long swig_type_204;
 typedef long long swig_type_205;
-typedef _goslice_ swig_type_206;
-typedef long long swig_type_207;
-typedef _goslice_ swig_type_208;
-typedef long long swig_type_209;
+typedef long long swig_type_206;
+typedef _goslice_ swig_type_207;
+typedef long long swig_type_208;
+typedef _goslice_ swig_type_209;
 typedef long long swig_type_210;
 typedef long long swig_type_211;
 typedef long long swig_type_212;
-typedef _goslice_ swig_type_213;
+typedef long long swig_type_213;
 typedef _goslice_ swig_type_214;
-typedef long long swig_type_215;
+typedef _goslice_ swig_type_215;
 typedef long long swig_type_216;
 typedef long long swig_type_217;
-typedef _gostring_ swig_type_218;
-typedef _goslice_ swig_type_219;
+typedef long long swig_type_218;
+typedef _gostring_ swig_type_219;
 typedef _goslice_ swig_type_220;
 typedef _goslice_ swig_type_221;
 typedef _goslice_ swig_type_222;
 typedef _goslice_ swig_type_223;
 typedef _goslice_ swig_type_224;
-typedef long long swig_type_225;
+typedef _goslice_ swig_type_225;
 typedef long long swig_type_226;
 typedef long long swig_type_227;
 typedef long long swig_type_228;
 typedef long long swig_type_229;
-typedef _gostring_ swig_type_230;
-typedef _goslice_ swig_type_231;
+typedef long long swig_type_230;
+typedef _gostring_ swig_type_231;
 typedef _goslice_ swig_type_232;
-typedef long long swig_type_233;
+typedef _goslice_ swig_type_233;
 typedef long long swig_type_234;
 typedef long long swig_type_235;
 typedef long long swig_type_236;
 typedef long long swig_type_237;
 typedef long long swig_type_238;
-typedef _gostring_ swig_type_239;
-typedef long long swig_type_240;
+typedef long long swig_type_239;
+typedef _gostring_ swig_type_240;
 typedef long long swig_type_241;
 typedef long long swig_type_242;
-typedef _gostring_ swig_type_243;
+typedef long long swig_type_243;
 typedef _gostring_ swig_type_244;
 typedef _gostring_ swig_type_245;
-typedef long long swig_type_246;
+typedef _gostring_ swig_type_246;
 typedef long long swig_type_247;
-typedef _gostring_ swig_type_248;
+typedef long long swig_type_248;
 typedef _gostring_ swig_type_249;
-typedef _goslice_ swig_type_250;
+typedef _gostring_ swig_type_250;
 typedef _goslice_ swig_type_251;
 typedef _goslice_ swig_type_252;
-typedef long long swig_type_253;
-typedef _gostring_ swig_type_254;
-typedef _goslice_ swig_type_255;
-typedef _gostring_ swig_type_256;
+typedef _goslice_ swig_type_253;
+typedef long long swig_type_254;
+typedef _gostring_ swig_type_255;
+typedef _goslice_ swig_type_256;
 typedef _gostring_ swig_type_257;
-typedef long long swig_type_258;
-typedef _gostring_ swig_type_259;
-typedef _goslice_ swig_type_260;
-typedef long long swig_type_261;
-typedef _gostring_ swig_type_262;
-typedef long long swig_type_263;
-typedef _gostring_ swig_type_264;
-typedef long long swig_type_265;
-typedef _gostring_ swig_type_266;
+typedef _gostring_ swig_type_258;
+typedef long long swig_type_259;
+typedef _gostring_ swig_type_260;
+typedef _goslice_ swig_type_261;
+typedef long long swig_type_262;
+typedef _gostring_ swig_type_263;
+typedef long long swig_type_264;
+typedef _gostring_ swig_type_265;
+typedef long long swig_type_266;
 typedef _gostring_ swig_type_267;
 typedef _gostring_ swig_type_268;
 typedef _gostring_ swig_type_269;
-typedef long long swig_type_270;
-typedef _gostring_ swig_type_271;
-typedef _goslice_ swig_type_272;
-typedef _gostring_ swig_type_273;
-typedef long long swig_type_274;
+typedef _gostring_ swig_type_270;
+typedef long long swig_type_271;
+typedef _gostring_ swig_type_272;
+typedef _goslice_ swig_type_273;
+typedef _gostring_ swig_type_274;
 typedef long long swig_type_275;
 typedef long long swig_type_276;
-typedef _gostring_ swig_type_277;
+typedef long long swig_type_277;
 typedef _gostring_ swig_type_278;
-typedef _goslice_ swig_type_279;
-typedef _gostring_ swig_type_280;
+typedef _gostring_ swig_type_279;
+typedef _goslice_ swig_type_280;
 typedef _gostring_ swig_type_281;
 typedef _gostring_ swig_type_282;
 typedef _gostring_ swig_type_283;
 typedef _gostring_ swig_type_284;
 typedef _gostring_ swig_type_285;
-typedef _goslice_ swig_type_286;
-typedef _gostring_ swig_type_287;
-typedef _goslice_ swig_type_288;
-typedef long long swig_type_289;
-typedef _goslice_ swig_type_290;
+typedef _gostring_ swig_type_286;
+typedef _goslice_ swig_type_287;
+typedef _gostring_ swig_type_288;
+typedef _goslice_ swig_type_289;
+typedef long long swig_type_290;
 typedef _goslice_ swig_type_291;
-typedef long long swig_type_292;
-typedef _gostring_ swig_type_293;
-typedef _goslice_ swig_type_294;
+typedef _goslice_ swig_type_292;
+typedef long long swig_type_293;
+typedef _gostring_ swig_type_294;
 typedef _goslice_ swig_type_295;
-typedef _gostring_ swig_type_296;
+typedef _goslice_ swig_type_296;
 typedef _gostring_ swig_type_297;
 typedef _gostring_ swig_type_298;
-typedef long long swig_type_299;
+typedef _gostring_ swig_type_299;
 typedef long long swig_type_300;
-typedef _gostring_ swig_type_301;
-typedef long long swig_type_302;
+typedef long long swig_type_301;
+typedef _gostring_ swig_type_302;
 typedef long long swig_type_303;
 typedef long long swig_type_304;
-typedef _goslice_ swig_type_305;
-typedef long long swig_type_306;
+typedef long long swig_type_305;
+typedef _goslice_ swig_type_306;
 typedef long long swig_type_307;
-typedef _gostring_ swig_type_308;
+typedef long long swig_type_308;
 typedef _gostring_ swig_type_309;
 typedef _gostring_ swig_type_310;
 typedef _gostring_ swig_type_311;
-typedef _goslice_ swig_type_312;
+typedef _gostring_ swig_type_312;
+typedef _goslice_ swig_type_313;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -392,214 +393,214 @@ extern swig_type_35 _wrap_ref_path_raw(uintptr_t arg1, swig_type_36 arg2);
 extern swig_type_37 _wrap_ref_name_raw(uintptr_t arg1, swig_type_38 arg2);
 extern swig_intgo _wrap_ref_equal_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_type_39 _wrap_ref_hash_raw(uintptr_t arg1);
-extern swig_intgo _wrap_ref_wait_writable_raw(uintptr_t arg1, swig_type_40 arg2, swig_type_41 arg3);
-extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_42 arg2, uintptr_t arg3);
-extern swig_intgo _wrap_ref_stop_raw(uintptr_t arg1, swig_type_43 arg2);
+extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_40 arg2, uintptr_t arg3);
+extern swig_intgo _wrap_ref_stop_raw(uintptr_t arg1, swig_type_41 arg2);
 extern swig_intgo _wrap_message_type_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_data_raw(uintptr_t arg1);
-extern swig_type_44 _wrap_message_size_raw(uintptr_t arg1);
+extern swig_type_42 _wrap_message_size_raw(uintptr_t arg1);
 extern uintptr_t _wrap_message_sender_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_trace_raw(uintptr_t arg1);
-extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_45 arg1, swig_voidp arg2);
-extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_46 arg1, swig_voidp arg2);
+extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_43 arg1, swig_voidp arg2);
+extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_44 arg1, swig_voidp arg2);
 extern swig_voidp _wrap_bytes_data_raw(uintptr_t arg1);
-extern swig_type_47 _wrap_bytes_size_raw(uintptr_t arg1);
+extern swig_type_45 _wrap_bytes_size_raw(uintptr_t arg1);
 extern void _wrap_bytes_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_schema_verify_raw(swig_type_48 arg1);
-extern uintptr_t _wrap_schema_check_raw(swig_type_49 arg1, swig_type_50 arg2);
-extern uintptr_t _wrap_config_declare_raw(uintptr_t arg1, swig_type_51 arg2);
-extern uintptr_t _wrap_system_declare_raw(uintptr_t arg1, swig_type_52 arg2);
+extern uintptr_t _wrap_schema_verify_raw(swig_type_46 arg1);
+extern uintptr_t _wrap_schema_check_raw(swig_type_47 arg1, swig_type_48 arg2);
+extern uintptr_t _wrap_config_declare_raw(uintptr_t arg1, swig_type_49 arg2);
+extern uintptr_t _wrap_system_declare_raw(uintptr_t arg1, swig_type_50 arg2);
 extern uintptr_t _wrap_system_schemas_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_53 arg3, swig_type_54 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_51 arg3, swig_type_52 arg4, swig_voidp arg5);
 extern uintptr_t _wrap_future_wait_raw(uintptr_t arg1);
 extern uintptr_t _wrap_future_reply_raw(uintptr_t arg1);
 extern void _wrap_future_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_status_raw(uintptr_t arg1);
-extern swig_type_55 _wrap_call_time_left_raw(uintptr_t arg1);
+extern swig_type_53 _wrap_call_time_left_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_is_stream_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_finish_raw(uintptr_t arg1);
-extern uintptr_t _wrap_props_of_type_raw(swig_type_56 arg1, swig_type_57 arg2);
-extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_58 arg2, uintptr_t arg3);
-extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_59 arg2, swig_type_60 arg3);
+extern uintptr_t _wrap_props_of_type_raw(swig_type_54 arg1, swig_type_55 arg2);
+extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_56 arg2, uintptr_t arg3);
+extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_57 arg2, swig_type_58 arg3);
 extern void _wrap_props_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_spawn_raw(uintptr_t arg1, uintptr_t arg2, swig_type_61 arg3, swig_type_62 arg4, swig_voidp arg5);
-extern uintptr_t _wrap_ref_spawn_raw(uintptr_t arg1, uintptr_t arg2, swig_type_63 arg3, swig_type_64 arg4, swig_voidp arg5);
-extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_65 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_system_spawn_raw(uintptr_t arg1, uintptr_t arg2, swig_type_59 arg3, swig_type_60 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_ref_spawn_raw(uintptr_t arg1, uintptr_t arg2, swig_type_61 arg3, swig_type_62 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_63 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_ref_parent_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_66 _wrap_ref_children_raw(uintptr_t arg1, swig_type_67 arg2);
+extern swig_type_64 _wrap_ref_children_raw(uintptr_t arg1, swig_type_65 arg2);
 extern swig_intgo _wrap_ref_watch_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_ref_unwatch_raw(uintptr_t arg1, uintptr_t arg2);
-extern uintptr_t _wrap_system_host_raw(uintptr_t arg1, swig_type_68 arg2, uintptr_t arg3, swig_voidp arg4);
-extern uintptr_t _wrap_system_entity_raw(uintptr_t arg1, swig_type_69 arg2, swig_type_70 arg3, swig_voidp arg4);
-extern swig_type_71 _wrap_step_number_raw(uintptr_t arg1);
-extern swig_intgo _wrap_step_state_type_raw(uintptr_t arg1, swig_type_72 arg2);
-extern uintptr_t _wrap_step_state_raw(uintptr_t arg1, swig_type_73 arg2, swig_voidp arg3);
-extern swig_intgo _wrap_step_must_load_raw(uintptr_t arg1, swig_type_74 arg2);
-extern swig_intgo _wrap_step_must_save_raw(uintptr_t arg1, swig_type_75 arg2);
-extern uintptr_t _wrap_step_reject_state_raw(uintptr_t arg1, swig_type_76 arg2, swig_type_77 arg3);
-extern uintptr_t _wrap_step_save_raw(uintptr_t arg1, swig_type_78 arg2, swig_intgo arg3, swig_type_79 arg4);
-extern uintptr_t _wrap_step_delete_state_raw(uintptr_t arg1, swig_type_80 arg2);
-extern uintptr_t _wrap_step_post_call_raw(uintptr_t arg1, swig_type_81 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_82 arg5, swig_intgo arg6, swig_type_83 arg7, swig_intgo arg8, swig_type_84 arg9, swig_type_85 arg10);
-extern uintptr_t _wrap_step_remind_raw(uintptr_t arg1, swig_type_86 arg2, swig_type_87 arg3, swig_type_88 arg4, swig_intgo arg5, swig_type_89 arg6);
-extern uintptr_t _wrap_step_cancel_reminder_raw(uintptr_t arg1, swig_type_90 arg2, swig_type_91 arg3);
-extern swig_type_92 _wrap_step_now_raw(uintptr_t arg1, swig_type_93 arg2);
-extern swig_type_94 _wrap_step_message_id_raw(uintptr_t arg1, swig_type_95 arg2);
-extern swig_intgo _wrap_step_attempt_raw(uintptr_t arg1, swig_type_96 arg2);
-extern void _wrap_step_abort_raw(uintptr_t arg1, swig_type_97 arg2, swig_type_98 arg3);
-extern uintptr_t _wrap_step_append_row_raw(uintptr_t arg1, swig_type_99 arg2, swig_type_100 arg3, swig_intgo arg4, swig_type_101 arg5);
-extern swig_type_102 _wrap_step_last_row_raw(uintptr_t arg1, swig_type_103 arg2, swig_type_104 arg3);
-extern uintptr_t _wrap_step_put_row_raw(uintptr_t arg1, swig_type_105 arg2, swig_type_106 arg3, swig_type_107 arg4, swig_intgo arg5, swig_type_108 arg6);
-extern uintptr_t _wrap_step_delete_row_raw(uintptr_t arg1, swig_type_109 arg2, swig_type_110 arg3, swig_type_111 arg4);
-extern uintptr_t _wrap_step_clear_rows_raw(uintptr_t arg1, swig_type_112 arg2, swig_type_113 arg3, swig_type_114 arg4);
-extern uintptr_t _wrap_step_get_row_raw(uintptr_t arg1, swig_type_115 arg2, swig_type_116 arg3, swig_type_117 arg4, swig_voidp arg5);
-extern uintptr_t _wrap_step_read_rows_raw(uintptr_t arg1, swig_type_118 arg2, swig_type_119 arg3, swig_type_120 arg4, swig_type_121 arg5, swig_intgo arg6, swig_voidp arg7);
-extern uintptr_t _wrap_step_start_task_raw(uintptr_t arg1, swig_type_122 arg2, swig_type_123 arg3, swig_type_124 arg4, swig_intgo arg5, swig_type_125 arg6, swig_intgo arg7, swig_type_126 arg8, swig_intgo arg9, swig_type_127 arg10, swig_intgo arg11, swig_type_128 arg12, swig_type_129 arg13);
-extern uintptr_t _wrap_step_cancel_task_raw(uintptr_t arg1, swig_type_130 arg2, swig_type_131 arg3);
-extern swig_type_132 _wrap_step_task_id_raw(uintptr_t arg1, swig_type_133 arg2, swig_type_134 arg3);
-extern uintptr_t _wrap_step_task_progress_raw(uintptr_t arg1, swig_type_135 arg2, swig_type_136 arg3, swig_voidp arg4);
-extern swig_intgo _wrap_step_tell_raw(uintptr_t arg1, swig_type_137 arg2, uintptr_t arg3, uintptr_t arg4, swig_intgo arg5, swig_type_138 arg6, swig_type_139 arg7);
-extern swig_intgo _wrap_step_reply_raw(uintptr_t arg1, swig_type_140 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_141 arg5, swig_type_142 arg6);
-extern uintptr_t _wrap_step_publish_raw(uintptr_t arg1, swig_type_143 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_144 arg5, swig_type_145 arg6);
+extern uintptr_t _wrap_system_host_raw(uintptr_t arg1, swig_type_66 arg2, uintptr_t arg3, swig_voidp arg4);
+extern uintptr_t _wrap_system_entity_raw(uintptr_t arg1, swig_type_67 arg2, swig_type_68 arg3, swig_voidp arg4);
+extern swig_type_69 _wrap_step_number_raw(uintptr_t arg1);
+extern swig_intgo _wrap_step_state_type_raw(uintptr_t arg1, swig_type_70 arg2);
+extern uintptr_t _wrap_step_state_raw(uintptr_t arg1, swig_type_71 arg2, swig_voidp arg3);
+extern swig_intgo _wrap_step_must_load_raw(uintptr_t arg1, swig_type_72 arg2);
+extern swig_intgo _wrap_step_must_save_raw(uintptr_t arg1, swig_type_73 arg2);
+extern uintptr_t _wrap_step_reject_state_raw(uintptr_t arg1, swig_type_74 arg2, swig_type_75 arg3);
+extern uintptr_t _wrap_step_save_raw(uintptr_t arg1, swig_type_76 arg2, swig_intgo arg3, swig_type_77 arg4);
+extern uintptr_t _wrap_step_delete_state_raw(uintptr_t arg1, swig_type_78 arg2);
+extern uintptr_t _wrap_step_post_call_raw(uintptr_t arg1, swig_type_79 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_80 arg5, swig_intgo arg6, swig_type_81 arg7, swig_intgo arg8, swig_type_82 arg9, swig_type_83 arg10);
+extern uintptr_t _wrap_step_remind_raw(uintptr_t arg1, swig_type_84 arg2, swig_type_85 arg3, swig_type_86 arg4, swig_intgo arg5, swig_type_87 arg6);
+extern uintptr_t _wrap_step_cancel_reminder_raw(uintptr_t arg1, swig_type_88 arg2, swig_type_89 arg3);
+extern swig_type_90 _wrap_step_now_raw(uintptr_t arg1, swig_type_91 arg2);
+extern swig_type_92 _wrap_step_message_id_raw(uintptr_t arg1, swig_type_93 arg2);
+extern swig_intgo _wrap_step_attempt_raw(uintptr_t arg1, swig_type_94 arg2);
+extern void _wrap_step_abort_raw(uintptr_t arg1, swig_type_95 arg2, swig_type_96 arg3);
+extern uintptr_t _wrap_step_append_row_raw(uintptr_t arg1, swig_type_97 arg2, swig_type_98 arg3, swig_intgo arg4, swig_type_99 arg5);
+extern swig_type_100 _wrap_step_last_row_raw(uintptr_t arg1, swig_type_101 arg2, swig_type_102 arg3);
+extern uintptr_t _wrap_step_put_row_raw(uintptr_t arg1, swig_type_103 arg2, swig_type_104 arg3, swig_type_105 arg4, swig_intgo arg5, swig_type_106 arg6);
+extern uintptr_t _wrap_step_delete_row_raw(uintptr_t arg1, swig_type_107 arg2, swig_type_108 arg3, swig_type_109 arg4);
+extern uintptr_t _wrap_step_clear_rows_raw(uintptr_t arg1, swig_type_110 arg2, swig_type_111 arg3, swig_type_112 arg4);
+extern uintptr_t _wrap_step_get_row_raw(uintptr_t arg1, swig_type_113 arg2, swig_type_114 arg3, swig_type_115 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_step_read_rows_raw(uintptr_t arg1, swig_type_116 arg2, swig_type_117 arg3, swig_type_118 arg4, swig_type_119 arg5, swig_intgo arg6, swig_voidp arg7);
+extern uintptr_t _wrap_step_start_task_raw(uintptr_t arg1, swig_type_120 arg2, swig_type_121 arg3, swig_type_122 arg4, swig_intgo arg5, swig_type_123 arg6, swig_intgo arg7, swig_type_124 arg8, swig_intgo arg9, swig_type_125 arg10, swig_intgo arg11, swig_type_126 arg12, swig_type_127 arg13);
+extern uintptr_t _wrap_step_cancel_task_raw(uintptr_t arg1, swig_type_128 arg2, swig_type_129 arg3);
+extern swig_type_130 _wrap_step_task_id_raw(uintptr_t arg1, swig_type_131 arg2, swig_type_132 arg3);
+extern uintptr_t _wrap_step_task_progress_raw(uintptr_t arg1, swig_type_133 arg2, swig_type_134 arg3, swig_voidp arg4);
+extern swig_intgo _wrap_step_tell_raw(uintptr_t arg1, swig_type_135 arg2, uintptr_t arg3, uintptr_t arg4, swig_intgo arg5, swig_type_136 arg6, swig_type_137 arg7);
+extern swig_intgo _wrap_step_reply_raw(uintptr_t arg1, swig_type_138 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_139 arg5, swig_type_140 arg6);
+extern uintptr_t _wrap_step_publish_raw(uintptr_t arg1, swig_type_141 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_142 arg5, swig_type_143 arg6);
 extern uintptr_t _wrap_step_ask_target_raw(uintptr_t arg1, uintptr_t arg2, swig_voidp arg3);
-extern uintptr_t _wrap_system_topic_raw(uintptr_t arg1, swig_type_146 arg2, swig_intgo arg3, swig_voidp arg4);
-extern uintptr_t _wrap_system_service_raw(uintptr_t arg1, swig_type_147 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_system_topic_raw(uintptr_t arg1, swig_type_144 arg2, swig_intgo arg3, swig_voidp arg4);
+extern uintptr_t _wrap_system_service_raw(uintptr_t arg1, swig_type_145 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_dispatcher_new_raw(uintptr_t arg1, swig_voidp arg2);
 extern void _wrap_dispatcher_close_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_dispatcher_fd_raw(uintptr_t arg1);
-extern swig_type_148 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_149 arg3, swig_type_150 arg4);
-extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_151 arg2, swig_type_152 arg3, swig_intgo arg4, swig_type_153 arg5);
-extern swig_intgo _wrap_ref_tell_traced_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_154 arg4, swig_type_155 arg5);
-extern swig_intgo _wrap_call_send_traced_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_156 arg4, swig_type_157 arg5);
-extern swig_type_158 _wrap_system_publish_traced_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_159 arg4, swig_type_160 arg5);
-extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_161 arg4, swig_type_162 arg5);
-extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_163 arg3, swig_intgo arg4, swig_type_164 arg5, swig_type_165 arg6, uintptr_t arg7, swig_type_166 arg8);
-extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_167 arg2);
+extern swig_type_146 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_147 arg3, swig_type_148 arg4);
+extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_149 arg2, swig_type_150 arg3, swig_intgo arg4, swig_type_151 arg5);
+extern swig_intgo _wrap_ref_tell_traced_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_152 arg4, swig_type_153 arg5);
+extern swig_intgo _wrap_call_send_traced_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_154 arg4, swig_type_155 arg5);
+extern swig_type_156 _wrap_system_publish_traced_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_157 arg4, swig_type_158 arg5);
+extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_159 arg4, swig_type_160 arg5);
+extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_161 arg3, swig_intgo arg4, swig_type_162 arg5, swig_type_163 arg6, uintptr_t arg7, swig_type_164 arg8);
+extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_165 arg2);
 extern uintptr_t _wrap_batch_new_raw(void);
 extern void _wrap_batch_free_raw(uintptr_t arg1);
-extern swig_type_168 _wrap_batch_stride_raw(uintptr_t arg1);
+extern swig_type_166 _wrap_batch_stride_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_records_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_arena_raw(uintptr_t arg1);
-extern swig_type_169 _wrap_batch_complete_raw(uintptr_t arg1);
+extern swig_type_167 _wrap_batch_complete_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_wakeup_raw(uintptr_t arg1);
 extern swig_intgo _wrap_ref_interrupted_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_begin_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_170 arg2, swig_intgo arg3, swig_type_171 arg4);
-extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_172 arg4);
-extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_173 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_174 arg5, swig_type_175 arg6);
-extern swig_type_176 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_177 arg2);
-extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_178 arg2, swig_type_179 arg3, swig_type_180 arg4, swig_type_181 arg5, swig_intgo arg6, swig_intgo arg7, swig_type_182 arg8, swig_type_183 arg9);
-extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_184 arg2, swig_type_185 arg3);
-extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_186 arg2, swig_type_187 arg3);
-extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_188 arg2, swig_type_189 arg3, swig_voidp arg4);
+extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_168 arg2, swig_intgo arg3, swig_type_169 arg4);
+extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_170 arg4);
+extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_171 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_172 arg5, swig_type_173 arg6);
+extern swig_type_174 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_175 arg2);
+extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_176 arg2, swig_type_177 arg3, swig_type_178 arg4, swig_type_179 arg5, swig_intgo arg6, swig_intgo arg7, swig_type_180 arg8, swig_type_181 arg9);
+extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_182 arg2, swig_type_183 arg3);
+extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_184 arg2, swig_type_185 arg3);
+extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_186 arg2, swig_type_187 arg3, swig_voidp arg4);
 extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
-extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_190 arg2, swig_intgo arg3, swig_type_191 arg4);
-extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_192 arg3, swig_intgo arg4, swig_type_193 arg5, swig_type_194 arg6, swig_type_195 arg7, swig_type_196 arg8, uintptr_t arg9, swig_type_197 arg10);
-extern void _wrap_dispatcher_read_raw(uintptr_t arg1, swig_type_198 arg2, swig_type_199 arg3);
-extern swig_intgo _wrap_dispatcher_wait_raw(uintptr_t arg1, uintptr_t arg2, swig_type_200 arg3, swig_intgo arg4);
-extern void _wrap_dispatcher_cancel_raw(uintptr_t arg1, swig_type_201 arg2);
-extern swig_type_202 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_203 arg3, swig_type_204 arg4);
-extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_205 arg3, swig_intgo arg4, swig_type_206 arg5, swig_type_207 arg6, swig_type_208 arg7);
-extern swig_type_209 _wrap_batch_count_raw(uintptr_t arg1);
-extern swig_type_210 _wrap_batch_arena_size_raw(uintptr_t arg1);
-extern swig_type_211 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
+extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_188 arg2, swig_intgo arg3, swig_type_189 arg4);
+extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_190 arg3, swig_intgo arg4, swig_type_191 arg5, swig_type_192 arg6, swig_type_193 arg7, swig_type_194 arg8, uintptr_t arg9, swig_type_195 arg10);
+extern void _wrap_dispatcher_read_raw(uintptr_t arg1, swig_type_196 arg2, swig_type_197 arg3);
+extern swig_intgo _wrap_dispatcher_wait_raw(uintptr_t arg1, uintptr_t arg2, swig_type_198 arg3, swig_intgo arg4);
+extern swig_intgo _wrap_dispatcher_writable_raw(uintptr_t arg1, uintptr_t arg2, swig_type_199 arg3, swig_intgo arg4, swig_type_200 arg5, swig_type_201 arg6);
+extern void _wrap_dispatcher_cancel_raw(uintptr_t arg1, swig_type_202 arg2);
+extern swig_type_203 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_204 arg3, swig_type_205 arg4);
+extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_206 arg3, swig_intgo arg4, swig_type_207 arg5, swig_type_208 arg6, swig_type_209 arg7);
+extern swig_type_210 _wrap_batch_count_raw(uintptr_t arg1);
+extern swig_type_211 _wrap_batch_arena_size_raw(uintptr_t arg1);
+extern swig_type_212 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_direct_is_proxy_raw(uintptr_t arg1);
-extern swig_type_212 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_213 arg3);
-extern uintptr_t _wrap_direct_entity_raw(uintptr_t arg1, swig_type_214 arg2);
+extern swig_type_213 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_214 arg3);
+extern uintptr_t _wrap_direct_entity_raw(uintptr_t arg1, swig_type_215 arg2);
 extern swig_intgo _wrap_direct_holds_lease_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_records_spans_raw(uintptr_t arg1);
-extern swig_type_215 _wrap_direct_state_raw(uintptr_t arg1);
-extern swig_type_216 _wrap_direct_open_raw(uintptr_t arg1);
-extern swig_type_217 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
+extern swig_type_216 _wrap_direct_state_raw(uintptr_t arg1);
+extern swig_type_217 _wrap_direct_open_raw(uintptr_t arg1);
+extern swig_type_218 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_reserve_raw(uintptr_t arg1);
 extern void _wrap_direct_release_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_218 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_219 arg6, swig_type_220 arg7);
-extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_221 arg5, swig_type_222 arg6);
-extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_223 arg4, swig_type_224 arg5);
-extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_225 arg3, swig_intgo arg4, swig_type_226 arg5, swig_type_227 arg6, uintptr_t arg7, swig_voidp arg8);
+extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_219 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_220 arg6, swig_type_221 arg7);
+extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_222 arg5, swig_type_223 arg6);
+extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_224 arg4, swig_type_225 arg5);
+extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_226 arg3, swig_intgo arg4, swig_type_227 arg5, swig_type_228 arg6, uintptr_t arg7, swig_voidp arg8);
 extern void _wrap_direct_unanswered_raw(uintptr_t arg1, uintptr_t arg2);
 extern void _wrap_direct_make_room_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_228 arg2, swig_type_229 arg3, swig_intgo arg4, swig_type_230 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_231 arg8, swig_type_232 arg9);
-extern swig_type_233 _wrap_meter_open_raw(uintptr_t arg1);
-extern void _wrap_meter_close_raw(swig_type_234 arg1);
+extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_229 arg2, swig_type_230 arg3, swig_intgo arg4, swig_type_231 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_232 arg8, swig_type_233 arg9);
+extern swig_type_234 _wrap_meter_open_raw(uintptr_t arg1);
+extern void _wrap_meter_close_raw(swig_type_235 arg1);
 extern swig_intgo _wrap_meter_group_raw(uintptr_t arg1);
-extern void _wrap_meter_record_raw(swig_type_235 arg1, uintptr_t arg2, swig_type_236 arg3);
-extern void _wrap_meter_describe_raw(swig_type_237 arg1, swig_type_238 arg2, swig_type_239 arg3);
-extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_240 arg2);
-extern void _wrap_meter_heap_raw(uintptr_t arg1, swig_type_241 arg2, swig_type_242 arg3);
-extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_243 arg3, swig_type_244 arg4, swig_type_245 arg5, swig_type_246 arg6);
-extern swig_type_247 _wrap_log_line_tag_raw(uintptr_t arg1);
-extern swig_intgo _wrap_log_level_override_raw(uintptr_t arg1, swig_type_248 arg2);
-extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_249 arg2);
-extern uintptr_t _wrap_log_failed_actor_raw(uintptr_t arg1, swig_type_250 arg2, swig_voidp arg3);
-extern swig_intgo _wrap_trace_annotate_raw(uintptr_t arg1, swig_type_251 arg2, swig_type_252 arg3);
-extern swig_type_253 _wrap_public_path_raw(swig_type_254 arg1, swig_type_255 arg2);
-extern swig_type_256 _wrap_type_codec_raw(swig_type_257 arg1);
-extern swig_type_258 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_259 arg2, swig_type_260 arg3);
-extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_261 arg2);
-extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_262 arg3, swig_type_263 arg4);
-extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_264 arg3, swig_type_265 arg4);
+extern void _wrap_meter_record_raw(swig_type_236 arg1, uintptr_t arg2, swig_type_237 arg3);
+extern void _wrap_meter_describe_raw(swig_type_238 arg1, swig_type_239 arg2, swig_type_240 arg3);
+extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_241 arg2);
+extern void _wrap_meter_heap_raw(uintptr_t arg1, swig_type_242 arg2, swig_type_243 arg3);
+extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_244 arg3, swig_type_245 arg4, swig_type_246 arg5, swig_type_247 arg6);
+extern swig_type_248 _wrap_log_line_tag_raw(uintptr_t arg1);
+extern swig_intgo _wrap_log_level_override_raw(uintptr_t arg1, swig_type_249 arg2);
+extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_250 arg2);
+extern uintptr_t _wrap_log_failed_actor_raw(uintptr_t arg1, swig_type_251 arg2, swig_voidp arg3);
+extern swig_intgo _wrap_trace_annotate_raw(uintptr_t arg1, swig_type_252 arg2, swig_type_253 arg3);
+extern swig_type_254 _wrap_public_path_raw(swig_type_255 arg1, swig_type_256 arg2);
+extern swig_type_257 _wrap_type_codec_raw(swig_type_258 arg1);
+extern swig_type_259 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_260 arg2, swig_type_261 arg3);
+extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_262 arg2);
+extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_263 arg3, swig_type_264 arg4);
+extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_265 arg3, swig_type_266 arg4);
 extern swig_intgo _wrap_shutdown_reason_raw(uintptr_t arg1);
-extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_266 arg2);
-extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_267 arg2);
-extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_268 arg2);
-extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_269 arg2);
+extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_267 arg2);
+extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_268 arg2);
+extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_269 arg2);
+extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_270 arg2);
 extern uintptr_t _wrap_cluster_prepare_for_full_shutdown_raw(uintptr_t arg1);
 extern uintptr_t _wrap_cluster_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_270 arg2);
-extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_271 arg2, swig_type_272 arg3);
-extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_273 arg2);
+extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_271 arg2);
+extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_272 arg2, swig_type_273 arg3);
+extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_274 arg2);
 extern uintptr_t _wrap_cluster_report_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_cluster_snapshot_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_274 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
-extern swig_type_275 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_276 arg2);
+extern swig_type_275 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
+extern swig_type_276 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_277 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_keys_create_raw(swig_type_277 arg1);
+extern uintptr_t _wrap_keys_create_raw(swig_type_278 arg1);
 extern uintptr_t _wrap_system_reload_keys_raw(uintptr_t arg1);
-extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_278 arg2, swig_type_279 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_279 arg2, swig_type_280 arg3, swig_voidp arg4);
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
-extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_280 arg2, swig_type_281 arg3);
-extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_282 arg3);
-extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_283 arg2, swig_type_284 arg3);
-extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_285 arg2);
-extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_286 arg2, swig_type_287 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_288 arg2, swig_voidp arg3);
+extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_281 arg2, swig_type_282 arg3);
+extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_283 arg3);
+extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_284 arg2, swig_type_285 arg3);
+extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_286 arg2);
+extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_287 arg2, swig_type_288 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_289 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_span_hand_off_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_289 _wrap_trace_format_raw(swig_type_290 arg1, swig_type_291 arg2);
-extern swig_type_292 _wrap_trace_parse_raw(swig_type_293 arg1, swig_type_294 arg2);
-extern uintptr_t _wrap_trace_state_raw(uintptr_t arg1, swig_type_295 arg2, swig_voidp arg3);
-extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_296 arg2, swig_type_297 arg3, swig_type_298 arg4, swig_voidp arg5);
-extern uintptr_t _wrap_testkit_new_raw(swig_type_299 arg1);
+extern swig_type_290 _wrap_trace_format_raw(swig_type_291 arg1, swig_type_292 arg2);
+extern swig_type_293 _wrap_trace_parse_raw(swig_type_294 arg1, swig_type_295 arg2);
+extern uintptr_t _wrap_trace_state_raw(uintptr_t arg1, swig_type_296 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_297 arg2, swig_type_298 arg3, swig_type_299 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_testkit_new_raw(swig_type_300 arg1);
 extern void _wrap_testkit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_testkit_start_at_raw(uintptr_t arg1, swig_type_300 arg2);
-extern uintptr_t _wrap_testkit_store_in_raw(uintptr_t arg1, swig_type_301 arg2);
+extern uintptr_t _wrap_testkit_start_at_raw(uintptr_t arg1, swig_type_301 arg2);
+extern uintptr_t _wrap_testkit_store_in_raw(uintptr_t arg1, swig_type_302 arg2);
 extern void _wrap_testkit_skip_idle_raw(uintptr_t arg1, swig_intgo arg2);
 extern uintptr_t _wrap_testkit_start_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_voidp arg4);
 extern swig_intgo _wrap_testkit_step_raw(uintptr_t arg1);
-extern swig_type_302 _wrap_testkit_now_raw(uintptr_t arg1);
+extern swig_type_303 _wrap_testkit_now_raw(uintptr_t arg1);
 extern swig_intgo _wrap_testkit_crash_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_store_faults_raw(uintptr_t arg1, double arg2);
 extern swig_intgo _wrap_testkit_store_away_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_table_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_303 arg2);
+extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_304 arg2);
 extern swig_intgo _wrap_testkit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_heal_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, double arg4);
-extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_304 arg4);
-extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_305 arg2);
+extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_305 arg4);
+extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_306 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
-extern swig_type_306 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_307 arg2);
-extern swig_type_308 _wrap_testkit_activity_raw(uintptr_t arg1);
+extern swig_type_307 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_308 arg2);
+extern swig_type_309 _wrap_testkit_activity_raw(uintptr_t arg1);
 extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
 extern void _wrap_process_kit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_309 arg3);
+extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_310 arg3);
 extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_310 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_311 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_type_311 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_312 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_312 arg2);
+extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_313 arg2);
 extern void _wrap_process_kit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
@@ -1105,21 +1106,12 @@ func Ref_hash(arg1 uintptr) (_swig_ret uint64) {
 	return swig_r
 }
 
-func Ref_wait_writable(arg1 uintptr, arg2 int64, arg3 int64) (_swig_ret int) {
-	var swig_r int
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_wait_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_40(_swig_i_1), C.swig_type_41(_swig_i_2)))
-	return swig_r
-}
-
 func Ref_notify_writable(arg1 uintptr, arg2 int64, arg3 uintptr) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_42(_swig_i_1), C.uintptr_t(_swig_i_2)))
+	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_40(_swig_i_1), C.uintptr_t(_swig_i_2)))
 	return swig_r
 }
 
@@ -1127,7 +1119,7 @@ func Ref_stop(arg1 uintptr, arg2 []byte) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_ref_stop_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_43)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_ref_stop_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_41)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1260,7 +1252,7 @@ func Json_from_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_45)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_43)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1271,7 +1263,7 @@ func Json_to_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_46)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_44)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1300,7 +1292,7 @@ func Bytes_free(arg1 uintptr) {
 func Schema_verify(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_schema_verify_raw(*(*C.swig_type_48)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_schema_verify_raw(*(*C.swig_type_46)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1311,7 +1303,7 @@ func Schema_check(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_schema_check_raw(*(*C.swig_type_49)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_50)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_schema_check_raw(*(*C.swig_type_47)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_48)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1325,7 +1317,7 @@ func Config_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_config_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_51)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_config_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_49)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1336,7 +1328,7 @@ func System_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_system_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_52)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_system_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_50)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1358,7 +1350,7 @@ func Ref_ask(arg1 uintptr, arg2 int, arg3 []byte, arg4 int64, arg5 *uintptr) (_s
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_53)(unsafe.Pointer(&_swig_i_2)), C.swig_type_54(_swig_i_3), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_51)(unsafe.Pointer(&_swig_i_2)), C.swig_type_52(_swig_i_3), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1420,7 +1412,7 @@ func Props_of_type(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_56)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_57)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_54)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_55)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1435,7 +1427,7 @@ func System_register_actor(arg1 uintptr, arg2 string, arg3 uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_58)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_56)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1447,7 +1439,7 @@ func Props_set(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_59)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_60)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_57)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_58)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1469,7 +1461,7 @@ func System_spawn(arg1 uintptr, arg2 uintptr, arg3 string, arg4 []byte, arg5 *ui
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_system_spawn_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_61)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_62)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_system_spawn_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_59)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_60)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1486,7 +1478,7 @@ func Ref_spawn(arg1 uintptr, arg2 uintptr, arg3 string, arg4 []byte, arg5 *uintp
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_ref_spawn_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_64)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_ref_spawn_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_61)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_62)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1501,7 +1493,7 @@ func Ref_child(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1520,7 +1512,7 @@ func Ref_children(arg1 uintptr, arg2 []uintptr) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_67)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1549,7 +1541,7 @@ func System_host(arg1 uintptr, arg2 string, arg3 uintptr, arg4 *uintptr) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_system_host_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_68)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_system_host_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_66)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1562,7 +1554,7 @@ func System_entity(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_system_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_69)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_70)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_system_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_67)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_68)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1587,7 +1579,7 @@ func Step_state_type(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_step_state_type_raw(C.uintptr_t(_swig_i_0), C.swig_type_72(_swig_i_1)))
+	swig_r = (int)(C._wrap_step_state_type_raw(C.uintptr_t(_swig_i_0), C.swig_type_70(_swig_i_1)))
 	return swig_r
 }
 
@@ -1596,7 +1588,7 @@ func Step_state(arg1 uintptr, arg2 int64, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_73(_swig_i_1), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_step_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_71(_swig_i_1), C.swig_voidp(_swig_i_2)))
 	return swig_r
 }
 
@@ -1604,7 +1596,7 @@ func Step_must_load(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_step_must_load_raw(C.uintptr_t(_swig_i_0), C.swig_type_74(_swig_i_1)))
+	swig_r = (int)(C._wrap_step_must_load_raw(C.uintptr_t(_swig_i_0), C.swig_type_72(_swig_i_1)))
 	return swig_r
 }
 
@@ -1612,7 +1604,7 @@ func Step_must_save(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_step_must_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_75(_swig_i_1)))
+	swig_r = (int)(C._wrap_step_must_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_73(_swig_i_1)))
 	return swig_r
 }
 
@@ -1621,7 +1613,7 @@ func Step_reject_state(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_reject_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_76(_swig_i_1), *(*C.swig_type_77)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_step_reject_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_74(_swig_i_1), *(*C.swig_type_75)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1634,7 +1626,7 @@ func Step_save(arg1 uintptr, arg2 int64, arg3 int, arg4 []byte) (_swig_ret uintp
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_step_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_78(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_79)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (uintptr)(C._wrap_step_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_76(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_77)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1645,7 +1637,7 @@ func Step_delete_state(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_step_delete_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_80(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_step_delete_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_78(_swig_i_1)))
 	return swig_r
 }
 
@@ -1661,7 +1653,7 @@ func Step_post_call(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byt
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
 	_swig_i_9 := arg10
-	swig_r = (uintptr)(C._wrap_step_post_call_raw(C.uintptr_t(_swig_i_0), C.swig_type_81(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_82)(unsafe.Pointer(&_swig_i_4)), C.swig_intgo(_swig_i_5), *(*C.swig_type_83)(unsafe.Pointer(&_swig_i_6)), C.swig_intgo(_swig_i_7), *(*C.swig_type_84)(unsafe.Pointer(&_swig_i_8)), *(*C.swig_type_85)(unsafe.Pointer(&_swig_i_9))))
+	swig_r = (uintptr)(C._wrap_step_post_call_raw(C.uintptr_t(_swig_i_0), C.swig_type_79(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_80)(unsafe.Pointer(&_swig_i_4)), C.swig_intgo(_swig_i_5), *(*C.swig_type_81)(unsafe.Pointer(&_swig_i_6)), C.swig_intgo(_swig_i_7), *(*C.swig_type_82)(unsafe.Pointer(&_swig_i_8)), *(*C.swig_type_83)(unsafe.Pointer(&_swig_i_9))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1685,7 +1677,7 @@ func Step_remind(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 int, a
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_step_remind_raw(C.uintptr_t(_swig_i_0), C.swig_type_86(_swig_i_1), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_88)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_89)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (uintptr)(C._wrap_step_remind_raw(C.uintptr_t(_swig_i_0), C.swig_type_84(_swig_i_1), *(*C.swig_type_85)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_86)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1703,7 +1695,7 @@ func Step_cancel_reminder(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret uint
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_cancel_reminder_raw(C.uintptr_t(_swig_i_0), C.swig_type_90(_swig_i_1), *(*C.swig_type_91)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_step_cancel_reminder_raw(C.uintptr_t(_swig_i_0), C.swig_type_88(_swig_i_1), *(*C.swig_type_89)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1714,7 +1706,7 @@ func Step_now(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_step_now_raw(C.uintptr_t(_swig_i_0), C.swig_type_93(_swig_i_1)))
+	swig_r = (int64)(C._wrap_step_now_raw(C.uintptr_t(_swig_i_0), C.swig_type_91(_swig_i_1)))
 	return swig_r
 }
 
@@ -1722,7 +1714,7 @@ func Step_message_id(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_step_message_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_95(_swig_i_1))
+	swig_r_p := C._wrap_step_message_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_93(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1733,7 +1725,7 @@ func Step_attempt(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_step_attempt_raw(C.uintptr_t(_swig_i_0), C.swig_type_96(_swig_i_1)))
+	swig_r = (int)(C._wrap_step_attempt_raw(C.uintptr_t(_swig_i_0), C.swig_type_94(_swig_i_1)))
 	return swig_r
 }
 
@@ -1741,7 +1733,7 @@ func Step_abort(arg1 uintptr, arg2 int64, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_step_abort_raw(C.uintptr_t(_swig_i_0), C.swig_type_97(_swig_i_1), *(*C.swig_type_98)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_step_abort_raw(C.uintptr_t(_swig_i_0), C.swig_type_95(_swig_i_1), *(*C.swig_type_96)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1755,7 +1747,7 @@ func Step_append_row(arg1 uintptr, arg2 int64, arg3 string, arg4 int, arg5 []byt
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_step_append_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_99(_swig_i_1), *(*C.swig_type_100)(unsafe.Pointer(&_swig_i_2)), C.swig_intgo(_swig_i_3), *(*C.swig_type_101)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (uintptr)(C._wrap_step_append_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_97(_swig_i_1), *(*C.swig_type_98)(unsafe.Pointer(&_swig_i_2)), C.swig_intgo(_swig_i_3), *(*C.swig_type_99)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1770,7 +1762,7 @@ func Step_last_row(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int64)(C._wrap_step_last_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_103(_swig_i_1), *(*C.swig_type_104)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (int64)(C._wrap_step_last_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_101(_swig_i_1), *(*C.swig_type_102)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1785,7 +1777,7 @@ func Step_put_row(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 int, 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_step_put_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_105(_swig_i_1), *(*C.swig_type_106)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_107)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_108)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (uintptr)(C._wrap_step_put_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_103(_swig_i_1), *(*C.swig_type_104)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_105)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_106)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1804,7 +1796,7 @@ func Step_delete_row(arg1 uintptr, arg2 int64, arg3 string, arg4 string) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_step_delete_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_109(_swig_i_1), *(*C.swig_type_110)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_111)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (uintptr)(C._wrap_step_delete_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_107(_swig_i_1), *(*C.swig_type_108)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_109)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1820,7 +1812,7 @@ func Step_clear_rows(arg1 uintptr, arg2 int64, arg3 string, arg4 int64) (_swig_r
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_step_clear_rows_raw(C.uintptr_t(_swig_i_0), C.swig_type_112(_swig_i_1), *(*C.swig_type_113)(unsafe.Pointer(&_swig_i_2)), C.swig_type_114(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_step_clear_rows_raw(C.uintptr_t(_swig_i_0), C.swig_type_110(_swig_i_1), *(*C.swig_type_111)(unsafe.Pointer(&_swig_i_2)), C.swig_type_112(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1834,7 +1826,7 @@ func Step_get_row(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 *uint
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_step_get_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_115(_swig_i_1), *(*C.swig_type_116)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_117)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_step_get_row_raw(C.uintptr_t(_swig_i_0), C.swig_type_113(_swig_i_1), *(*C.swig_type_114)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_115)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1853,7 +1845,7 @@ func Step_read_rows(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 str
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_step_read_rows_raw(C.uintptr_t(_swig_i_0), C.swig_type_118(_swig_i_1), *(*C.swig_type_119)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_120)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_121)(unsafe.Pointer(&_swig_i_4)), C.swig_intgo(_swig_i_5), C.swig_voidp(_swig_i_6)))
+	swig_r = (uintptr)(C._wrap_step_read_rows_raw(C.uintptr_t(_swig_i_0), C.swig_type_116(_swig_i_1), *(*C.swig_type_117)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_118)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_119)(unsafe.Pointer(&_swig_i_4)), C.swig_intgo(_swig_i_5), C.swig_voidp(_swig_i_6)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1881,7 +1873,7 @@ func Step_start_task(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 in
 	_swig_i_10 := arg11
 	_swig_i_11 := arg12
 	_swig_i_12 := arg13
-	swig_r = (uintptr)(C._wrap_step_start_task_raw(C.uintptr_t(_swig_i_0), C.swig_type_122(_swig_i_1), *(*C.swig_type_123)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_124)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_125)(unsafe.Pointer(&_swig_i_5)), C.swig_intgo(_swig_i_6), *(*C.swig_type_126)(unsafe.Pointer(&_swig_i_7)), C.swig_intgo(_swig_i_8), *(*C.swig_type_127)(unsafe.Pointer(&_swig_i_9)), C.swig_intgo(_swig_i_10), *(*C.swig_type_128)(unsafe.Pointer(&_swig_i_11)), *(*C.swig_type_129)(unsafe.Pointer(&_swig_i_12))))
+	swig_r = (uintptr)(C._wrap_step_start_task_raw(C.uintptr_t(_swig_i_0), C.swig_type_120(_swig_i_1), *(*C.swig_type_121)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_122)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_123)(unsafe.Pointer(&_swig_i_5)), C.swig_intgo(_swig_i_6), *(*C.swig_type_124)(unsafe.Pointer(&_swig_i_7)), C.swig_intgo(_swig_i_8), *(*C.swig_type_125)(unsafe.Pointer(&_swig_i_9)), C.swig_intgo(_swig_i_10), *(*C.swig_type_126)(unsafe.Pointer(&_swig_i_11)), *(*C.swig_type_127)(unsafe.Pointer(&_swig_i_12))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1911,7 +1903,7 @@ func Step_cancel_task(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret uintptr)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_cancel_task_raw(C.uintptr_t(_swig_i_0), C.swig_type_130(_swig_i_1), *(*C.swig_type_131)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_step_cancel_task_raw(C.uintptr_t(_swig_i_0), C.swig_type_128(_swig_i_1), *(*C.swig_type_129)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1923,7 +1915,7 @@ func Step_task_id(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r_p := C._wrap_step_task_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_133(_swig_i_1), *(*C.swig_type_134)(unsafe.Pointer(&_swig_i_2)))
+	swig_r_p := C._wrap_step_task_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_131(_swig_i_1), *(*C.swig_type_132)(unsafe.Pointer(&_swig_i_2)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
@@ -1939,7 +1931,7 @@ func Step_task_progress(arg1 uintptr, arg2 int64, arg3 string, arg4 *uintptr) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_step_task_progress_raw(C.uintptr_t(_swig_i_0), C.swig_type_135(_swig_i_1), *(*C.swig_type_136)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_step_task_progress_raw(C.uintptr_t(_swig_i_0), C.swig_type_133(_swig_i_1), *(*C.swig_type_134)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1955,7 +1947,7 @@ func Step_tell(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 uintptr, arg5 int, a
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_step_tell_raw(C.uintptr_t(_swig_i_0), C.swig_type_137(_swig_i_1), C.uintptr_t(_swig_i_2), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_138)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_139)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_step_tell_raw(C.uintptr_t(_swig_i_0), C.swig_type_135(_swig_i_1), C.uintptr_t(_swig_i_2), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_136)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_137)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg6
 	}
@@ -1973,7 +1965,7 @@ func Step_reply(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byte, a
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_step_reply_raw(C.uintptr_t(_swig_i_0), C.swig_type_140(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_141)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_142)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_step_reply_raw(C.uintptr_t(_swig_i_0), C.swig_type_138(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_139)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_140)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1991,7 +1983,7 @@ func Step_publish(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byte,
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_step_publish_raw(C.uintptr_t(_swig_i_0), C.swig_type_143(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_144)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_145)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (uintptr)(C._wrap_step_publish_raw(C.uintptr_t(_swig_i_0), C.swig_type_141(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_142)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_143)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2016,7 +2008,7 @@ func System_topic(arg1 uintptr, arg2 string, arg3 int, arg4 *uintptr) (_swig_ret
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_system_topic_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_1)), C.swig_intgo(_swig_i_2), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_system_topic_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_144)(unsafe.Pointer(&_swig_i_1)), C.swig_intgo(_swig_i_2), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2028,7 +2020,7 @@ func System_service(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_service_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_147)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_service_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_145)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2072,7 +2064,7 @@ func Dispatcher_poll(arg1 uintptr, arg2 uintptr, arg3 int64, arg4 int64) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_149(_swig_i_2), C.swig_type_150(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_147(_swig_i_2), C.swig_type_148(_swig_i_3)))
 	return swig_r
 }
 
@@ -2083,7 +2075,7 @@ func Dispatcher_complete(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 s
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_151(_swig_i_1), C.swig_type_152(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_153)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_149(_swig_i_1), C.swig_type_150(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_151)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2097,7 +2089,7 @@ func Ref_tell_traced(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []b
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_tell_traced_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_154)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_155)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_ref_tell_traced_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_152)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_153)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2114,7 +2106,7 @@ func Call_send_traced(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_call_send_traced_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_156)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_157)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_call_send_traced_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_154)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_155)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2131,7 +2123,7 @@ func System_publish_traced(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, ar
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int64)(C._wrap_system_publish_traced_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_159)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_160)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int64)(C._wrap_system_publish_traced_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_157)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_158)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2148,7 +2140,7 @@ func Ref_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_161)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_162)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_159)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_160)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2168,7 +2160,7 @@ func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []by
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_163(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_164)(unsafe.Pointer(&_swig_i_4)), C.swig_type_165(_swig_i_5), C.uintptr_t(_swig_i_6), *(*C.swig_type_166)(unsafe.Pointer(&_swig_i_7))))
+	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_161(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_162)(unsafe.Pointer(&_swig_i_4)), C.swig_type_163(_swig_i_5), C.uintptr_t(_swig_i_6), *(*C.swig_type_164)(unsafe.Pointer(&_swig_i_7))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2182,7 +2174,7 @@ func Props_new_polled(arg1 uintptr, arg2 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_167(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_165(_swig_i_1)))
 	return swig_r
 }
 
@@ -2258,7 +2250,7 @@ func Dispatcher_unhandled(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_sw
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_170(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_171)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_168(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_169)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2271,7 +2263,7 @@ func Dispatcher_late_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_172)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_170)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2286,7 +2278,7 @@ func Dispatcher_stash(arg1 uintptr, arg2 uint64, arg3 uintptr, arg4 int, arg5 []
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_173(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_174)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_175)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_171(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_172)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_173)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2300,7 +2292,7 @@ func Dispatcher_unstash_all(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_177(_swig_i_1)))
+	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_175(_swig_i_1)))
 	return swig_r
 }
 
@@ -2315,7 +2307,7 @@ func Dispatcher_timer(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int64, arg5 in
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_178(_swig_i_1), C.swig_type_179(_swig_i_2), C.swig_type_180(_swig_i_3), C.swig_type_181(_swig_i_4), C.swig_intgo(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_182)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_183)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_176(_swig_i_1), C.swig_type_177(_swig_i_2), C.swig_type_178(_swig_i_3), C.swig_type_179(_swig_i_4), C.swig_intgo(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_180)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_181)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg8
 	}
@@ -2330,7 +2322,7 @@ func Dispatcher_timer_cancel(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_184(_swig_i_1), C.swig_type_185(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_182(_swig_i_1), C.swig_type_183(_swig_i_2)))
 	return swig_r
 }
 
@@ -2339,7 +2331,7 @@ func Dispatcher_receive_timeout(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_re
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_186(_swig_i_1), C.swig_type_187(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_184(_swig_i_1), C.swig_type_185(_swig_i_2)))
 	return swig_r
 }
 
@@ -2349,7 +2341,7 @@ func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_188)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_189)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_186)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_187)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2372,7 +2364,7 @@ func Dispatcher_answer(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_190(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_191)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_188(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_189)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2391,7 +2383,7 @@ func Dispatcher_stream(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 [
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
 	_swig_i_9 := arg10
-	swig_r = (int)(C._wrap_dispatcher_stream_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_192(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_193)(unsafe.Pointer(&_swig_i_4)), C.swig_type_194(_swig_i_5), C.swig_type_195(_swig_i_6), C.swig_type_196(_swig_i_7), C.uintptr_t(_swig_i_8), *(*C.swig_type_197)(unsafe.Pointer(&_swig_i_9))))
+	swig_r = (int)(C._wrap_dispatcher_stream_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_190(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_191)(unsafe.Pointer(&_swig_i_4)), C.swig_type_192(_swig_i_5), C.swig_type_193(_swig_i_6), C.swig_type_194(_swig_i_7), C.uintptr_t(_swig_i_8), *(*C.swig_type_195)(unsafe.Pointer(&_swig_i_9))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2405,7 +2397,7 @@ func Dispatcher_read(arg1 uintptr, arg2 uint64, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_dispatcher_read_raw(C.uintptr_t(_swig_i_0), C.swig_type_198(_swig_i_1), C.swig_type_199(_swig_i_2))
+	C._wrap_dispatcher_read_raw(C.uintptr_t(_swig_i_0), C.swig_type_196(_swig_i_1), C.swig_type_197(_swig_i_2))
 }
 
 func Dispatcher_wait(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int) (_swig_ret int) {
@@ -2414,14 +2406,29 @@ func Dispatcher_wait(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int) (_swig_r
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_wait_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_200(_swig_i_2), C.swig_intgo(_swig_i_3)))
+	swig_r = (int)(C._wrap_dispatcher_wait_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_198(_swig_i_2), C.swig_intgo(_swig_i_3)))
+	return swig_r
+}
+
+func Dispatcher_writable(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []byte, arg6 int64) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	_swig_i_5 := arg6
+	swig_r = (int)(C._wrap_dispatcher_writable_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_199(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_200)(unsafe.Pointer(&_swig_i_4)), C.swig_type_201(_swig_i_5)))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
 	return swig_r
 }
 
 func Dispatcher_cancel(arg1 uintptr, arg2 uint64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	C._wrap_dispatcher_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_201(_swig_i_1))
+	C._wrap_dispatcher_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_202(_swig_i_1))
 }
 
 func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swig_ret int64) {
@@ -2430,7 +2437,7 @@ func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swi
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_203(_swig_i_2), C.swig_type_204(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_204(_swig_i_2), C.swig_type_205(_swig_i_3)))
 	return swig_r
 }
 
@@ -2443,7 +2450,7 @@ func Dispatcher_graceful_stop(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int,
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_205(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_206)(unsafe.Pointer(&_swig_i_4)), C.swig_type_207(_swig_i_5), *(*C.swig_type_208)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_206(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_207)(unsafe.Pointer(&_swig_i_4)), C.swig_type_208(_swig_i_5), *(*C.swig_type_209)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2500,7 +2507,7 @@ func Direct_receiver(arg1 uintptr, arg2 uintptr, arg3 []byte) (_swig_ret uint64)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_213)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_214)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2512,7 +2519,7 @@ func Direct_entity(arg1 uintptr, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_direct_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_214)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_direct_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_215)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2575,7 +2582,7 @@ func Direct_dead_letter(arg1 uintptr, arg2 int, arg3 string, arg4 uintptr, arg5 
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_218)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_219)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_219)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_221)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2596,7 +2603,7 @@ func Direct_return(arg1 uintptr, arg2 int, arg3 uintptr, arg4 int, arg5 []byte, 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_221)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_222)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_222)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2613,7 +2620,7 @@ func Direct_stash(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_224)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_224)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_225)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2633,7 +2640,7 @@ func Direct_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 int64, a
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_225(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_226(_swig_i_4), C.swig_type_227(_swig_i_5), C.uintptr_t(_swig_i_6), C.swig_voidp(_swig_i_7)))
+	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_226(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_227(_swig_i_4), C.swig_type_228(_swig_i_5), C.uintptr_t(_swig_i_6), C.swig_voidp(_swig_i_7)))
 	return swig_r
 }
 
@@ -2659,7 +2666,7 @@ func Direct_fail(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 string, a
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_228(_swig_i_1), C.swig_type_229(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_230)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_231)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_232)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_229(_swig_i_1), C.swig_type_230(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_231)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_232)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_233)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2694,7 +2701,7 @@ func Meter_open(arg1 uintptr) (_swig_ret uint64) {
 
 func Meter_close(arg1 uint64) {
 	_swig_i_0 := arg1
-	C._wrap_meter_close_raw(C.swig_type_234(_swig_i_0))
+	C._wrap_meter_close_raw(C.swig_type_235(_swig_i_0))
 }
 
 func Meter_group(arg1 uintptr) (_swig_ret int) {
@@ -2708,14 +2715,14 @@ func Meter_record(arg1 uint64, arg2 uintptr, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_record_raw(C.swig_type_235(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_236(_swig_i_2))
+	C._wrap_meter_record_raw(C.swig_type_236(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_237(_swig_i_2))
 }
 
 func Meter_describe(arg1 uint64, arg2 uint64, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_describe_raw(C.swig_type_237(_swig_i_0), C.swig_type_238(_swig_i_1), *(*C.swig_type_239)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_meter_describe_raw(C.swig_type_238(_swig_i_0), C.swig_type_239(_swig_i_1), *(*C.swig_type_240)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2724,14 +2731,14 @@ func Meter_describe(arg1 uint64, arg2 uint64, arg3 string) {
 func Meter_backlog(arg1 uintptr, arg2 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	C._wrap_meter_backlog_raw(C.uintptr_t(_swig_i_0), C.swig_type_240(_swig_i_1))
+	C._wrap_meter_backlog_raw(C.uintptr_t(_swig_i_0), C.swig_type_241(_swig_i_1))
 }
 
 func Meter_heap(arg1 uintptr, arg2 int64, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_heap_raw(C.uintptr_t(_swig_i_0), C.swig_type_241(_swig_i_1), C.swig_type_242(_swig_i_2))
+	C._wrap_meter_heap_raw(C.uintptr_t(_swig_i_0), C.swig_type_242(_swig_i_1), C.swig_type_243(_swig_i_2))
 }
 
 func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6 int64) {
@@ -2741,7 +2748,7 @@ func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_243)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_244)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_245)(unsafe.Pointer(&_swig_i_4)), C.swig_type_246(_swig_i_5))
+	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_244)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_245)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_246)(unsafe.Pointer(&_swig_i_4)), C.swig_type_247(_swig_i_5))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2764,7 +2771,7 @@ func Log_level_override(arg1 uintptr, arg2 string) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_log_level_override_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_248)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_log_level_override_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_249)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2775,7 +2782,7 @@ func Log_admit_stack_trace(arg1 uintptr, arg2 string) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_log_admit_stack_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_249)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_log_admit_stack_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_250)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2787,7 +2794,7 @@ func Log_failed_actor(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret uintp
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_log_failed_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_250)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_log_failed_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_251)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2799,7 +2806,7 @@ func Trace_annotate(arg1 uintptr, arg2 []byte, arg3 []byte) (_swig_ret int) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_trace_annotate_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_251)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_252)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (int)(C._wrap_trace_annotate_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_252)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_253)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2813,7 +2820,7 @@ func Public_path(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_public_path_raw(*(*C.swig_type_254)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_255)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_public_path_raw(*(*C.swig_type_255)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_256)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2826,7 +2833,7 @@ func Public_path(arg1 string, arg2 []byte) (_swig_ret int64) {
 func Type_codec(arg1 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
-	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_257)(unsafe.Pointer(&_swig_i_0)))
+	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_258)(unsafe.Pointer(&_swig_i_0)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
@@ -2841,7 +2848,7 @@ func Console_snapshot(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret int64) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_259)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_260)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_260)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_261)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2862,7 +2869,7 @@ func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_261(_swig_i_1)))
+	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_262(_swig_i_1)))
 	return swig_r
 }
 
@@ -2872,7 +2879,7 @@ func Shutdown_run(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret ui
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_262)(unsafe.Pointer(&_swig_i_2)), C.swig_type_263(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_263)(unsafe.Pointer(&_swig_i_2)), C.swig_type_264(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2885,7 +2892,7 @@ func Shutdown_begin(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret 
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_264)(unsafe.Pointer(&_swig_i_2)), C.swig_type_265(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_265)(unsafe.Pointer(&_swig_i_2)), C.swig_type_266(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2903,7 +2910,7 @@ func Cluster_join(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_266)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_267)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2914,7 +2921,7 @@ func Cluster_join_seeds(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_267)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_268)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2925,7 +2932,7 @@ func Cluster_leave(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_268)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_269)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2936,7 +2943,7 @@ func Cluster_down(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_269)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_270)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2965,7 +2972,7 @@ func Cluster_wait_up(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_270(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_271(_swig_i_1)))
 	return swig_r
 }
 
@@ -2974,7 +2981,7 @@ func Cluster_set_data(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_271)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_272)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_272)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_273)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2988,7 +2995,7 @@ func Cluster_remove_data(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_273)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_274)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3030,7 +3037,7 @@ func Quorum_lease_takeover_wait(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_276(_swig_i_1)))
+	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_277(_swig_i_1)))
 	return swig_r
 }
 
@@ -3050,7 +3057,7 @@ func System_peers(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 func Keys_create(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_277)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_278)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -3072,7 +3079,7 @@ func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_re
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_278)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_279)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_279)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_280)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3093,7 +3100,7 @@ func Span_set(arg1 uintptr, arg2 string, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_280)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_281)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_281)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_282)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3106,7 +3113,7 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_282)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_283)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -3117,7 +3124,7 @@ func Span_set_baggage(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_283)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_284)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_284)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_285)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3131,7 +3138,7 @@ func Span_add_baggage(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_285)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_286)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3144,7 +3151,7 @@ func Trace_baggage(arg1 uintptr, arg2 []byte, arg3 string, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_286)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_287)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_287)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_288)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3159,7 +3166,7 @@ func Trace_baggage_header(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_288)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_289)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3178,7 +3185,7 @@ func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_290)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_291)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_291)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_292)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -3192,7 +3199,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_293)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_294)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_294)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_295)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -3207,7 +3214,7 @@ func Trace_state(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_state_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_295)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_state_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_296)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3221,7 +3228,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 string, arg5 *uin
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_296)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_297)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_298)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_297)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_298)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_299)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3237,7 +3244,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 string, arg5 *uin
 func Testkit_new(arg1 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_299(_swig_i_0)))
+	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_300(_swig_i_0)))
 	return swig_r
 }
 
@@ -3250,7 +3257,7 @@ func Testkit_start_at(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_testkit_start_at_raw(C.uintptr_t(_swig_i_0), C.swig_type_300(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_testkit_start_at_raw(C.uintptr_t(_swig_i_0), C.swig_type_301(_swig_i_1)))
 	return swig_r
 }
 
@@ -3258,7 +3265,7 @@ func Testkit_store_in(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_testkit_store_in_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_301)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_testkit_store_in_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_302)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3332,7 +3339,7 @@ func Testkit_table_failover(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_303(_swig_i_1)))
+	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_304(_swig_i_1)))
 	return swig_r
 }
 
@@ -3370,7 +3377,7 @@ func Testkit_delay(arg1 uintptr, arg2 int, arg3 int, arg4 int64) (_swig_ret int)
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_304(_swig_i_3)))
+	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_305(_swig_i_3)))
 	return swig_r
 }
 
@@ -3378,7 +3385,7 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_305)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_306)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3394,7 +3401,7 @@ func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_307(_swig_i_1)))
+	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_308(_swig_i_1)))
 	return swig_r
 }
 
@@ -3426,7 +3433,7 @@ func Process_kit_start(arg1 uintptr, arg2 int, arg3 string) (_swig_ret uintptr) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_309)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_310)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -3477,7 +3484,7 @@ func Process_kit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_312)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_313)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}

@@ -66,7 +66,7 @@ from motet._messages.fields import (
 from motet._messages.messages import Message, message, register_message
 from motet._messages.methods import OUTCOME
 from motet._messages.pages import Row
-from motet._refs.invocations import call, post, stream, tell, typed, untyped
+from motet._refs.invocations import call, post, stream, tell, typed, untyped, wait_writable
 from motet._refs.refs import ActorRef
 from motet._refs.streams import Stream, detached
 from motet._system.system import Peer, System
@@ -169,5 +169,6 @@ __all__ = [
     "topic",
     "typed",
     "untyped",
+    "wait_writable",
 ]
 __all__ += signals.__all__

@@ -129,7 +129,7 @@ MOTET_API void motet_direct_release(const motet_ref_t *actor);
  *   reason  a description for the log; NULL: none
  *
  * Returns the cause; or INVALID, or NO_MEMORY. For a full mailbox, the result is that of the sender's tell:
- * MAILBOX_FULL, or MOTET_OK if the actor is FENCED, because its proxy would have accepted the message. Since 0.1. */
+ * MAILBOX_FULL. Since 0.1. */
 MOTET_API int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, MOTET_NULLABLE const char *reason,
                                            MOTET_NULLABLE const motet_ref_t *sender, motet_type_t type,
                                            MOTET_NULLABLE const uint8_t *data, size_t size,

@@ -154,6 +154,12 @@ MOTET_API void motet_dispatcher_read(motet_dispatcher_t *dispatcher, uint64_t co
 MOTET_API int32_t motet_dispatcher_wait(motet_dispatcher_t *dispatcher, const motet_ref_t *call, uint64_t correlation,
                                         int32_t until);
 
+/* Waits as motet_ref_writable() does, but returns the result at once if there is no need to wait, or timeout_ms is 0.
+ * Otherwise it returns 1, and the result is a delivery with this correlation number. Since 0.2. */
+MOTET_API int32_t motet_dispatcher_writable(motet_dispatcher_t *dispatcher, const motet_ref_t *target,
+                                            uint64_t correlation, motet_type_t type, MOTET_NULLABLE const uint8_t *data,
+                                            size_t size, int64_t timeout_ms);
+
 /* Cancels an ask, a stream or a wait of this dispatcher. Unless it has ended already, it ends with a FAILURE that has
  * the code CANCELED. Since 0.1. */
 MOTET_API void motet_dispatcher_cancel(motet_dispatcher_t *dispatcher, uint64_t correlation);

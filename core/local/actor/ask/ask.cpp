@@ -128,7 +128,11 @@ Result<Ptr<Ask>> Ask::stop(System &system, ActorRef &target, TypeId type, Bytes 
                                                             "program, for which its instance stops itself");
     }
     Ptr<Ask> ask = make(system, Kind::stop, target, type, timeout, 0, std::move(done));
-    return post(std::move(ask), timeout, Envelope::make(type, payload, nullptr, trace));
+    Envelope *const request = Envelope::make(type, payload, nullptr, trace);
+    if (request) {
+        request->accepted = true;  // it follows the waiting messages, however many there are
+    }
+    return post(std::move(ask), timeout, request);
 }
 
 Result<Ptr<Ask>> Ask::wait_for(const ActorRef &call, Until until, AskDone done) {
@@ -145,6 +149,25 @@ Result<Ptr<Ask>> Ask::wait_for(const ActorRef &call, Until until, AskDone done) 
         return refused;
     }
     ask->follow(until);
+    return ask;
+}
+
+Result<Ptr<Ask>> Ask::wait_for_room(ActorRef &target, Room room, Nanos timeout, AskDone done) {
+    System &system = target.system();
+    (void)target.check_room(room);  // it finds out whether the waiter needs the payload
+    const auto waiter = make_counted<Backpressure::Waiter>(target, room);
+    Ptr<Ask> ask = make(system, Kind::room, target, 0, timeout, 0,
+                        [&system, waiter, done = std::move(done)](Status status, Envelope *none) {
+                            system.backpressure().cancel(*waiter);
+                            done(std::move(status), none);
+                        });
+    if (Status refused = ask->open(timeout); !refused.ok()) {
+        return refused;
+    }
+    system.backpressure().wait(waiter, [ask](Code code) {
+        const std::string text = code == Code::OK ? "" : ask->target_->public_path() + ": " + code_text(code);
+        ask->close(kReplied, Status(code, text), nullptr);
+    });
     return ask;
 }
 
@@ -682,7 +705,9 @@ Status Ask::time_out(std::string_view what, Nanos time) {
     const std::string duration = std::to_string(time / kMillisecond) + " ms";
     if (kind_ == Kind::wait) {
         text = "the deadline of the call has passed";
-    } else if (const std::string target = target_->public_path(); kind_ == Kind::stop) {
+    } else if (const std::string target = target_->public_path(); kind_ == Kind::room) {
+        text = target + " was still full after " + duration;
+    } else if (kind_ == Kind::stop) {
         text = target + " had not stopped " + duration + " after it was sent " + message;
     } else {
         text = noun() + " of " + message + " to " + target + ": " + std::string(what) + " " + duration;

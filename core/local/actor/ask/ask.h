@@ -1,5 +1,5 @@
 // Ask is a temporary ref that waits for one answer or a stream of them. It can also wait for the end of an actor that
-// was asked to stop, or for a change of a call.
+// was asked to stop, for a change of a call, or for room at a receiver.
 // Knows: the callback, its deadline. Must never know: what the answer means.
 #pragma once
 
@@ -87,6 +87,9 @@ class Ask final : public ActorRef, public Call, public Pooled {
     // Waits for a change of a call; see motet_call_wait(). Errors: INVALID_STATE (it is not a call), CLOSED.
     static Result<Ptr<Ask>> wait_for(const ActorRef &call, Until until, AskDone done) MOTET_OUTWARD;
 
+    // Waits until the target has room; see motet_ref_writable(). Errors: INVALID, CLOSED.
+    static Result<Ptr<Ask>> wait_for_room(ActorRef &target, Room room, Nanos timeout, AskDone done) MOTET_OUTWARD;
+
     // Ends an ask of this or another node, with the reason why there is no answer. by: the actor that should have
     // answered, if it is known. Returns false if asker is not an ask.
     static bool fail(const ActorRef *asker, const TraceContext &trace, Code code, std::string_view text,
@@ -166,7 +169,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
   private:
     friend class AskTable;
     friend class AskWatch;
-    enum class Kind : uint8_t { question, stop, wait };
+    enum class Kind : uint8_t { question, stop, wait, room };
 
     // A node that has the message.
     struct Sent {

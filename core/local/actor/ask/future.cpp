@@ -39,6 +39,11 @@ Result<Ptr<Future>> Future::change_of(const ActorRef &call, Call::Until until) {
                  [&](AskDone done) { return Ask::wait_for(call, until, std::move(done)); });
 }
 
+Result<Ptr<Future>> Future::room_at(ActorRef &target, const Room &room, Nanos timeout) {
+    return begin(target.system(), {}, timeout,
+                 [&](AskDone done) { return Ask::wait_for_room(target, room, timeout, std::move(done)); });
+}
+
 Future::~Future() {
     if (reply_) {
         reply_->destroy();

@@ -18,12 +18,13 @@ class Future final : public RefCounted, public Pooled {
     // Gets the complete future, on any thread.
     using Use = std::function<void(Future &)>;
 
-    // Call Ask::send(), Ask::stop() and Ask::wait_for(), and have their errors.
+    // Call Ask::send(), Ask::stop(), Ask::wait_for() and Ask::wait_for_room(), and have their errors.
     static Result<Ptr<Future>> ask(ActorRef &target, TypeId type, Bytes payload, const AskOptions &options,
                                    const TraceContext &trace);
     static Result<Ptr<Future>> stop(ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
                                     const TraceContext &trace);
     static Result<Ptr<Future>> change_of(const ActorRef &call, Call::Until until);
+    static Result<Ptr<Future>> room_at(ActorRef &target, const Room &room, Nanos timeout);
 
     // Returns one without an ask, for a continuation. resolve() completes it.
     static Ptr<Future> pending(System &system) { return Ptr<Future>::adopt(new Future(system, {}, 0)); }

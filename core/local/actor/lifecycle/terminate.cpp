@@ -2,6 +2,7 @@
 
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/continuations.h"
+#include "core/local/actor/flow/forwarding.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/polled/checkout.h"
@@ -85,8 +86,12 @@ void terminate_actor(Cell &cell) {
         if (cold->routing) {
             cold->routing->close(cell);
         }
+        if (cold->forwarding) {
+            cold->forwarding->set_next(nullptr);
+        }
     }
     close_mailbox(cell);
+    cell.report_room();
     if (OutputGate *gate = cell.output_gate()) {
         gate->close();
     }

@@ -39,6 +39,7 @@ class Inbox {
 
     // Append to the mailbox. woken: the caller must schedule the actor. full, closed: the caller keeps the envelope.
     Mailbox::Pushed push(Envelope &envelope) { return mailbox_.push(envelope); }
+    Mailbox::Pushed push_beyond_limit(Envelope &envelope) { return mailbox_.push<true, false>(envelope); }
     Mailbox::Pushed push_unbounded(Envelope &envelope) { return mailbox_.push<false>(envelope); }
 
     // Takes the message; the caller must then wake the actor. false: the actor has ended, and the caller keeps the

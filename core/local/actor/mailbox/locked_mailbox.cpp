@@ -48,7 +48,7 @@ bool LockedMailbox::fits(size_t size) const {
     return !full && has_bytes_for(size);
 }
 
-LockedMailbox::Pushed LockedMailbox::push(Envelope *envelope) {
+LockedMailbox::Pushed LockedMailbox::push(Envelope *envelope, bool beyond_limit) {
     std::lock_guard lock(lock_);
     Pushed result;
     if (closed_) {
@@ -58,6 +58,9 @@ LockedMailbox::Pushed LockedMailbox::push(Envelope *envelope) {
     const size_t size = envelope->payload().size();
     for (bool full = !fits(size); full; full = !has_bytes_for(size)) {
         if (settings_.overflow != Overflow::drop_oldest) {
+            if (beyond_limit) {
+                break;
+            }
             result.code = Code::MAILBOX_FULL;
             return result;
         }

@@ -45,13 +45,13 @@ class LockedMailbox : public Pooled {
 
     const MailboxSettings &settings() const { return settings_; }
 
-    // OK: the envelope was taken. MAILBOX_FULL, STOPPED: the caller keeps it.
+    // OK: the envelope was taken. MAILBOX_FULL, STOPPED: the caller keeps it. beyond_limit: it is never full.
     struct Pushed {
         Code code = Code::OK;
         EnvelopeList dropped;         // the oldest messages, by the policy drop_oldest
         bool high_watermark = false;  // it has just been reached
     };
-    Pushed push(Envelope *envelope);
+    Pushed push(Envelope *envelope, bool beyond_limit = false);
 
     // Takes an envelope also beyond the limit. After close(), it is dropped.
     void append(Envelope *envelope);

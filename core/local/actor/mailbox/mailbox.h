@@ -31,8 +31,8 @@ class Mailbox {
     static constexpr uint32_t kNoBound = INT32_MAX;
 
     // Appends a node, from any thread. woken: the caller must schedule the actor. full, closed: the caller keeps the
-    // node. Without kCounts, the bound does not apply.
-    template <bool kCounts = true, typename Node> Pushed push(Node &node) {
+    // node. Without kCounts, the node does not count as waiting. Without kBounded, the bound does not apply to it.
+    template <bool kCounts = true, bool kBounded = kCounts, typename Node> Pushed push(Node &node) {
         static_assert(kCounted<Node> || !kCounts);
         QueueNode *last = last_.load(std::memory_order_relaxed);
         bool counted = false;
@@ -45,7 +45,8 @@ class Mailbox {
                 counted = last != kIdle;
                 const uint32_t before = counted ? accepted_.fetch_add(1, std::memory_order_relaxed)
                                                 : accepted_.load(std::memory_order_relaxed);
-                if (!is_below(before, limit_.load(std::memory_order_relaxed)) && !update_limit(before)) [[unlikely]] {
+                if (kBounded && !is_below(before, limit_.load(std::memory_order_relaxed)) && !update_limit(before))
+                    [[unlikely]] {
                     uncount(counted);
                     return Pushed::full;
                 }

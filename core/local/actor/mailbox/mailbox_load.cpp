@@ -18,6 +18,11 @@ bool MailboxLoad::is_writable(size_t size) const {
     return !cell_.inbox().mailbox().full() && (is_exempt(size) || cell_.inbox().bytes() < limits.size());
 }
 
+size_t MailboxLoad::free() const {
+    const int64_t capacity = locked_ ? locked_->settings().capacity : cell_.inbox().mailbox().bound();
+    return capacity == 0 ? SIZE_MAX : static_cast<size_t>(std::max<int64_t>(capacity - waiting(), 0));
+}
+
 bool MailboxLoad::is_filled(int part) const {
     const Mailboxes &limits = cell_.system().mailboxes();
     const int64_t bytes = locked_ ? locked_->bytes() : cell_.inbox().bytes();

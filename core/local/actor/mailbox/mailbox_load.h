@@ -22,6 +22,9 @@ class MailboxLoad {
     // Returns whether the mailbox would accept a payload of this size now.
     bool is_writable(size_t size) const;
 
+    // Returns how many further messages the capacity of the mailbox allows.
+    size_t free() const;
+
     // Returns whether messages fill this part (2: a half) of the mailbox, or of the limit of the process.
     bool is_filled(int part) const;
 

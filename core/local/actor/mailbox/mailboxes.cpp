@@ -18,11 +18,11 @@ Overflow overflow_named(const std::string &name) {
     return kPolicies.at(name);
 }
 
-// Without a setting, it is a share of the memory of the process.
+size_t share_of_memory() { return memory_limit() / 4; }
+
 size_t configured_size_of_all(const Config &config) {
-    constexpr size_t kShare = 4;
     const auto size = static_cast<size_t>(config.size("actor.total-mailbox-size"));
-    return size > 0 ? size : memory_limit() / kShare;
+    return size > 0 ? size : share_of_memory();
 }
 
 }  // namespace
@@ -30,13 +30,15 @@ size_t configured_size_of_all(const Config &config) {
 Mailboxes::Mailboxes(const Config &config, TypeTable &types)
     : config_(config), types_(types), capacity_(config.integer("actor.mailbox-capacity")),
       size_(config.size("actor.mailbox-size")), size_of_all_(configured_size_of_all(config)),
-      stash_capacity_(config.integer("actor.stash-capacity")) {}
+      overdraft_(share_of_memory()), stash_capacity_(config.integer("actor.stash-capacity")) {}
 
 bool Mailboxes::is_filled_without(const Envelope &message) const {
     return counted_bytes() >= size_of_all_ + message.payload().size();
 }
 
 bool Mailboxes::is_filled(int part) const { return counted_bytes() >= size_of_all_ / static_cast<size_t>(part); }
+
+bool Mailboxes::is_overdrawn() const { return counted_bytes() >= size_of_all_ + overdraft_; }
 
 Result<MailboxSettings> Mailboxes::of(const Props &props) const {
     MailboxSettings settings;

@@ -34,6 +34,10 @@ class Mailboxes {
     // Returns whether this part (2: a half) of the memory for all mailboxes is taken.
     bool is_filled(int part) const;
 
+    // Messages that were accepted may exceed all limits, until they take so many bytes more.
+    size_t overdraft() const { return overdraft_; }
+    bool is_overdrawn() const;
+
   private:
     bool is_filled_without(const Envelope &message) const;
 
@@ -42,6 +46,7 @@ class Mailboxes {
     const int64_t capacity_;
     const int64_t size_;
     const size_t size_of_all_;
+    const size_t overdraft_;
     const int64_t stash_capacity_;
 };
 

@@ -55,6 +55,7 @@ std::vector<Envelope *> Checkout::end(size_t ended, Nanos now) {
         inbox.set_aside().push_front(messages_.back());
     }
     inbox.push_front(unstashed_);
+    owner_.report_room();
     return std::exchange(messages_, {});
 }
 

@@ -23,14 +23,22 @@ void PolledActor::open_direct(Cell &cell) {
     direct_.set(DirectState::kOpen);
 }
 
-// kMail is set after the push, and cleared before the actor becomes idle. So after push() has returned, the flag is
-// set for as long as the message waits.
 Mailbox::Pushed PolledActor::push(Inbox &inbox, Envelope *&envelope, bool bounded) {
     if (bounded && is_full(inbox)) {
         return Mailbox::Pushed::full;
     }
     envelope = numbered(envelope);
-    const Mailbox::Pushed pushed = bounded ? inbox.push(*envelope) : inbox.push_unbounded(*envelope);
+    return announce(bounded ? inbox.push(*envelope) : inbox.push_unbounded(*envelope));
+}
+
+Mailbox::Pushed PolledActor::push_beyond_limit(Inbox &inbox, Envelope *&envelope) {
+    envelope = numbered(envelope);
+    return announce(inbox.push_beyond_limit(*envelope));
+}
+
+// kMail is set after the push, and cleared before the actor becomes idle. So after push() has returned, the flag is
+// set for as long as the message waits.
+Mailbox::Pushed PolledActor::announce(Mailbox::Pushed pushed) {
     if (pushed == Mailbox::Pushed::queued || pushed == Mailbox::Pushed::woken) {
         direct_.set(DirectState::kMail);
     }

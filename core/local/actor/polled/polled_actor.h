@@ -54,6 +54,7 @@ class PolledActor final : public Dispatcher, public Pooled {
 
     // Pushes an envelope as Inbox does, and numbers it. This can replace it by another one.
     Mailbox::Pushed push(Inbox &inbox, Envelope *&envelope, bool bounded);
+    Mailbox::Pushed push_beyond_limit(Inbox &inbox, Envelope *&envelope);
 
     // The two steps before such a push: whether a full direct mailbox refuses it, and its number.
     bool is_full(const Inbox &inbox) const { return direct_.has(DirectState::kFull) && !inbox.mailbox().closed(); }
@@ -74,6 +75,8 @@ class PolledActor final : public Dispatcher, public Pooled {
     void end_checkout();
 
   private:
+    Mailbox::Pushed announce(Mailbox::Pushed pushed);
+
     const Ptr<PolledDispatcher> dispatcher_;
     const uint64_t number_;
     std::unique_ptr<Checkout> checkout_;

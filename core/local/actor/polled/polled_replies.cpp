@@ -49,6 +49,10 @@ Code PolledReplies::wait(const ActorRef &call, uint64_t correlation, Call::Until
     return note_sent(correlation, Ask::wait_for(call, until, reply_to(correlation)));
 }
 
+Code PolledReplies::wait_for_room(ActorRef &target, uint64_t correlation, const Room &room, Nanos timeout) {
+    return note_sent(correlation, Ask::wait_for_room(target, room, timeout, reply_to(correlation)));
+}
+
 void PolledReplies::read(uint64_t correlation, uint64_t count) {
     if (const Ptr<Ask> ask = find(correlation)) {
         ask->read(count);

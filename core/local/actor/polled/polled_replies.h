@@ -39,6 +39,7 @@ class PolledReplies final : public Runnable {
     Code stream(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, AskOptions options,
                 const TraceContext &trace);
     Code wait(const ActorRef &call, uint64_t correlation, Call::Until until);
+    Code wait_for_room(ActorRef &target, uint64_t correlation, const Room &room, Nanos timeout);
     void read(uint64_t correlation, uint64_t count);
     void cancel(uint64_t correlation);
     Ptr<Ask> find(uint64_t correlation);  // nullptr unless it is open

@@ -75,8 +75,9 @@ Problem describe_record(const Record &record, Json &json) {
         json["name"] = std::string(define.text);
         return problem;
     case RecordKind::hold:
+    case RecordKind::full:
         problem = read_define(record.body, kMaxPath, define);
-        named("hold");
+        named(static_cast<RecordKind>(record.kind) == RecordKind::hold ? "hold" : "full");
         json["milliseconds"] = define.number;
         json["actor"] = std::string(define.text);
         return problem;

@@ -310,6 +310,7 @@ TEST(Remoting, EndedAssociationCountsEveryLostMessage) {
     between.cut_off();
     ASSERT_TRUE(soon([&] { return peer().state == Association::State::idle; }));
     EXPECT_EQ(b.dead(Code::TRANSPORT), 0u);
+    EXPECT_GE(a.dead(Code::UNREACHABLE), 10u) << "the first two may not have been acknowledged either";
     between.cut();
     EXPECT_EQ(a.tell(little, "last"), Code::OK);
     EXPECT_TRUE(b.journal.wait_for_line("little: last"));

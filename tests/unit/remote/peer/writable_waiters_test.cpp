@@ -22,18 +22,5 @@ TEST(WritableWaiters, AreBoundedAndNotifiedOnce) {
     EXPECT_TRUE(waiters.add(waiter));
 }
 
-TEST(WritableWaiters, CanBeWithdrawnUntilTheyAreNotified) {
-    WritableWaiters waiters;
-    int told = 0;
-    const auto add = [&](const void *who) { waiters.add({"/user/a", 1, [&](Code) { ++told; }, who}); };
-    add(&told);
-    add(&waiters);
-    EXPECT_TRUE(waiters.remove(&told));
-    EXPECT_FALSE(waiters.remove(&told));
-    waiters.notify([](const WritableWaiters::Waiter &) { return Code::OK; });
-    EXPECT_EQ(told, 1);
-    EXPECT_FALSE(waiters.remove(&waiters));
-}
-
 }  // namespace
 }  // namespace motet

@@ -94,6 +94,26 @@ class Asks(_native.AsksBase):
         """Returns the future of a change of a call, as motet_call_wait() does."""
         return self._open(_native.dispatcher_wait, call, until)
 
+    async def writable(self, target: Any, message: Any, timeout: float) -> int:
+        """Waits until the target has room for a message. Returns the code of motet_ref_wait_writable()."""
+        number, data = self._node.codec.encode(message)
+        milliseconds = _milliseconds(timeout) if timeout > 0 else 0
+        future: Any = asyncio.get_running_loop().create_future()
+        future.correlation = correlation = next(self.numbers)
+        self.futures[correlation] = future
+        code = _native.dispatcher_writable(self.dispatcher, target, correlation, number, data, milliseconds)
+        if code <= 0 or self._node.closed:
+            self.futures.pop(correlation, None)
+            return Code.CLOSED if code > 0 else code
+        try:
+            await future
+        except Error as error:
+            return error.code
+        except asyncio.CancelledError:
+            self.cancel(future)
+            raise
+        return Code.OK
+
     def stream(
         self, target: Any, message: Any, timeout: float, window: int, silence: float | None
     ) -> tuple[int, Inbox]:

@@ -326,6 +326,12 @@ def tell(call: Coroutine[Any, Any, object], /) -> Code:
     return target._tell_encoded(message, None, trace) if code is None else code
 
 
+async def wait_writable(call: Coroutine[Any, Any, object], /, *, timeout: float = TIMEOUT) -> Code:
+    """Waits until `tell` would accept such a call, as `ActorRef.wait_writable` does. It does not send the call."""
+    target, message = invocation_of(call).take()
+    return await target.wait_writable(message, timeout)
+
+
 def stream[T](
     call: AsyncIterator[T],
     /,

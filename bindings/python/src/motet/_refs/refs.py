@@ -110,19 +110,12 @@ class ActorRef(_native.RefBase):
     async def wait_writable(self, message: Any, timeout: float = TIMEOUT) -> Code:
         """Waits until the actor can accept this message, at most timeout seconds.
 
-        Call it after `tell` has returned QUEUE_FULL.
+        Call it after `tell` has returned MAILBOX_FULL or QUEUE_FULL. A handler can await it too.
 
-        An actor of another node needs free space in the queue to its node, and an actor of this node in its mailbox.
         Code.OK is not a reservation: another sender can use the space first. Other results: TIMEOUT, STOPPED, TOO_LARGE
         (such a message is never accepted), GATED, QUARANTINED, CLOSED. Raises the errors of `tell`.
         """
-        _, data = self._node.codec.encode(message)
-        deadline = asyncio.get_running_loop().time() + timeout
-        while True:
-            code = refusal(_native.ref_wait_writable(self._handle, len(data), 0))
-            if code is not Code.TIMEOUT or asyncio.get_running_loop().time() >= deadline:
-                return code
-            await asyncio.sleep(LOOK)
+        return refusal(await self._node.asks.writable(self._handle, message, timeout))
 
     def notify_writable(self, message: Any, actor: ActorRef) -> None:
         """Sends a motet.Writable to an actor of this node as soon as `wait_writable` would return."""

@@ -158,25 +158,14 @@ public final class ActorRef {
 
     /**
      * Waits until the actor can accept this message, at most this time. Call it after {@link #tell} has returned
-     * QUEUE_FULL. An actor of another node needs free space in the queue to its node, and an actor of this node in its
-     * mailbox. In a handler, use {@link #notifyWritable}.
+     * MAILBOX_FULL or QUEUE_FULL. In a handler, it blocks as the wait for an ask does; {@link #notifyWritable} does not.
      *
      * <p>OK is not a reservation: another sender can use the space first. Other results: TIMEOUT, STOPPED, TOO_LARGE
      * (such a message is never accepted), GATED, QUARANTINED, CLOSED and others. An interrupt ends the wait with a
      * {@link java.util.concurrent.CancellationException}.
      */
     public Code waitWritable(Object message, Duration timeout) {
-        long size = system.types().outgoing(message).payload().length;
-        Code[] code = new Code[1];
-        Wait.until(
-                () -> {
-                    int number = Motet.ref_wait_writable(handle(), size, 0);
-                    code[0] = number == 0 ? Code.OK : Code.of(number);
-                    return code[0] != Code.TIMEOUT;
-                },
-                timeout);
-        Reference.reachabilityFence(this);
-        return code[0];
+        return system.asks().awaitRoom(this, message, timeout);
     }
 
     /** Does the same with a timeout of 30 s. */

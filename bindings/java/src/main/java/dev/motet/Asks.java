@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
@@ -270,6 +271,32 @@ final class Asks {
             fail(number, MotetException.of(Code.of(code), "waiting for a call: " + Motet.code_text(code)));
         }
         return future;
+    }
+
+    /** Does the work of {@link ActorRef#waitWritable}. */
+    Code awaitRoom(ActorRef target, Object message, Duration timeout) {
+        Types.Outgoing outgoing = types().outgoing(message);
+        long number = numbers.incrementAndGet();
+        long millis = timeout.isPositive() ? Math.max(millis(timeout), 1) : 0;
+        CompletableFuture<Object> future =
+                expect(number, new Answer<>(null, this, number, null), new Origin(system.trace(), null, false, null));
+        int code = Motet.dispatcher_writable(
+                dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis);
+        Reference.reachabilityFence(target);
+        if (code <= 0) {
+            open.remove(number);
+            return Code.of(code);
+        }
+        try {
+            future.get();
+            return Code.OK;
+        } catch (ExecutionException failed) {
+            return ((MotetException) failed.getCause()).code();
+        } catch (InterruptedException stopped) {
+            future.cancel(false);
+            Thread.currentThread().interrupt();
+            throw Wait.interrupted();
+        }
     }
 
     private static long millis(Duration timeout) {

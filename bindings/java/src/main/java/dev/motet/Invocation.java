@@ -143,6 +143,11 @@ public final class Invocation<R> {
         return target.tell(message, null);
     }
 
+    /** Waits until {@link #tell} would accept the call, as {@link ActorRef#waitWritable(Object)} does. */
+    public Code waitWritable() {
+        return target.waitWritable(message, timeoutOr(Target.TIMEOUT));
+    }
+
     @Override
     public String toString() {
         return method.title + message.value();

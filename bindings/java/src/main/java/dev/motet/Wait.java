@@ -68,7 +68,7 @@ final class Wait {
         }
     }
 
-    private static CancellationException interrupted() {
+    static CancellationException interrupted() {
         return new CancellationException("the thread was interrupted while it waited");
     }
 }

@@ -442,6 +442,7 @@ class EntityTest {
         inKit(kind, () -> {
             Probe probe = new Probe(system);
             system.events().subscribe(probe.ref(), DeadLetter.class);
+            assertEquals(Code.OK, Invocation.of(ada, a -> a.deposit(2)).waitWritable());
             assertEquals(Code.OK, Invocation.of(ada, a -> a.deposit(2)).tell());
             assertEquals(2, ada.getBalance());
             ActorRef.of(ada).tell(new Message("wallets.deposit", Map.of("amount", 1)), probe.ref());
