@@ -14,7 +14,8 @@ import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 STRICT = ["-Wall", "-Wextra", "-pedantic", "-Werror"]
-ANSWER = "motet 0.2.0: hello from outside\n"
+VERSION = re.search(r"^project\(motet VERSION (\S+)", (HERE / "../../CMakeLists.txt").read_text(), re.MULTILINE)[1]
+ANSWER = f"motet {VERSION}: hello from outside\n"
 
 
 def run(*command, **options):
@@ -78,9 +79,10 @@ class InstalledTree(unittest.TestCase):
             self.assertEqual(run(build / program, env=self.environment), ANSWER)
 
     def test_a_version_that_is_too_new_is_refused(self):
-        self.assertNotEqual(
-            subprocess.run(["pkg-config", "--atleast-version=0.2", "motet"], env=self.environment).returncode, 0
-        )
+        major, minor, _ = VERSION.split(".")
+        for version, code in (VERSION, 0), (f"{major}.{int(minor) + 1}", 1):
+            asked = subprocess.run(["pkg-config", f"--atleast-version={version}", "motet"], env=self.environment)
+            self.assertEqual(asked.returncode, code, version)
 
     def test_each_header_compiles_alone(self):
         layer = self.installed("*.hpp")
