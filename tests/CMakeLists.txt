@@ -176,7 +176,7 @@ if(MOTET_BINDINGS)
     set_tests_properties(store/recorded PROPERTIES TIMEOUT 600 COST 30)
     foreach(database sqlite postgres)  # upgrade/build-previous comes first
         add_test(NAME upgrade/${database} COMMAND ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/upgrade/upgrade_test.py
-            ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR}/build/previous/build/dev ${database})
+            ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR}/build/previous/build ${database})
         set_tests_properties(upgrade/${database} PROPERTIES LABELS upgrade TIMEOUT 1200 RUN_SERIAL ON)
     endforeach()
     add_subdirectory(whole)
