@@ -109,7 +109,8 @@ class Cluster(contextlib.ExitStack):
     def check_members(self):
         versions = {}
         for node in self.members():
-            assert f"{BUILDS[node.release]}/lib/libmotet" in pathlib.Path(f"/proc/{node.pid}/maps").read_text()
+            libraries = re.findall(r"/.*/libmotet\.so", pathlib.Path(f"/proc/{node.pid}/maps").read_text())
+            assert {pathlib.Path(library).parents[1] for library in libraries} == {BUILDS[node.release]}
             status = node.ask("status")
             own = next(member for member in status["members"] if member["address"] == status["self"])
             versions[status["self"]] = own.get("motet_version", "")
@@ -177,7 +178,7 @@ class Cluster(contextlib.ExitStack):
 
 
 def protocols_of(release):
-    root = BUILDS[release].parents[1]
+    root = next(folder for folder in BUILDS[release].parents if (folder / "CMakeLists.txt").exists())
     text = (root / "core/local/message/wire.h").read_text() + (root / "core/cluster/state/codec.h").read_text()
     wire, cluster = re.findall(r" (?:kVersion|kClusterProtocol) = (\d+);", text)
     return wire, cluster
