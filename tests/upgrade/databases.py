@@ -11,7 +11,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 HERE = pathlib.Path(__file__).resolve().parent
 RECORDED = HERE / "stores"
@@ -42,6 +42,14 @@ class Database(abc.ABC):
     def rows(self, query: str) -> list[Row]: ...
 
     @abc.abstractmethod
+    def tables(self) -> dict[str, list[Row]]:
+        """Returns the rows of each table, including those for members."""
+
+    @abc.abstractmethod
+    def keeping(self, table: str, condition: str = "true") -> contextlib.AbstractContextManager[None]:
+        """Makes each transaction fail that deletes such a row, so that work stays half done."""
+
+    @abc.abstractmethod
     def formats(self) -> tuple[int, int]:
         """Returns the format of the store, and that of the table of members."""
 
@@ -50,14 +58,37 @@ class Database(abc.ABC):
         """Returns the SQL that the database has stored, without comments."""
 
     @abc.abstractmethod
-    def dump(self, target: pathlib.Path) -> None:
-        """Leaves out the rows of members, because the next node would wait until they have expired."""
+    def dump(self, target: pathlib.Path) -> None: ...
 
     @abc.abstractmethod
     def restore(self, source: pathlib.Path) -> None: ...
 
+    def counts(self, *selections: str) -> dict[str, int]:
+        """Counts rows in one snapshot. A selection is a table, and perhaps a WHERE clause."""
+        columns = (f"(SELECT count(*) FROM {rows}) AS n{place}" for place, rows in enumerate(selections))
+        [row] = self.rows(f"SELECT {', '.join(columns)}")
+        return {rows: row[f"n{place}"] for place, rows in enumerate(selections)}
+
+    def wait_for(self, process: subprocess.Popen[str], expected: dict[str, int]) -> None:
+        deadline = time.monotonic() + PATIENCE
+        while True:
+            has_ended, found = process.poll() is not None, self.counts(*expected)
+            if found == expected:
+                return
+            problem = f"{type(self).__name__} has {dict(found.items() - expected.items())}, expected {expected}"
+            assert not has_ended, f"{process.args} has ended, and {problem}"
+            assert time.monotonic() < deadline, problem
+            time.sleep(0.3)
+
+    def command(self, build: pathlib.Path, *words: str) -> list[str | pathlib.Path]:
+        return [build / "cli/motet", *words, "--store", self.url, "--timeout", str(PATIENCE)]
+
+    def operate(self, build: pathlib.Path, *words: str) -> str:
+        return subprocess.check_output(self.command(build, *words), text=True)
+
     @contextlib.contextmanager
     def node(self, build: pathlib.Path, mode: str) -> Iterator[subprocess.Popen[str]]:
+        """Runs shop.py until it has made its first calls, and kills it at the end."""
         with subprocess.Popen(
             [sys.executable, "-B", HERE / "shop.py", mode, self.url, self.folder],
             env={**os.environ, "PYTHONPATH": str(build / "python")},
@@ -66,17 +97,10 @@ class Database(abc.ABC):
             text=True,
         ) as process:
             try:
+                assert process.stdout.readline() == "written\n", f"shop.py {mode} has failed in {type(self).__name__}"
                 yield process
             finally:
                 process.kill()
-
-
-def wait_until_equal(node: subprocess.Popen[str], find: Callable[[], object], expected: object) -> None:
-    deadline = time.monotonic() + PATIENCE
-    while (found := find()) != expected:
-        assert node.poll() is None, "the node has ended"
-        assert time.monotonic() < deadline, f"found {found}, expected {expected}"
-        time.sleep(0.5)
 
 
 class SqliteDatabase(Database):
@@ -97,6 +121,19 @@ class SqliteDatabase(Database):
             database.row_factory = sqlite3.Row
             return [dict(row) for row in database.execute(query)]
 
+    def tables(self) -> dict[str, list[Row]]:
+        query = "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%'"
+        names = [(row["name"], file) for file in self.FILES for row in self.rows(query, file)]
+        return {name: self.rows(f"SELECT * FROM {name}", file) for name, file in names}
+
+    @contextlib.contextmanager
+    def keeping(self, table: str, condition: str = "true") -> Iterator[None]:
+        self.run(
+            f"CREATE TRIGGER keep_{table} BEFORE DELETE ON {table} WHEN {condition} BEGIN SELECT RAISE(ABORT, 'kept'); END"
+        )
+        yield
+        self.run(f"DROP TRIGGER keep_{table}")
+
     def formats(self) -> tuple[int, int]:
         return tuple(self.rows("SELECT max(format) AS last FROM formats", file)[0]["last"] for file in self.FILES)
 
@@ -111,7 +148,7 @@ class SqliteDatabase(Database):
                     f"PRAGMA {pragma} = {database.execute(f'PRAGMA {pragma}').fetchone()[0]};"
                     for pragma in ("application_id", "user_version")
                 ]
-                lines = [line for line in database.iterdump() if not line.startswith('INSERT INTO "members"')]
+                lines = list(database.iterdump())
             (target / name).write_text("\n".join(pragmas + lines) + "\n")
 
     def restore(self, source: pathlib.Path) -> None:
@@ -141,6 +178,22 @@ class PostgresDatabase(Database):
         lines = self.run(f"SELECT to_jsonb(one) FROM ({query}) one").splitlines()
         return [{name: value(found) for name, found in json.loads(line).items()} for line in lines]
 
+    def tables(self) -> dict[str, list[Row]]:
+        query = "SELECT schemaname, tablename FROM pg_tables WHERE schemaname LIKE 'motet%'"
+        return {
+            row["tablename"]: self.rows(f"SELECT * FROM {row['schemaname']}.{row['tablename']}")
+            for row in self.rows(query)
+        }
+
+    @contextlib.contextmanager
+    def keeping(self, table: str, condition: str = "true") -> Iterator[None]:
+        self.run(
+            f"CREATE FUNCTION keep_{table}() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'kept'; END $$;"
+            f"CREATE TRIGGER keep BEFORE DELETE ON {table} FOR EACH ROW WHEN ({condition}) EXECUTE FUNCTION keep_{table}()"
+        )
+        yield
+        self.run(f"SET client_min_messages = warning; DROP FUNCTION keep_{table} CASCADE")
+
     def formats(self) -> tuple[int, int]:
         return tuple(int(self.run(f"SELECT max(format) FROM {kind}_formats")) for kind in ("store", "member"))
 
@@ -156,7 +209,7 @@ class PostgresDatabase(Database):
         return [without_layout(part) for part in re.split(r"\n--\n-- Name: .*", self._dump("--schema-only"))[1:]]
 
     def dump(self, target: pathlib.Path) -> None:
-        text = self._dump("--column-inserts", "--exclude-table-data=motet.members", "--exclude-table-data=motet.beats")
+        text = self._dump("--column-inserts")
         (target / "postgres.sql").write_text(re.sub(r"(?m)^--\n-- .*\n--\n\n+", "", text).rstrip() + "\n")
 
     def restore(self, source: pathlib.Path) -> None:

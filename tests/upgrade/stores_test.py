@@ -22,37 +22,68 @@ from databases import (
     Postgres,
     PostgresDatabase,
     SqliteDatabase,
-    wait_until_equal,
     without_layout,
 )
 from record import name_of_formats, write
 
 BUILD = pathlib.Path(sys.argv[1]).resolve()
 FIRST_FORMAT, FIRST_RELEASE = 22, "ce3c20483254cbd568048be6f16fe870aa2552f6"
+FIRST_RECORD = "0544a1877665538ebe115f98f232b55060a7061040c53be1ce5a1c7ab62b1658"  # the hash of its stores
 NEEDS_FORMAT = 'That needs a new format with a migration; see "Changing the format" in docs/internals/store.md'
 
 # The rows that each run of shop.py writes alike, with the columns that depend on time or chance.
 COMPARED = {
-    "states WHERE key <> CAST('cursor' AS {bytes})": "saved",
-    "messages": "id backlog line due nonce stored attempts starts error",
+    "states WHERE key <> CAST('seen' AS {bytes})": "saved",
+    "messages": "id backlog line due resumes nonce stored attempts starts error",
     "(SELECT key, line FROM messages WHERE sender_path IS NOT NULL) lines": "",
-    "receipts": "expires",
+    "receipts": "expires client",
+    "backlogs WHERE id = key_backlog AND path = '/user/couriers'": "",
+    "task_kinds": "turn last_start waiting delayed running failing parked",
+    "edits": "owner",
+    "changes": "made author",
     "tasks": "serial state node run started due deadline alarm turn runs attempts failures error",
     "inbox": "",
-    "schemas": "number recorded",
+    "schemas WHERE is_hosted OR class IN ('mailers', 'wallets')": "number recorded",
     "releases": "",
     "claims": "owner cluster node",
     "row_tables": "builder builder_expires",
     "row_counters": "incarnation writer number saved",
+    "row_clears": "",
     "row_marks": "",
+    "rows_archives_log": "",
+    "rows_archives_index": "",
     "rows_users": "",
     "rows_users_lines": "",
     "rows_users_cart": "",
 }
 
-# Within packed values: the ids of tasks, the first time of a reminder, and the wording of a timeout.
+# Each other table of a recorded store must have a row, and each other column a value that is not empty, 0 or false.
+EXCUSED = {
+    "write_lock": "it is only locked, and has no columns",
+    "states.long_key": "it is for keys of more than 512 bytes, which no entity can have",
+    "states.upload_expires": "an upload belongs to no key, and only its own node could commit it",
+    "row_tables.builder": "it is a lease, which ends seconds after its node",
+    "row_tables.builder_expires": "it belongs to that lease",
+    "task_hosts.is_failing": "it is a flag in the lease of a node",
+    "members.evicted": "it is a flag in the lease of a node",
+    "members.unreachable": "it is the view of a running member, which the next cluster ignores",
+    "messages.is_alone": "it is a flag beside `starts`, which only a second crash sets",
+    "tasks.crashes": "it is a count like `attempts`, which only the node after a crash raises",
+    **{
+        f"task_notes.{name}": "it is like `running`, and a node adds up such notes at once"
+        for name in ("alarm", "waiting", "delayed", "failing", "parked")
+    },
+}
+
+# The parts of packed values that depend on time or chance.
 VARYING = re.compile(
-    rb"(?<=\xd9\x20)[0-9a-f]{32}|(?<=^\x98\x00\xa0\x00\xcf).{8}|(?<=\xa5error)..?the task .*", re.DOTALL
+    rb"""(?<=\xd9\x20)[0-9a-f]{32}          # the id of a task
+    | (?<=^\x98\x00\xa0\x00\xcf).{8}        # the first time of a reminder
+    | (?<=\x00\xcf).{8}\Z                   # the seed of a call whose caller waits
+    | (?<=\xa3\xce\x92\x9d\x0e\x0e\x47\x36).{8}  # a span of EXPORTED_TRACE
+    | (?<=\xa5error)..?the\ task\ .*        # the wording of a timeout
+    """,
+    re.DOTALL | re.VERBOSE,
 )
 
 
@@ -75,20 +106,40 @@ def check_same(recorded: list[str], written: list[str], problem: str) -> None:
     assert not difference, f"{problem}:\n{difference}"
 
 
+def unused_in(database: Database) -> set[str]:
+    """Returns the tables without a row, and the columns without a value."""
+    unused = set()
+    for table, rows in database.tables().items():
+        unused |= {f"{table}.{name}" for name in rows[0] if not any(row[name] for row in rows)} if rows else {table}
+    return unused
+
+
 def finish(make: Callable[[], Database], source: pathlib.Path) -> Database:
     """The node checks the effects only when the store has no work left that could run again."""
     database = make()
     database.restore(source)
-    tables = "messages", "tasks", "inbox"
-    query = "SELECT " + ", ".join(f"(SELECT count(*) FROM {table}) AS {table}" for table in tables)
+    subject = f"format {source.name} in {type(database).__name__}"
+    unused = sorted(unused_in(database) - EXCUSED.keys())
+    assert not unused, f"The record of {subject} lacks {unused}. Let shop.py or record.py write them, or excuse them"
+    changes = database.rows("SELECT author, what FROM changes ORDER BY number DESC")
+
     with database.node(BUILD, "finish") as node:
-        # The parked post and task stay until they are retried, and one reminder is not due for a century.
-        wait_until_equal(node, lambda: database.rows(query), [{"messages": 2, "tasks": 1, "inbox": 0}])
-        retry = [BUILD / "cli/motet", "state", "retry", "all", "--store", database.url]
-        subprocess.run(retry, check=True, stdout=subprocess.DEVNULL)
-        wait_until_equal(node, lambda: database.rows(query), [{"messages": 1, "tasks": 0, "inbox": 0}])
+        # These wait for an operator: four parked messages, two that the fork has paused and a discarded one; a parked
+        # task, a forked one and one of a paused kind. A further reminder is not due for a century.
+        database.wait_for(node, {"messages": 8, "tasks": 3, "inbox": 0, "row_clears": 0})
+        listed = [line.split("\t")[1:3] for line in database.operate(BUILD, "state", "changes").splitlines()]
+        assert listed == [[row["author"], row["what"]] for row in changes], f"{subject} lists the changes {listed}"
+        kinds = database.operate(BUILD, "tasks")
+        assert re.search(r"engravers\s+paused", kinds), f"{subject} has lost a pause:\n{kinds}"
+
+        database.operate(BUILD, "tasks", "resume", "engravers")
+        database.wait_for(node, {"messages": 8, "tasks": 2})
+        database.operate(BUILD, "state", "retry", "all")
+        database.wait_for(node, {"messages": 2, "tasks": 0})
+        database.operate(BUILD, "state", "discard", "all")  # which ends the discard that was interrupted
+        database.wait_for(node, {"messages": 1, "tasks": 0})
         node.stdin.close()
-        assert node.wait(PATIENCE) == 0, f"the work of format {source.name} in {type(database).__name__} has failed"
+        assert node.wait(PATIENCE) == 0, f"the work of {subject} has failed"
     return database
 
 
@@ -127,9 +178,12 @@ def check_history(latest: tuple[int, int]) -> None:
     for place, last in zip((0, -1), latest, strict=True):
         missing = set(range(FIRST_FORMAT, last + 1)) - {int(name[place]) for name in names}
         assert not missing, f"the formats {missing} have no recorded stores"
+    first_record = RECORDED / str(FIRST_FORMAT)
+    digest = hashlib.sha256(b"".join(file.read_bytes() for file in sorted(first_record.iterdir())))
+    assert digest.hexdigest() == FIRST_RECORD, f"{first_record} has changed. {NEEDS_FORMAT}"
     if git("rev-parse", "--is-shallow-repository") != ["false"]:
         return
-    for folder in RECORDED.glob("*/"):
+    for folder in set(RECORDED.glob("*/")) - {first_record}:
         for first in git("log", "--diff-filter=A", "--format=%H", "--", folder)[-1:]:
             assert not git("diff", "--name-only", first, "--", folder), f"{folder} has changed. {NEEDS_FORMAT}"
     previous = (HERE / "previous.txt").read_text().split()[-1]

@@ -196,6 +196,8 @@ def main(server):
             cluster.check_that_both_list_the_states()
             cluster.roll("old")
         else:  # the releases refuse each other, so the upgrade step is to restart all nodes together
+            latest = (HERE.parents[1] / "CHANGELOG.md").read_text().split("\n## ")[1]
+            assert re.search(r"restart\s+together", latest), "the protocol has changed without an upgrade step"
             cluster.stop(*cluster.nodes)
             cluster.start("new", "new", "new")
         cluster.audit()
