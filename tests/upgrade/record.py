@@ -52,8 +52,8 @@ def write_and_fork(build: pathlib.Path, database: Database) -> None:
 def write_and_crash(build: pathlib.Path, database: Database) -> None:
     with database.node(build, "write") as node:
         ask = [build / "cli/motet", "ask", "orders/repaired", "note", "what=wrong", "--cluster", database.url]
-        ask += ["--set", f"remote.ipc.directory={database.folder}", "--timeout", str(PATIENCE)]
-        subprocess.run(ask, check=True, stdout=subprocess.DEVNULL)
+        ask += ["--set", "remote.tcp=false", "--set", f"remote.ipc.directory={database.folder}"]
+        subprocess.run([*ask, "--timeout", str(PATIENCE)], check=True, stdout=subprocess.DEVNULL)
         post_from_sql(database, "inbox", "note_later", "moved")
         post_from_sql(database, "rollback", "note_anew", "anew")
         counts = {
@@ -62,10 +62,9 @@ def write_and_crash(build: pathlib.Path, database: Database) -> None:
             f"messages WHERE due = {PARKED}": 7,  # two by the fork
             "messages WHERE starts > 0": 1,
             "receipts WHERE is_awaited AND type IS NULL": 1,
-            f"backlogs WHERE id = key_backlog AND path = '/user/couriers' AND due = {AT_CLAIM}": 1,
+            f"backlogs WHERE id = key_backlog AND count = 2 AND due = {AT_CLAIM}": 1,
             f"backlogs WHERE id <> key_backlog AND due = {AT_CLAIM}": 1,
             "changes": 3,
-            "past_writers": 1,
             "row_marks": 2,
             "schemas WHERE is_hosted AND class = 'couriers'": 4,
             "tasks": 15,

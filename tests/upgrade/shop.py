@@ -1,8 +1,8 @@
 """A node that stores each kind of thing, or finishes what such a node has left: shop.py MODE URL FOLDER
 
-With the modes `begin` and then `write`, it leaves work that waits, because its class has no host, its time has not come,
-or its method fails or hangs while WRITES is true. The second is a rollback, which lacks two methods. Both print a line
-when they have made their calls. record.py runs them, and acts as the operator.
+With the modes `begin` and then `write`, it leaves work that waits, because its class has no host, its time has not
+come, or its method fails or hangs while WRITES is true. The second is a rollback, which lacks some methods. Each mode
+prints a line when it has made its first calls. record.py runs these two, and acts as the operator.
 
 With `finish`, it runs that work. At the end of its input, it checks that each piece has taken effect exactly once.
 
