@@ -129,7 +129,8 @@ class SqliteDatabase(Database):
     @contextlib.contextmanager
     def keeping(self, table: str, condition: str = "true") -> Iterator[None]:
         self.run(
-            f"CREATE TRIGGER keep_{table} BEFORE DELETE ON {table} WHEN {condition} BEGIN SELECT RAISE(ABORT, 'kept'); END"
+            f"CREATE TRIGGER keep_{table} BEFORE DELETE ON {table} WHEN {condition}"
+            " BEGIN SELECT RAISE(ABORT, 'kept'); END"
         )
         yield
         self.run(f"DROP TRIGGER keep_{table}")
@@ -189,7 +190,8 @@ class PostgresDatabase(Database):
     def keeping(self, table: str, condition: str = "true") -> Iterator[None]:
         self.run(
             f"CREATE FUNCTION keep_{table}() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'kept'; END $$;"
-            f"CREATE TRIGGER keep BEFORE DELETE ON {table} FOR EACH ROW WHEN ({condition}) EXECUTE FUNCTION keep_{table}()"
+            f"CREATE TRIGGER keep BEFORE DELETE ON {table} FOR EACH ROW WHEN ({condition})"
+            f" EXECUTE FUNCTION keep_{table}()"
         )
         yield
         self.run(f"SET client_min_messages = warning; DROP FUNCTION keep_{table} CASCADE")
