@@ -650,8 +650,8 @@ type postMessage struct {
 // postedMessage is the reply to a Post whose call is in the store, or was there before.
 type postedMessage struct{}
 
-// ListKeys asks for a page of the keys that have a stored state. Send it to any entity with the same name, which is not
-// started for that. The reply is a KeyPage.
+// ListKeys asks for a page of the keys that have a stored state, or that are live if the entities are not durable. Send
+// it to any entity with the same name, which is not started for that. The reply is a KeyPage.
 type ListKeys struct {
 	// Prefix is the beginning of the keys; empty: all.
 	Prefix string `msgpack:"prefix"`
@@ -661,7 +661,7 @@ type ListKeys struct {
 	Limit int64 `msgpack:"limit"`
 }
 
-// KeyPage is a page of the keys that have a stored state. This is the reply to a ListKeys.
+// KeyPage is a page of the keys of entities. This is the reply to a ListKeys.
 type KeyPage struct {
 	// Keys are the keys, in the order of their bytes. One that is not text has the escaped form of its path.
 	Keys []string `msgpack:"keys"`

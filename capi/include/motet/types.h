@@ -528,8 +528,8 @@
 
 /* Stored keys. Programs list the keys of entities with these messages. */
 
-/* Asks for a page of the keys that have a stored state. Send it to any entity with the same name, which is not started
- * for that. The reply is a KeyPage.
+/* Asks for a page of the keys that have a stored state, or that are live if the entities are not durable. Send it to
+ * any entity with the same name, which is not started for that. The reply is a KeyPage.
  *
  *   prefix      text: the beginning of the keys; empty: all
  *   page_token  text: the next_page_token of the previous page; empty for the first page
@@ -537,7 +537,7 @@
  */
 #define MOTET_TYPE_LIST_KEYS 82
 
-/* A page of the keys that have a stored state. This is the reply to a ListKeys.
+/* A page of the keys of entities. This is the reply to a ListKeys.
  *
  *   keys             list of texts: the keys, in the order of their bytes. One that is not text has the escaped form of
  *                    its path

@@ -100,6 +100,7 @@ constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
 constexpr TypeId contract_summary = 91;               // motet.contract.Summary
 constexpr TypeId contract_request = 92;               // motet.contract.Request
 constexpr TypeId contract_page = 93;                  // motet.contract.Page
+constexpr TypeId entity_fields = 94;                  // motet.entity.Fields
 constexpr TypeId subscribe = 95;                      // motet.Subscribe
 constexpr TypeId unsubscribe = 96;                    // motet.Unsubscribe
 constexpr TypeId subscribed = 97;                     // motet.Subscribed
@@ -228,6 +229,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_page, "motet.contract.Page", TypeGroup::protocol, Rights::client, Sender::peer},
+    {types::entity_fields, "motet.entity.Fields", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::subscribe, "motet.Subscribe", TypeGroup::request, Rights::member, Sender::any},
     {types::unsubscribe, "motet.Unsubscribe", TypeGroup::request, Rights::member, Sender::any},
     {types::subscribed, "motet.Subscribed", TypeGroup::signal, Rights::member, Sender::any},

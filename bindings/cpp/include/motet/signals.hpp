@@ -838,8 +838,8 @@ struct Follow {
 
 namespace motet::store {
 
-// Asks for a page of the keys that have a stored state. Send it to any entity with the same name, which is not started
-// for that. The reply is a KeyPage.
+// Asks for a page of the keys that have a stored state, or that are live if the entities are not durable. Send it to
+// any entity with the same name, which is not started for that. The reply is a KeyPage.
 //
 //   prefix      the beginning of the keys; empty: all
 //   page_token  the next_page_token of the previous page; empty for the first page
@@ -852,7 +852,7 @@ struct ListKeys {
     MOTET_DEFAULTS(prefix, page_token, limit)
 };
 
-// A page of the keys that have a stored state. This is the reply to a ListKeys.
+// A page of the keys of entities. This is the reply to a ListKeys.
 //
 //   keys             the keys, in the order of their bytes. One that is not text has the escaped form of its path
 //   next_page_token  the page_token of the next page; empty if this is the last one

@@ -15,7 +15,7 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class ListKeys(Signal):
-    """Asks for a page of the keys that have a stored state.
+    """Asks for a page of the keys that have a stored state, or that are live if the entities are not durable.
 
     Send it to any entity with the same name, which is not started for that. The reply is a KeyPage.
     """
@@ -30,7 +30,7 @@ class ListKeys(Signal):
 
 @dataclass(frozen=True, slots=True)
 class KeyPage(Signal):
-    """A page of the keys that have a stored state. This is the reply to a ListKeys."""
+    """A page of the keys of entities. This is the reply to a ListKeys."""
 
     #: The keys, in the order of their bytes. One that is not text has the escaped form of its path.
     keys: tuple[str, ...] = ()
