@@ -51,6 +51,7 @@ struct HandoverState {
     std::atomic<bool> awaits_parent{false};  // it may not terminate yet
     bool has_addressed_children = false;     // it has passed on a ChildEnvelope since its children have last caught up
     bool has_skipped = false;                // see skip_to_stop()
+    bool was_stopped = false;                // an entity has got SystemKind::stop, which an orderly move does not send
     int64_t returned = 0;                    // messages, to its parent
 };
 
@@ -82,6 +83,8 @@ struct ColdState : Pooled {
     std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
 
     HandoverState ending;
+
+    std::string fields;  // of a class that is not durable, between two instances; see core/entity/instance
 
     bool is_interrupted = false;  // the node has canceled the handler that is about to fail
 

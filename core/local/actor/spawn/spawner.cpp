@@ -88,7 +88,7 @@ Result<Ptr<Cell>> Spawner::spawn_from(SpawnStage first, Cell &parent, Ptr<const 
     return create(parent, std::move(props), std::move(name));
 }
 
-Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorName name) noexcept {
+Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorName name, std::string fields) noexcept {
     if (system_.guardians().closing() && &parent != system_.guardians().system().get()) {
         return Status(Code::CLOSED, "actor \"" + name.text() + "\" was not created: the system is closing");
     }
@@ -132,6 +132,9 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
     const MonitorTag tag = system_.monitor().tag_of_child(parent, name, *props);
     Ptr<Cell> cell = make_counted<Cell>(system_, &parent, std::move(name), *props, *runs, mailbox.value());
     cell->state().set_tag(tag);
+    if (!fields.empty()) {
+        cell->state().cold().fields = std::move(fields);
+    }
     (void)polled.release();
     Status joined = props->polled ? props->polled->add(*cell) : Status();
     Status added = joined.ok() ? parent.tree().family().add(*cell) : std::move(joined);
