@@ -4,6 +4,7 @@
 #include "core/entity/handover/peer_session.h"
 #include "core/entity/handover/senders.h"
 #include "core/entity/handover/transfer_order.h"
+#include "core/entity/instance/kept_fields.h"
 #include "core/entity/partition/proxy_machine.h"
 #include "core/entity/partition/singleton_supervision.h"
 #include "core/local/actor/actor_timers.h"
@@ -187,6 +188,12 @@ void PartitionProxy::on_terminated(Context &context) {
     const Ptr<Cell> ended = std::exchange(actor_, nullptr);
     dismiss_senders(context);
     (void)partition_->take_offer(inherited_.list);
+    // Even without a successor now, no other node may start the partition before it has the fields of its entities.
+    EnvelopeList fields =
+        context.self().stash().pop_if([](const Envelope &each) { return each.type() == types::entity_fields; });
+    while (Envelope *each = fields.pop_front()) {
+        inherited_.list.push_back(each);
+    }
     partition_->reset();
     apply(context, machine_.on_stopped(facts(context)));
     note_absence(context, machine_.state() == Machine::State::finished ? ended.get() : nullptr);
@@ -399,6 +406,7 @@ ProxyMachine::Facts PartitionProxy::facts(Context &context) {
     if (cluster_->term.uid() != machine_.self().uid) {
         machine_.become(cluster_->self());
         senders_ = {};
+        drop_moving_fields(context.self().stash(), inherited_.list);
     }
     if (!senders_.empty() || !machine_.transfers().empty()) {
         cluster_->inspect([this](const Membership &machine, Now) { forget_ended(machine.view()); });
