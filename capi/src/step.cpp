@@ -2,6 +2,7 @@
 
 #include "capi/src/send.h"
 #include "core/classes/task_options.h"
+#include "core/entity/instance/kept_fields.h"
 #include "core/entity/step/rows_ref.h"
 #include "core/entity/step/stored_message.h"
 
@@ -22,6 +23,23 @@ motet_error_t *in_collection(const motet_ref_t *actor, int64_t step, const char 
     return in_step(actor, step, collection == nullptr ? "collection" : missing, [&](const StepRef &own) -> Status {
         motet::Result<RowsRef> rows = RowsRef::of(own, collection);
         return rows.ok() ? body(rows.value()) : std::move(rows.status());
+    });
+}
+
+// Runs a function that uses the state. In a class that is not durable, in_memory gets the actor instead.
+template <typename InMemory, typename Body>
+motet_error_t *with_state(const motet_ref_t *actor, int64_t step, const char *missing, const InMemory &in_memory,
+                          const Body &body) {
+    motet::Cell *cell = to_cell(actor);
+    if (!motet::keeps_fields(cell)) {
+        return in_step(actor, step, missing, body);
+    }
+    return guard([&]() -> Status {
+        if (missing != nullptr) {
+            return null_argument(missing);
+        }
+        in_memory(*cell);
+        return {};
     });
 }
 
@@ -55,6 +73,9 @@ int64_t motet_step_number(const motet_ref_t *actor) {
 
 motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t step) {
     return guard_number([&]() -> motet_type_t {
+        if (const motet::Cell *cell = to_cell(actor); motet::keeps_fields(cell)) {
+            return motet::has_left_fields(*cell) ? cell->props().class_type : 0;
+        }
         const std::optional<StepRef> own = to_step(actor, step);
         if (!own) {
             return to_number(not_durable(actor).code());
@@ -72,13 +93,17 @@ motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step, motet_by
     if (out != nullptr) {
         *out = nullptr;
     }
-    motet_error_t *error = in_step(actor, step, out == nullptr ? "out" : nullptr, [&](const StepRef &own) -> Status {
-        auto state = own.state();
-        if (state.ok() && state.value()) {
-            *out = new motet_bytes{state.value()->data};
-        }
-        return std::move(state.status());
-    });
+    const auto take = [&](motet::Cell &cell) {
+        *out = motet::has_left_fields(cell) ? new motet_bytes{motet::take_left_fields(cell)} : nullptr;
+    };
+    motet_error_t *error =
+        with_state(actor, step, out == nullptr ? "out" : nullptr, take, [&](const StepRef &own) -> Status {
+            auto state = own.state();
+            if (state.ok() && state.value()) {
+                *out = new motet_bytes{state.value()->data};
+            }
+            return std::move(state.status());
+        });
     return error != nullptr || *out != nullptr ? error : make_error(Code::NOT_FOUND, "the entity has no state");
 }
 
@@ -97,14 +122,18 @@ int32_t motet_step_must_save(const motet_ref_t *actor, int64_t step) {
 }
 
 motet_error_t *motet_step_reject_state(const motet_ref_t *actor, int64_t step, const char *reason) {
-    return in_step(actor, step, reason == nullptr ? "reason" : nullptr,
-                   [&](const StepRef &own) { return own.reject_state(reason); });
+    return with_state(
+        actor, step, reason == nullptr ? "reason" : nullptr,
+        [&](const motet::Cell &cell) { motet::warn_of_unreadable_fields(cell, reason); },
+        [&](const StepRef &own) { return own.reject_state(reason); });
 }
 
 motet_error_t *motet_step_save(const motet_ref_t *actor, int64_t step, motet_type_t type, const uint8_t *data,
                                size_t size) {
-    return in_step(actor, step, missing_data(data, size),
-                   [&](const StepRef &own) { return own.save(type, to_bytes(data, size)); });
+    return with_state(
+        actor, step, missing_data(data, size),
+        [&](motet::Cell &cell) { motet::leave_fields(cell, {reinterpret_cast<const char *>(data), size}); },
+        [&](const StepRef &own) { return own.save(type, to_bytes(data, size)); });
 }
 
 motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step) {

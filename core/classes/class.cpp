@@ -2,7 +2,10 @@
 
 #include "core/base/text.h"
 #include "core/classes/method_run.h"
+#include "core/entity/instance/kept_fields.h"
 #include "core/features/contract/contracts.h"
+#include "core/features/contract/payload_check.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/path.h"
 
 namespace motet::classes {
@@ -14,11 +17,28 @@ class ClassBehavior final : public Behavior {
     explicit ClassBehavior(ClassInstance instance) : instance_(std::make_shared<ClassInstance>(std::move(instance))) {}
 
     Code receive(Context &context, const Envelope &envelope) override {
-        return MethodRun::receive(instance_, context, envelope);
+        if (!is_lifecycle_signal(envelope.type()) || !keeps_fields(&context.self())) [[likely]] {
+            return MethodRun::receive(instance_, context, envelope);
+        }
+        if (!std::exchange(has_taken_fields_, true)) {
+            take_fields(context.self());
+        }
+        const Code code = MethodRun::receive(instance_, context, envelope);
+        if (is_last_hook(envelope.type())) {
+            leave_fields(context.self(), instance_->fields);
+        }
+        return code;
     }
 
   private:
+    void take_fields(Cell &actor) {
+        std::string fields = take_left_fields(actor);
+        const Status fits = fields.empty() ? Status() : check_payload(instance_->of->declared.state, bytes_in(fields));
+        fits.ok() ? void(instance_->fields = std::move(fields)) : warn_of_unreadable_fields(actor, fits.message());
+    }
+
     const std::shared_ptr<ClassInstance> instance_;
+    bool has_taken_fields_ = false;
 };
 
 }  // namespace

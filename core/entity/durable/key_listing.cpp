@@ -33,8 +33,6 @@ struct KeyPageKeys {
     static constexpr std::string_view names[] = {"keys", "next_page_token"};
 };
 
-// The token is the first key of the next page, escaped because a key can have any bytes. So a listing holds nothing
-// between its pages, and any node can continue it.
 struct KeyListing {
     Status answer(Result<std::vector<std::string>> found, const Durables &durables) const {
         if (!found.ok()) {
@@ -42,23 +40,13 @@ struct KeyListing {
                       nullptr);
             return std::move(found.status());
         }
-        std::vector<std::string> keys;
-        std::string token;
-        for (const std::string &key : found.value()) {
-            if (key.starts_with(prefix) && std::ssize(keys) < limit) {
-                keys.push_back(readable_name(name_of_key(key)));
-            } else if (key.starts_with(prefix)) {
-                token = name_of_key(key);
-            }
-        }
-        (void)hold(request->sender())
-            ->tell(types::key_page, encode_body<KeyPageKeys>(keys, token), nullptr, request->trace());
+        std::erase_if(found.value(), [this](const std::string &key) { return !key.starts_with(wanted.prefix); });
+        reply_with_keys(*request, found.value(), std::min(found.value().size(), static_cast<size_t>(wanted.limit)));
         return {};
     }
 
     OwnedEnvelope request;
-    std::string prefix;
-    int32_t limit;
+    KeyRequest wanted;
 };
 
 struct KeyRange {
@@ -68,30 +56,46 @@ struct KeyRange {
 
 }  // namespace
 
-void list_keys(Context &context, const std::string &path) {
-    Durables &durables = Durables::of(context.system());
+std::optional<KeyRequest> read_key_request(Context &context) {
     const Envelope &request = *context.envelope();
     const auto fields = decode<ListKeysFields>(request.payload());
     if (!fields || !request.sender() || !request.sender()->is_ask()) {
-        return context.drop(Code::INVALID, "a ListKeys must be asked, and has a prefix, a page_token and a limit");
+        context.drop(Code::INVALID, "a ListKeys must be asked, and has a prefix, a page_token and a limit");
+        return std::nullopt;
     }
     if (fields->limit < 0 || fields->limit > kMaxKeysOfPage) {
-        return context.drop(Code::INVALID, "the limit of a page of keys is 0 to " + std::to_string(kMaxKeysOfPage) +
-                                               ", not " + std::to_string(fields->limit));
+        context.drop(Code::INVALID, "the limit of a page of keys is 0 to " + std::to_string(kMaxKeysOfPage) + ", not " +
+                                        std::to_string(fields->limit));
+        return std::nullopt;
     }
-    if (!durables.queue().find_layout(path)) {
-        return context.drop(Code::INVALID_STATE, "these entities are not durable, so they have no stored keys");
+    const std::string prefix(fields->prefix);
+    return KeyRequest{prefix, std::max(prefix, unescape_name(fields->page_token)),
+                      fields->limit == 0 ? kMaxKeysOfPage : static_cast<int32_t>(fields->limit)};
+}
+
+// The token is the first key of the next page, escaped because a key can have any bytes. So a listing holds nothing
+// between its pages, and any node can continue it.
+void reply_with_keys(const Envelope &request, std::span<const std::string> keys, size_t count) {
+    std::vector<std::string> page;
+    for (const std::string &key : keys.first(count)) {
+        page.push_back(readable_name(name_of_key(key)));
     }
-    OwnedEnvelope copy(request.copy());
+    const std::string token = count < keys.size() ? name_of_key(keys[count]) : "";
+    (void)hold(request.sender())
+        ->tell(types::key_page, encode_body<KeyPageKeys>(page, token), nullptr, request.trace());
+}
+
+void list_keys(Context &context, const std::string &path) {
+    Durables &durables = Durables::of(context.system());
+    const std::optional<KeyRequest> wanted = read_key_request(context);
+    OwnedEnvelope copy(wanted ? context.envelope()->copy() : nullptr);
     if (!copy) {
-        return context.drop(Code::NO_MEMORY);
+        return wanted ? context.drop(Code::NO_MEMORY) : void();
     }
     hold_ask(*copy);
-    const std::string prefix(fields->prefix);
-    const auto listing = std::make_shared<const KeyListing>(
-        KeyListing{std::move(copy), prefix, fields->limit == 0 ? kMaxKeysOfPage : static_cast<int32_t>(fields->limit)});
+    const auto listing = std::make_shared<const KeyListing>(KeyListing{std::move(copy), *wanted});
     Job job = make_job(
-        Lane::operators, KeyRange{{path, std::max(prefix, unescape_name(fields->page_token))}, listing->limit + 1},
+        Lane::operators, KeyRange{{path, wanted->first}, wanted->limit + 1},
         [](store::StoreQueries &store, const KeyRange &range) { return store.list_keys(range.first, range.most); },
         [listing, &durables](const KeyRange &, auto found) { return listing->answer(std::move(found), durables); });
     job.is_wanted = [listing] { return is_open_ask(*listing->request); };

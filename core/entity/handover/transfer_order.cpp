@@ -5,6 +5,8 @@
 #include <map>
 #include <utility>
 
+#include "core/local/message/types.h"
+
 namespace motet {
 
 Ptr<const Hop> transfer_hop(uint64_t number, uint64_t node, const std::string &path) {
@@ -51,6 +53,7 @@ void mark_as_oldest(Envelope &message) {
 
 void put_oldest_first(std::vector<Envelope *> &messages) {
     std::stable_partition(messages.begin(), messages.end(), is_marked_as_oldest);
+    std::ranges::stable_partition(messages, [](const Envelope *each) { return each->type() == types::entity_fields; });
 }
 
 }  // namespace motet

@@ -17,7 +17,8 @@ Ptr<const Hop> transfer_hop(uint64_t number, uint64_t node, const std::string &p
 void restore_transfer_order(std::vector<Envelope *> &messages, const std::string &path);
 
 // The previous host of a busy entity can hand its messages over only when it has stopped, and by then newer ones wait
-// on the next host, or on several. So it marks them. The second function moves the marked messages to the front.
+// on the next host, or on several. So it marks them. The second function moves the marked messages to the front, and
+// the fields of entities before even those, because the first other message of a key would start it without them.
 // REQUIRES: the message is addressed to an entity.
 void mark_as_oldest(Envelope &message);
 void put_oldest_first(std::vector<Envelope *> &messages);

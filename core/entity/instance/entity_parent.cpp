@@ -10,6 +10,8 @@
 #include "core/entity/durable/key_listing.h"
 #include "core/entity/handover/transfer_order.h"
 #include "core/entity/instance/false_starts.h"
+#include "core/entity/instance/kept_fields.h"
+#include "core/entity/instance/live_keys.h"
 #include "core/entity/instance/stragglers.h"
 #include "core/entity/instance/waiting_keys.h"
 #include "core/entity/step/durable_actor.h"
@@ -57,6 +59,7 @@ class EntityParent final : public Behavior {
         int64_t given = 0;    // messages, also direct ones
         bool is_used = true;  // since the last sweep
         bool ending = false;
+        bool retires = false;    // it has begun to end before a move, which therefore leaves it behind
         bool is_wanted = false;  // the store has messages for its successor
 
         void count_message() {
@@ -71,6 +74,10 @@ class EntityParent final : public Behavior {
     static void schedule_tick(Context &context);
     void take_released();
     void start(Context &context, const std::string &key);
+    void receive_fields(Context &context, const Envelope &message);
+    void keep_fields(const std::string &name, const Entity &entity);
+    void hand_over_fields(Context &context);
+    void list_keys(Context &context);
     void route(Context &context, const Envelope &envelope);
     void ask_writer(Context &context, const std::string &key);
     void route_by_key(Context &context, const Envelope &envelope, const std::string &name);
@@ -97,6 +104,7 @@ class EntityParent final : public Behavior {
     // By name. Unlike the family, it keeps an entity until this actor has taken the messages that it has returned.
     FlatMap<Entity> entities_;
     FalseStarts false_starts_;
+    MovingFields moving_;              // of keys that are not among those
     WaitingKeys waiting_;              // empty while the partition ends: all messages are then in the stash
     LocalPartition::Names elsewhere_;  // must end on other nodes first
     std::optional<LocalPartition::Names> next_elsewhere_;  // until the messages of the others have arrived here
@@ -117,6 +125,10 @@ Code EntityParent::receive(Context &context, const Envelope &envelope) {
     case types::pre_restart:
     case types::post_stop:
         waiting_.give_up(context.self());
+        for (auto &[name, entity] : entities_) {  // some are left if the node has no time to wait for them
+            keep_fields(name, entity);
+        }
+        hand_over_fields(context);
         if (offered_) {
             std::vector<Envelope *> messages = take_for_next_host(context, {});
             context.self().stash().push_front(messages);
@@ -133,6 +145,12 @@ Code EntityParent::receive(Context &context, const Envelope &envelope) {
         return Code::OK;
     case types::durable_start:
         start(context, {envelope.payload().begin(), envelope.payload().end()});
+        return Code::OK;
+    case types::entity_fields:
+        receive_fields(context, envelope);
+        return Code::OK;
+    case types::list_keys:
+        list_keys(context);
         return Code::OK;
     case types::poison_pill:
     case types::stop_after_calls:
@@ -185,6 +203,9 @@ void EntityParent::tick(Context &context) {
         context.self().deliver_unbounded(Envelope::certain(types::check, kMark, nullptr, {}));
     }
     follow_stragglers(context);
+    for (const std::string &name : ends_since_ ? std::vector<std::string>() : moving_.names()) {
+        start(context, unescape_name(name));
+    }
     for (const std::string &name : waiting_.names()) {
         resume(context, name);
     }
@@ -202,7 +223,7 @@ void EntityParent::take_released() {
     elsewhere_ = *std::exchange(next_elsewhere_, std::nullopt);
 }
 
-// The store has messages for this key. It asks again if no entity starts.
+// The store has messages for this key, or it has moved here. Both try again if no entity starts.
 void EntityParent::start(Context &context, const std::string &key) {
     const std::string name = name_of_key(key);
     if (const auto found = entities_.find(name); found != entities_.end()) {
@@ -217,10 +238,53 @@ void EntityParent::start(Context &context, const std::string &key) {
     }
 }
 
-void EntityParent::route(Context &context, const Envelope &envelope) {
-    if (envelope.type() == types::list_keys) {
-        return durable::list_keys(context, partition_->allocator->path());
+// A key that is live has newer fields than these, which a failure must have delayed.
+void EntityParent::receive_fields(Context &context, const Envelope &message) {
+    const std::string name(addressed_key(message, name_));
+    if (!name.empty() && !entity_->make_gates && entities_.find(name) == entities_.end()) {
+        moving_.add(name, {message.payload().begin(), message.payload().end()});
+        start(context, unescape_name(name));
     }
+}
+
+// An object of a class moves even without fields, so that it starts again.
+void EntityParent::keep_fields(const std::string &name, const Entity &entity) {
+    if (entity_->class_type != 0 && !entity_->make_gates && !entity.retires && entity.actor->stopped()) {
+        moving_.add(name, take_left_fields(*entity.actor));
+    }
+}
+
+// Without its quorum lease, this node cannot know that the others have not started these keys again.
+void EntityParent::hand_over_fields(Context &context) {
+    Cell &self = context.self();
+    if (!moving_.empty() && self.inbox().returns_messages() && self.allows_handlers()) {
+        if (const Assignment now = partition_->assignment(); now.owner || now.successor) {
+            moving_.hand_over(self);
+        }
+    }
+}
+
+void EntityParent::list_keys(Context &context) {
+    if (entity_->make_gates) {
+        durable::list_keys(context, partition_->allocator->path());
+    } else if (ends_since_) {
+        context.stash_or_drop();
+    } else if (!asks_one_partition(context)) {
+        list_live_keys(context, settings_.count);
+    } else {
+        answer_with_live_keys(context, [this](const NameVisitor &visit) {
+            for (auto &[name, entity] : entities_) {
+                if (entity.ending ? !entity.retires : !entity.is_leaving()) {
+                    visit(name);
+                }
+            }
+            std::ranges::for_each(elsewhere_, visit);
+            std::ranges::for_each(moving_.names(), visit);
+        });
+    }
+}
+
+void EntityParent::route(Context &context, const Envelope &envelope) {
     if (ends_since_) {
         return context.stash_or_drop();  // for the next owner of the partition
     }
@@ -366,13 +430,17 @@ void EntityParent::forward(Context &context, Envelope *copy, Entity &entity) {
 Ptr<Cell> EntityParent::make(Context &context, const std::string &name) {
     MOTET_ASSERT(!ends_since_ && !elsewhere_.contains(name) && entities_.find(name) == entities_.end());
     const std::string key = unescape_name(name);
+    std::string fields = moving_.take(name);
     if (hash_of_entity(name) % static_cast<size_t>(settings_.count) != partition_->number || key.empty() ||
         key.size() > kMaxKeySize || name_of_key(key) != name) {
         context.drop(Code::INVALID, "its key is not valid, or belongs to another partition");
         return {};
     }
+    Spawner &spawner = context.system().spawner();
     Result<Ptr<Cell>> made =
-        context.system().spawner().spawn_from(SpawnStage::composition, context.self(), entity_, ActorName::of(name));
+        fields.empty() || entity_->strategies[SpawnStage::composition]
+            ? spawner.spawn_from(SpawnStage::composition, context.self(), entity_, ActorName::of(name))
+            : spawner.create(context.self(), entity_, ActorName::of(name), std::move(fields));
     if (!made.ok()) {
         context.system().log().error(name_ + '/' + name + ": " + made.status().message());
         context.drop(made.status().code(), made.status().message());
@@ -420,6 +488,7 @@ void EntityParent::sweep(Context &context) {
 
 // A move overrides a passivation, in which the entity would first handle all its messages.
 void EntityParent::end(Entity &entity, StopAfter what) {
+    entity.retires = entity.ending ? entity.retires : what == StopAfter::messages || entity.is_leaving();
     if (!std::exchange(entity.ending, true) || what == StopAfter::open_calls) {
         hand_over(*entity.actor, what);
     }
@@ -483,6 +552,7 @@ std::vector<Envelope *> EntityParent::take_for_next_host(Context &context, const
 // A key may start on the next node only when its waiting messages have arrived there.
 void EntityParent::release_others(Context &context) {
     const LocalPartition::Names names = stragglers_.names();
+    hand_over_fields(context);
     std::vector<Envelope *> messages = take_for_next_host(context, names);
     if (messages.empty() && names == offered_) {
         return;
@@ -509,6 +579,11 @@ void EntityParent::ended(Context &context, const ActorRef &gone) {
         const int64_t returned = cold ? cold->ending.returned : 0;
         false_starts_.ended(name, !entity.ending && returned > 0 && returned >= given, context.system().clock().mono());
         waiting_.begin_portions(name, given - returned);
+        // An entity that stops itself, even during a move, wants its key to begin anew.
+        const bool moves = entity.ending && (!cold || !cold->ending.was_stopped || stragglers_.was_interrupted(name));
+        if (moves) {
+            keep_fields(name, entity);
+        }
         // Its next handler may take as long, and would hold up the move again just when that can go on.
         if (stragglers_.remove(name) && stored && !ends_since_) {
             false_starts_.pause(name, context.system().clock().mono() + kAfterStraggler);
@@ -516,7 +591,7 @@ void EntityParent::ended(Context &context, const ActorRef &gone) {
         if (false_starts_.has_pauses()) {
             schedule_tick(context);
         }
-        if (entity.is_wanted) {
+        if (entity.is_wanted || moving_.has(name)) {
             start(context, unescape_name(name));
         }
     }

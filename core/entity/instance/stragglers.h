@@ -29,6 +29,8 @@ class Stragglers {
         all_.try_emplace(name, Straggler{std::move(actor), since});
     }
 
+    bool was_interrupted(const std::string &name) const { return all_.contains(name) && all_.at(name).is_interrupted; }
+
     // Returns whether it was one.
     bool remove(const std::string &name) { return all_.erase(name) > 0; }
 

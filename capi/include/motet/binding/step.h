@@ -16,7 +16,13 @@
  * than 16 MiB. Each of these errors drops the step as motet_step_abort() does, and so does a reply that fails. After
  * TYPE_MISMATCH, the ask of the step fails with that code too.
  *
- * Threads: every function may be called from any thread.
+ * A class that is not durable has no steps. It uses four of these functions to pass its fields on to its next instance,
+ * after a restart or a move, and may call them only in its hooks. In PreRestart and PostStop, motet_step_save() leaves
+ * the fields of the last method that has succeeded, whatever its type argument is. In PreStart and PostRestart,
+ * motet_step_state_type() tells whether there are any, and motet_step_state() returns them, only once. If the instance
+ * cannot decode them, motet_step_reject_state() logs that and returns NULL, and it begins with its initial fields.
+ *
+ * Threads: in a durable class, every function may be called from any thread.
  */
 #ifndef MOTET_BINDING_STEP_H
 #define MOTET_BINDING_STEP_H
