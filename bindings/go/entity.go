@@ -157,8 +157,8 @@ func (s *System) Host(name string, props Props, options ...HostOptions) (*Ref, e
 	return s.Spawn(props.with(property.Set{"entities": "on"}, sumOf(options).properties()), name)
 }
 
-// StoredKeys returns a page of the keys of durable entities that have a state, on any member. The time limit and the errors
-// are those of Ask, with ErrInvalidState if the entities are not durable.
+// StoredKeys returns a page of the keys of durable entities that have a state, on any member. If the entities are not
+// durable, it has the keys that are live. The time limit and the errors are those of Ask.
 func (s *System) StoredKeys(ctx context.Context, name string, request ListKeys) (KeyPage, error) {
 	anyEntity, err := s.Entity(name, "keys")
 	if err != nil {

@@ -167,6 +167,7 @@ func (o *object) PostRestart(ctx *Context, reason *Error) error {
 
 func (o *object) PreRestart(ctx *Context, reason *Error) error {
 	o.usual, o.lacksDefault = nil, false
+	o.leaveFields(ctx)
 	if o.has("PreRestart") {
 		return o.runHook(ctx, "PreRestart", reflect.ValueOf(reason))
 	}
@@ -174,11 +175,40 @@ func (o *object) PreRestart(ctx *Context, reason *Error) error {
 }
 
 func (o *object) PostStop(ctx *Context) error {
-	o.usual, o.lacksDefault = nil, false // A stop must not bring a deleted state back.
+	o.usual, o.lacksDefault = nil, false              // A stop must not bring a deleted state back.
+	if int(ctx.record.number) == raw.TYPE_POST_STOP { // and not in place of PreRestart, whose changes do not count
+		defer o.leaveFields(ctx)
+	}
 	if o.has("PostStop") {
 		return o.runHook(ctx, "PostStop")
 	}
 	return nil
+}
+
+// leaveFields passes the fields of a class in memory on to its next instance, after a restart or on another node.
+func (o *object) leaveFields(ctx *Context) {
+	if ctx.step == nil && o.layout != nil && !o.class.isTasks() {
+		_ = takeError(raw.Step_save(ctx.cell.self.handle, int64(raw.STEP_CURRENT), 0, o.saved)) // It fails only after the end of the actor.
+	}
+}
+
+// inherit takes the fields that the previous instance has left.
+func (o *object) inherit(ctx *Context) (err error) {
+	actor := ctx.cell.self.handle
+	if raw.Step_state_type(actor, int64(raw.STEP_CURRENT)) <= 0 {
+		return nil
+	}
+	var left uintptr
+	if err := takeError(raw.Step_state(actor, int64(raw.STEP_CURRENT), &left)); err != nil {
+		return err
+	}
+	takeBytes(left, func(data []byte) { err = o.decode(ctx, data) })
+	if err != nil {
+		o.dirty = true
+		return takeError(raw.Step_reject_state(actor, int64(raw.STEP_CURRENT), escapeNul(err.(*Error).Message)))
+	}
+	o.saved, err = o.layout.fields.Append(o.saved[:0], o.fields)
+	return err
 }
 
 func (o *object) has(hook string) bool { return o.layout != nil && o.layout.hooks[hook].IsValid() }
@@ -196,6 +226,8 @@ func (o *object) start(ctx *Context) (err error) {
 	}
 	if err = o.noteInitial(); err == nil && ctx.step != nil {
 		o.number, err = ctx.System().declareState(o.layout)
+	} else if err == nil {
+		err = o.inherit(ctx)
 	}
 	if err != nil {
 		o.layout = nil

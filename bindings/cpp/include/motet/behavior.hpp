@@ -100,6 +100,7 @@ template <bool has_fields> class Turn {
     Turn(NoFields &, Context &, motet_context_t *) {}
     void pause() {}
     void finish(bool) {}
+    void take_back() {}
 };
 template <> class Turn<true> {
   public:
@@ -114,6 +115,7 @@ template <> class Turn<true> {
 
     void pause() { context_.fields_->pause(&context_); }
     void finish(bool may_have_changed) { context_.fields_->finish(raw_, may_have_changed); }
+    void take_back() { context_.fields_->take_back(); }
 
   private:
     Context &context_;
@@ -138,10 +140,15 @@ void end_handler(motet_context_t *raw, ThisTurn &turn, GetResult get_result) {
     } else {
         auto result = get_result();
         turn.finish(may_change<M>);
-        if constexpr (is_call<M>) {
-            reply_with(context, ReplyTo<M>{{std::move(result)}});
-        } else {
-            reply_with(context, result);
+        try {
+            if constexpr (is_call<M>) {
+                reply_with(context, ReplyTo<M>{{std::move(result)}});
+            } else {
+                reply_with(context, result);
+            }
+        } catch (...) {
+            turn.take_back();
+            throw;
         }
     }
 }
@@ -287,6 +294,11 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
             has_failed_ = true;
         } else if (type == MOTET_TYPE_POST_STOP && has_failed_) {
             return true;  // a stop has met the restart, and this object has had its last hook already
+        }
+        if constexpr (is_entity<Class>) {
+            if (type <= MOTET_TYPE_POST_RESTART) {  // the four hooks have the lowest numbers
+                fields_.before_hook(context.context_, type);
+            }
         }
         return (try_one<M>(types_[index++], type, context, message, keep) || ...) || store_defaults(type, context);
     }

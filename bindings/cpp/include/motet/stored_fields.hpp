@@ -81,21 +81,47 @@ class StoredFields {
 
     void pause(const void *handler) { paused_ = handler; }
 
+    // In a class that is not durable, an instance takes the fields of its predecessor, and leaves them for the next
+    // one.
+    void before_hook(motet_context_t *context, motet_type_t hook) {
+        if (is_durable_) {
+            return;
+        }
+        if (!std::exchange(is_loaded_, true)) {
+            inherit(context);
+        }
+        if (hook == MOTET_TYPE_PRE_RESTART || hook == MOTET_TYPE_POST_STOP) {
+            paused_ = nullptr;  // that coroutine never ends, so its changes are undone
+            is_stopping_ = hook == MOTET_TYPE_POST_STOP;
+            save(context);
+        }
+    }
+
     void finish(motet_context_t *context, bool may_have_changed) {
         const bool was_erased = std::exchange(was_erased_, false);
         const motet_ref_t *actor = motet_context_self(context);
-        const bool has_changed = ((may_have_changed || was_erased) && encode(kept_)) || must_store_default(context);
+        has_replaced_ = (may_have_changed || was_erased) && encode(kept_, is_durable_ ? nullptr : &replaced_);
+        const bool has_changed = has_replaced_ || must_store_default(context);
         if (is_durable_ && (has_changed || motet_step_must_save(actor, MOTET_STEP_CURRENT) != 0)) {
             is_loaded_ = false;  // the engine does not have kept_ yet
             if (motet_message_type(motet_context_message(context)) == MOTET_TYPE_PRE_RESTART) {
                 return;  // that step can only read
             }
-            const Bytes bytes = as_bytes(kept_);
-            check(motet_step_save(actor, MOTET_STEP_CURRENT, type_, bytes.data(), bytes.size()));
+            save(context);
             is_loaded_ = true;
             lacks_default_ = false;
+        } else if (has_changed && is_stopping_) {
+            save(context);
         }
         is_open_ = false;
+    }
+
+    // The reply after finish() has failed, and so has the handler. In a durable class, the engine drops its step.
+    void take_back() {
+        if (!is_durable_ && std::exchange(has_replaced_, false)) {
+            kept_.swap(replaced_);
+            is_open_ = true;
+        }
     }
 
     // Whether the next instance could begin with other values, so that those of this one must be stored.
@@ -130,11 +156,34 @@ class StoredFields {
     }
 
   private:
-    // Replaces the bytes with the encoded fields, and returns whether they have changed.
-    virtual bool encode(std::string &bytes) const = 0;
+    // Replaces the bytes with the encoded fields, and returns whether they have changed. If so, `earlier` gets the
+    // previous bytes, unless it is nullptr.
+    virtual bool encode(std::string &bytes, std::string *earlier = nullptr) const = 0;
     virtual void decode(motet_system_t *system, Bytes bytes) = 0;
     // Decodes the state that the engine has, if there is one. copy: gets its bytes, unless it is nullptr.
     virtual void load(motet_context_t *context, std::string *copy) = 0;
+
+    void save(motet_context_t *context) const {
+        const Bytes bytes = as_bytes(kept_);
+        check(motet_step_save(motet_context_self(context), MOTET_STEP_CURRENT, type_, bytes.data(), bytes.size()));
+    }
+
+    void inherit(motet_context_t *context) {
+        const motet_ref_t *actor = motet_context_self(context);
+        if (motet_step_state_type(actor, MOTET_STEP_CURRENT) <= 0) {
+            return;
+        }
+        motet_bytes_t *out = nullptr;
+        check(motet_step_state(actor, MOTET_STEP_CURRENT, &out));
+        const OwnedBytes owner(out);
+        try {
+            decode(motet_context_system(context), Bytes(motet_bytes_data(out), motet_bytes_size(out)));
+            encode(kept_);
+        } catch (...) {
+            check(motet_step_reject_state(actor, MOTET_STEP_CURRENT, std::string(current_exception_text()).c_str()));
+            restore(context, initial_);
+        }
+    }
 
     // A stream cannot save, and a stop must not bring a deleted state back.
     bool must_store_default(motet_context_t *context) const {
@@ -188,13 +237,16 @@ class StoredFields {
 
     std::string initial_;                 // the fields as the constructor has left them
     std::string kept_;                    // the fields as the last finished handler has left them
+    std::string replaced_;                // kept_ before its last change, if the class is not durable
     const void *paused_ = nullptr;        // the coroutine that has run last, if it waits
     const std::string *usual_ = nullptr;  // see sample_fields(); nullptr if this object has the same values
     bool is_durable_;
     motet_type_t type_;
     bool is_open_ = false;            // the fields may differ from kept_
+    bool has_replaced_ = false;       // the last finish() has changed kept_
     bool was_erased_ = false;         // even a const method can do that
     bool is_loaded_ = false;          // kept_ has what the engine has
+    bool is_stopping_ = false;        // it is not durable, and PostStop has begun
     bool lacks_default_ = false;      // the state lacks a computed one
     bool has_varying_parts_ = false;  // a struct inside the state has one, which no sample shows in an empty container
 };
@@ -228,10 +280,13 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
   private:
     static constexpr const char *name = message_name<State<Class>>::value;
 
-    bool encode(std::string &bytes) const override {
+    bool encode(std::string &bytes, std::string *earlier) const override {
         return detail::encode(state_, name, [&](Bytes now) {
             const bool has_changed = bytes != as_text(now);
             if (has_changed) {
+                if (earlier != nullptr) {
+                    earlier->swap(bytes);
+                }
                 bytes = as_text(now);
             }
             return has_changed;

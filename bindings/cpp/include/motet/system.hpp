@@ -218,7 +218,7 @@ class SystemView {
     }
 
     // Returns the future of a store::KeyPage, with the keys of durable entities that have a state. It works on any
-    // member, and fails with Code::invalid_state if the entities are not durable.
+    // member. If the entities are not durable, the page has the keys that are live.
     [[nodiscard]] Future<store::KeyPage> stored_keys(const std::string &name, const store::ListKeys &request = {},
                                                      Duration timeout = detail::usual_timeout) const {
         return entity(name, "keys").ask<store::KeyPage>(request, timeout);

@@ -1,7 +1,7 @@
 """Instance: the actor that runs an object of an Entity class. It calls its methods, and saves and restores its fields.
 
 Knows steps and replies. Must never decide whether a step is stored, which the engine does. It only keeps the fields
-equal to the state that the engine has.
+equal to the state that the engine has. Without a store, it passes them on to the next instance through the engine.
 """
 
 import contextlib
@@ -53,6 +53,22 @@ class Instance(Actor):
             self._computed = self._codec.computed_fields(self.entity, self._initial)
         #: Whether the stored state lacks one of them.
         self._lacks_default = False
+        if context._step is None and (number := _native.step_state_type(context._cell, _native.STEP_CURRENT)) > 0:
+            self._inherit(context, number)
+
+    def _inherit(self, context: Context, number: int) -> None:
+        """Takes the fields that the previous instance has left, before its restart or on its node."""
+        data = _native.step_state(context._cell, _native.STEP_CURRENT)
+        try:
+            self._codec.restore(self.entity, data, number)
+            self._saved = self._codec.encode(self.entity)
+        except Exception as error:
+            _native.step_reject_state(context._cell, _native.STEP_CURRENT, sayable(str(error)) or describe(error))
+            self._may_differ = True
+
+    def _leave_fields(self, context: Context) -> None:
+        if context._step is None:
+            _native.step_save(context._cell, _native.STEP_CURRENT, self._codec.number, self._saved)
 
     def receive(self, context: Context, message: Any) -> Any:
         found = self._calls.get(type(message))
@@ -121,7 +137,7 @@ class Instance(Actor):
             return UNHANDLED if arguments else None
         if not self._begin(context, None):
             return None
-        finish = functools.partial(self._end_hook, context, saves)
+        finish = functools.partial(self._end_hook, context, name, saves)
         result = None
         try:
             result = hook(self.entity, *arguments)
@@ -137,9 +153,11 @@ class Instance(Actor):
             self.activity.running = None
         return finish(result)
 
-    def _end_hook(self, context: Context, saves: bool, result: Any) -> Any:
+    def _end_hook(self, context: Context, name: str, saves: bool, result: Any) -> Any:
         if saves and result is not UNHANDLED:
             self._end(context, result=result)
+            if name == "post_stop":
+                self._leave_fields(context)
         return result
 
     def pre_start(self, context: Context) -> Any:
@@ -147,9 +165,11 @@ class Instance(Actor):
 
     def post_stop(self, context: Context) -> Any:
         self._computed, self._lacks_default = frozenset(), False  # a stop must not bring a deleted state back
+        self._leave_fields(context)  # also if the hook fails
         return self._hook(context, "post_stop")
 
     def pre_restart(self, context: Context, reason: PreRestart) -> Any:
+        self._leave_fields(context)
         return self._hook(context, "post_stop", saves=False)
 
     def _begin(self, context: Context, method: Method | None) -> bool:

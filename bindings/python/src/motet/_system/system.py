@@ -231,8 +231,8 @@ class System(Hosting):
     ) -> KeyPage:
         """Returns a page of the keys of durable entities that have a state and begin with the prefix, on any member.
 
-        page_token: the next_page_token of the previous page, which is empty after the last one. Raises the errors of
-        `ActorRef.ask`, with Code.INVALID_STATE if the entities are not durable.
+        If the entities are not durable, it has the keys that are live. page_token: the next_page_token of the previous
+        page, which is empty after the last one. Raises the errors of `ActorRef.ask`.
         """
         page: KeyPage = await self.entity(_name_of(name), "keys").ask(ListKeys(prefix, page_token, limit), timeout)
         return page

@@ -261,8 +261,8 @@ public final class ActorSystem implements AutoCloseable {
     }
 
     /**
-     * Returns a page of the keys of durable entities that have a state, on any member. It fails as an ask does, and with {@link
-     * Code#INVALID_STATE} if the entities are not durable.
+     * Returns a page of the keys of durable entities that have a state, on any member. If the entities are not durable, it
+     * has the keys that are live. It fails as an ask does.
      */
     public CompletableFuture<KeyPage> storedKeys(String name, ListKeys request, Duration timeout) {
         return entity(name, "keys").ask(request, timeout, KeyPage.class);

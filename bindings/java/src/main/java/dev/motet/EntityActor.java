@@ -41,9 +41,34 @@ final class EntityActor implements Actor {
         context = given;
         attach(entity);
         type.fields().collections.forEach(field -> field.in(entity).connect(field, this));
+        if (context.current().step() == null) {
+            inherit();
+        }
         if (begin()) {
             start();
             save();
+        }
+    }
+
+    /** Takes the fields that the previous instance of a class in memory has left, before its restart or on its node. */
+    private void inherit() {
+        long self = context.self().handle();
+        if (Motet.step_state_type(self, Motet.STEP_CURRENT) <= 0) {
+            return;
+        }
+        byte[] payload = Codecs.take(out -> Motet.step_state(self, Motet.STEP_CURRENT, out));
+        try {
+            type.fields().restore(entity, payload, initial, context.system()::ref);
+            saved = type.fields().encode(entity);
+        } catch (RuntimeException unreadable) {
+            Motet.step_reject_state(self, Motet.STEP_CURRENT, String.valueOf(unreadable.getMessage()));
+            mayDiffer = true;
+        }
+    }
+
+    private void leaveFields() {
+        if (context.current().step() == null) {
+            Motet.step_save(context.self().handle(), Motet.STEP_CURRENT, 0, saved);
         }
     }
 
@@ -59,19 +84,22 @@ final class EntityActor implements Actor {
     @Override
     public void postStop(Context given) throws Exception {
         if (hasStarted) {
+            leaveFields(); // Also if the hook fails.
             boolean isLoaded = begin();
             lacksDefault = false; // A stop must not bring a deleted state back.
             entity.postStop();
             if (isLoaded) {
                 save();
+                leaveFields();
             }
         }
     }
 
-    /** This is not a step, so it saves nothing. */
+    /** This is not a step, so the changes of its hook are not saved. */
     @Override
     public void preRestart(Context given, Failure reason) throws Exception {
         if (hasStarted) {
+            leaveFields();
             begin();
             releasePosts();
             entity.postStop();
@@ -100,15 +128,28 @@ final class EntityActor implements Actor {
             } else if (method.isStream) {
                 stream(method, message);
             } else {
-                Object result = method.invoke(entity, message);
-                save();
-                context.answer(method.replyWith(result));
+                finish(method, method.invoke(entity, message));
             }
         } finally {
             if (context.slice().stream == null) {
                 releasePosts();
                 asker = null;
             }
+        }
+    }
+
+    /** A result that cannot be sent fails its method. In a durable class, the engine then drops the step. */
+    private void finish(Signature method, Object result) {
+        byte[] before = saved;
+        save();
+        try {
+            context.answer(method.replyWith(result));
+        } catch (RuntimeException unsent) {
+            if (step == null) {
+                saved = before;
+                mayDiffer = true;
+            }
+            throw unsent;
         }
     }
 
