@@ -17,6 +17,7 @@ static struct scenario {
     motet_testkit_t *kit;
     motet_system_t *node, *reader;
     motet_request_t *stream;
+    int32_t number; /* of node */
     bool is_durable, has_put_off;
     int64_t bonus;
     char ids[8][64], lost[64], cursor[128];
@@ -133,6 +134,7 @@ static int32_t act_on_subject(motet_context_t *context, motet_value_t *self, con
            : IS("cancel-task")     ? motet_context_cancel_task(context, "meal")
            : IS("timer")           ? motet_context_timer(context, 1, SECOND, other, NULL, 0)
            : IS("notify")          ? motet_context_tell(context, actor, other, NULL, 0)
+           : IS("bonus")           ? (now.bonus = 100, MOTET_OK)
            : IS("stop")            ? (now.bonus = 100, motet_ref_stop(actor, NULL, 0))
                                    : MOTET_E_FAILED;
 }
@@ -335,6 +337,16 @@ static const motet_member_t TILLS[2][7] = {
      {"last()", last},
      {"plan(currency: text)", plan}},
 };
+
+METHOD(read_gauge) {
+    motet_value_set_int(self, "count", motet_value_int(self, "count") + 1);
+    return note("count %d", (int)motet_value_int(self, "count"));
+}
+
+static const motet_member_t GAUGES[2][6] = {
+    {{"option partitions = 1"}, {"option durable = off"}, {"count: i64"}, {"level: i64 = 1"}, {"read()", read_gauge}},
+    {{"option partitions = 1"}, {"option durable = off"}, {"count: i64"}, {"level: text"}, {"read()", read_gauge}},
+};
 static const motet_member_t CARDS[2][3] = {
     {{"tasks"}, {"charge()", charge_euros}},
     {{"tasks"}, {"charge(currency: text = \"EUR\")", charge}},
@@ -366,7 +378,7 @@ static motet_system_t *start_node(int32_t number) {
 }
 
 static void start(int release) {
-    now.node = start_node(1);
+    now.node = start_node(now.number);
     subject[0].declaration = now.is_durable ? "option followed = state" : "option durable = off";
     CHECK_OK(motet_system_declare_class(now.node, "cooks", COOK, sizeof *COOK, NULL));
     CHECK_OK(motet_system_declare_class(now.node, "nobodies", TILLS[0], sizeof(motet_member_t), NULL));
@@ -374,6 +386,7 @@ static void start(int release) {
     run_class("ledgers", LEDGER);
     run_class("tills", TILLS[release]);
     run_class("cards", CARDS[release]);
+    run_class("gauges", GAUGES[release]);
     motet_testkit_advance(now.kit, 60 * SECOND);
 }
 
@@ -461,9 +474,15 @@ static const char *count_runs(const char *outcome) {
 /* Runs a command without a result. */
 static void prepare(const char *word, const char *words) {
     if (IS("crash") || IS("update")) {
-        CHECK_CODE(MOTET_OK, motet_testkit_crash(now.kit, 1));
+        CHECK_CODE(MOTET_OK, motet_testkit_crash(now.kit, now.number));
         motet_system_free(now.node);
         start(IS("update"));
+    } else if (IS("move")) {
+        motet_system_t *leaving = now.node;
+        now.number += 2;
+        start(*words != 0);
+        CHECK_OK(motet_system_close(leaving, 60 * SECOND));
+        motet_system_free(leaving);
     } else if (IS("serve")) {
         run_class("cooks", COOK);
     } else if (IS("tell")) {
@@ -495,6 +514,7 @@ static const char *send_command(const char *word, const char *words) {
            : IS("store")  ? ask_untyped("subjects", MOTET_TYPE_POST, post)
            : IS("listed") ? ask_untyped(words, MOTET_TYPE_LIST_KEYS, "\x81\xa5limit\x0a")
            : IS("hang")   ? ask_untyped("subjects", motet_system_type(now.node, "subjects.hang"), "\x80")
+           : IS("gauge")  ? ask_untyped("gauges", motet_system_type(now.node, "gauges.read"), "\x80")
            : IS("next")   ? next_item()
            : IS("runs")   ? count_runs(words)
            : IS("pay") || IS("plan") || IS("last") ? ask_till(word, words)
@@ -505,6 +525,7 @@ static const char *send_command(const char *word, const char *words) {
 static void run_scenarios(bool is_durable) {
     FILE *file = fopen("tests/vectors/methods.tsv", "r");
     CHECK(file != NULL);
+    const char *other_kind = is_durable ? "memory:" : "durable:";
     int lines = 0;
     bool follows_gap = false;
     for (char line[256]; fgets(line, sizeof line, file) != NULL || (line[0] = 0, now.kit != NULL);) {
@@ -515,9 +536,9 @@ static void run_scenarios(bool is_durable) {
             motet_system_free(now.reader);
             motet_system_free(now.node);
             now.kit = NULL;
-        } else if (follows_gap && (is_durable || strncmp(line, "durable:", 8) != 0)) {
+        } else if (follows_gap && strncmp(line, other_kind, strlen(other_kind)) != 0) {
             printf("  %s\n", line);
-            now = (struct scenario){.kit = motet_testkit_new(1), .is_durable = is_durable};
+            now = (struct scenario){.kit = motet_testkit_new(1), .number = 1, .is_durable = is_durable};
             start(0);
         } else if (now.kit != NULL) {
             char *rest = line;

@@ -265,6 +265,8 @@ bool Subject::use_actor(const std::string &action) {
         actor.timer(1, 1s, Ping{});
     } else if (action == "notify") {
         actor.self().tell(Ping{});
+    } else if (action == "bonus") {
+        seen.bonus = 100;
     } else if (action == "stop") {
         seen.bonus = 100;
         actor.stop();
@@ -291,6 +293,16 @@ struct Till : motet::Entity {
     }
     MOTET_METHODS(Till, "tills", (pay))
     MOTET_OPTIONS(Till, .partitions = 1)
+};
+
+struct Gauge : motet::Entity {
+    int count = 0;
+    int level = 0;
+    MOTET_FIELDS(count, level)
+
+    void read() { note("count " + std::to_string(++count)); }
+    MOTET_METHODS(Gauge, "gauges", (read))
+    MOTET_OPTIONS(Gauge, .durable = false, .partitions = 1)
 };
 
 }  // namespace first
@@ -323,6 +335,16 @@ struct Till : motet::Entity {
     MOTET_OPTIONS(Till, .partitions = 1)
 };
 
+struct Gauge : motet::Entity {
+    int count = 0;
+    std::string level;
+    MOTET_FIELDS(count, level)
+
+    void read() { note("count " + std::to_string(++count)); }
+    MOTET_METHODS(Gauge, "gauges", (read))
+    MOTET_OPTIONS(Gauge, .durable = false, .partitions = 1)
+};
+
 }  // namespace second
 
 // C++ has no direct calls, so the size of the arguments makes no difference.
@@ -330,7 +352,7 @@ class Scenario {
   public:
     explicit Scenario(bool is_durable) : is_durable_(is_durable) {
         seen = {};
-        start<first::Till, first::Card>();
+        start<first::Till, first::Card, first::Gauge>();
     }
 
     void run(const std::string &line) {
@@ -362,12 +384,13 @@ class Scenario {
             .set("health.stalled-after", "2m");
     }
 
-    template <class Till, class Card> void start() {
+    template <class Till, class Card, class Gauge> void start() {
         system_.reset();
-        system_.reset(new motet::System(kit_.start(config())));
+        system_.reset(new motet::System(kit_.start(config(), node_)));
         is_durable_ ? system_->host<Stored>() : system_->host<InMemory>();
         system_->host<Ledger>();
         system_->host<Till>();
+        system_->host<Gauge>();
         system_->serve<Card>(1);
         kit_.advance(1min);
     }
@@ -396,6 +419,8 @@ class Scenario {
         } else if (command == "pay" || command == "plan" || command == "last") {
             const std::string with_currency = std::string("\x81\xa8") + "currency\xa3" + words;
             send_untyped("tills", "tills." + command, words.empty() ? "\x80" : with_currency, false);
+        } else if (command == "gauge") {
+            send_untyped("gauges", "gauges.read", "\x80", false);
         } else if (command == "hang") {
             ada.call<&Stored::hang>().ask({.timeout = 5min}).get();
         } else if (command == "relay") {
@@ -423,8 +448,15 @@ class Scenario {
         if (command == "follow") {
             follow(words);
         } else if (command == "crash" || command == "update") {
-            kit_.crash(1);
-            command == "crash" ? start<first::Till, first::Card>() : start<second::Till, second::Card>();
+            kit_.crash(node_);
+            command == "crash" ? start<first::Till, first::Card, first::Gauge>()
+                               : start<second::Till, second::Card, second::Gauge>();
+        } else if (command == "move") {
+            const std::unique_ptr<motet::System> leaving = std::move(system_);
+            node_ += 2;
+            words.empty() ? start<first::Till, first::Card, first::Gauge>()
+                          : start<second::Till, second::Card, second::Gauge>();
+            leaving->close();
         } else if (command == "serve") {
             system_->serve<Cook>(1);
         } else if (command == "wait") {
@@ -463,6 +495,7 @@ class Scenario {
 
     const bool is_durable_;
     motet::TestKit kit_;
+    int node_ = 1;  // the number of system_
     std::unique_ptr<motet::System> system_, reader_;
     std::function<std::string()> next_;
     std::string cursor_;
@@ -477,7 +510,7 @@ TEST(CppMethodScenarios, EachHasItsLog) {
             lines.push_back(line);
         }
         for (const bool is_durable : {true, false}) {
-            if (!name.starts_with("#") && (is_durable || !name.starts_with("durable:"))) {
+            if (!name.starts_with("#") && !name.starts_with(is_durable ? "memory:" : "durable:")) {
                 SCOPED_TRACE(name + (is_durable ? "" : ", in memory"));
                 Scenario scenario(is_durable);
                 std::for_each(lines.begin(), lines.end(), [&](const std::string &line) { scenario.run(line); });

@@ -23,6 +23,8 @@ var (
 	chefs            = motet.NewTasks[*chef]("cooks")
 
 	firstTills, secondTills = motet.NewEntity[*firstTill]("tills", onePartition), motet.NewEntity[*secondTill]("tills", onePartition)
+	firstGauges             = motet.NewEntity[*gauge[int]]("gauges", onePartition, inMemory)
+	secondGauges            = motet.NewEntity[*gauge[string]]("gauges", onePartition, inMemory)
 	firstCards, secondCards = motet.NewTasks[*firstCard]("cards"), motet.NewTasks[*secondCard]("cards")
 )
 
@@ -217,6 +219,9 @@ func (p *player) act(ctx *motet.EntityContext, action, how string) error {
 		return actor.Timer(1, time.Second, remark{})
 	case "notify":
 		return actor.Self().Tell(ctx, remark{})
+	case "bonus":
+		p.j.bonus = 100
+		return nil
 	case "stop":
 		p.j.bonus = 100
 		return actor.Stop()
@@ -277,6 +282,17 @@ func (p *player) Lost(ctx *motet.EntityContext, o outcome[motet.Failure]) error 
 func (c *firstCard) Charge(*motet.Attempt) error             { return c.j.note("charge EUR") }
 func (c *secondCard) Charge(_ *motet.Attempt, m money) error { return c.j.note("charge ", m.Currency) }
 
+type gauge[T any] struct {
+	Count int
+	Level T
+	j     *journal
+}
+
+func (g *gauge[T]) Read(*motet.EntityContext) error {
+	g.Count++
+	return g.j.note("count ", g.Count)
+}
+
 func (t *firstTill) Pay(*motet.EntityContext) error {
 	t.Paid++
 	return t.j.note("pay EUR")
@@ -316,14 +332,15 @@ type methodScenario struct {
 
 func (s *methodScenario) start(isUpdate bool) {
 	j := &s.journal
-	s.crash()
 	s.system = node(s, s.ctx, scenarioSettings)
 	s.must(s.class.Host(s.system, func() *player { return &player{j: j} }))
 	s.must(ledgers.Host(s.system, func() *ledger { return &ledger{j: j} }))
 	if isUpdate {
+		s.must(secondGauges.Host(s.system, func() *gauge[string] { return &gauge[string]{j: j} }))
 		s.must(secondTills.Host(s.system, func() *secondTill { return &secondTill{j: j} }))
 		s.must(errorOf(secondCards.Serve(s.system, func() *secondCard { return &secondCard{j} }, 1)))
 	} else {
+		s.must(firstGauges.Host(s.system, func() *gauge[int] { return &gauge[int]{j: j} }))
 		s.must(firstTills.Host(s.system, func() *firstTill { return &firstTill{j: j} }))
 		s.must(errorOf(firstCards.Serve(s.system, func() *firstCard { return &firstCard{j} }, 1)))
 	}
@@ -397,6 +414,8 @@ func (s *methodScenario) send(command, words string) string {
 		ctx, cancel := context.WithTimeout(s.ctx, 20*time.Second)
 		defer cancel()
 		return nameOfResult(errorOf(motet.Ask[any](ctx, firstTills.Get(s.system, "ada").Ref(), motet.Message{Type: "tills." + command, Value: parameters})))
+	case "gauge":
+		return nameOfResult(errorOf(motet.Ask[any](s.ctx, firstGauges.Get(s.system, "ada").Ref(), motet.Message{Type: "gauges.read", Value: map[string]string{}})))
 	case "listed":
 		page, err := s.system.StoredKeys(s.ctx, words, motet.ListKeys{})
 		s.must(err)
@@ -413,7 +432,12 @@ func (s *methodScenario) send(command, words string) string {
 	case "serve":
 		s.must(errorOf(chefs.Serve(s.system, func() *chef { return &chef{&s.journal} }, 1)))
 	case "crash", "update":
+		s.crash()
 		s.start(command == "update")
+	case "move":
+		leaving := s.system
+		s.start(words != "")
+		s.must(leaving.Close(s.ctx))
 	case "wait":
 		s.kit.Advance(time.Minute)
 	case "away", "back":
@@ -447,7 +471,10 @@ func TestSharedScenariosOfMethods(t *testing.T) {
 	}
 	for _, scenario := range strings.Split(strings.TrimSpace(string(file)), "\n\n")[1:] {
 		lines := strings.Split(scenario, "\n")
-		ways := []methodScenario{{class: subjects}}
+		var ways []methodScenario
+		if !strings.HasPrefix(lines[0], "memory:") {
+			ways = append(ways, methodScenario{class: subjects})
+		}
 		if !strings.HasPrefix(lines[0], "durable:") {
 			ways = append(ways, methodScenario{class: subjectsInMemory}, methodScenario{class: subjectsInMemory, padding: strings.Repeat("x", 100_000)})
 		}

@@ -339,7 +339,9 @@ def test_stored_keys_come_in_pages():
         last = await member.stored_keys(Keeper, "a/", first.next_page_token, 3)
         assert (first.keys, last.keys, last.next_page_token) == (("a/1", "a/3", "a/ü"), ("a%2F%FF",), "")
         assert len((await host.stored_keys(Keeper)).keys) == 6
-        assert "not durable" in str(await failure(member.stored_keys("halls", timeout=60)))
+        assert (await member.stored_keys("halls", timeout=60)).keys == ()
+        await member.entity("halls", "east").ask(Note(1))
+        assert (await member.stored_keys("halls")).keys == ("east",)
         assert "0 to 1000" in str(await failure(member.stored_keys(Keeper, limit=1001)))
 
     simulate(story)

@@ -158,6 +158,8 @@ class Subject(motet.Entity):
                 context.actor.timer("t", 1, NOTE)
             case "notify":
                 context.actor.self.tell(NOTE)
+            case "bonus":
+                seen["bonus"] = 100
             case "stop":
                 seen["bonus"] = 100
                 context.actor.stop()
@@ -211,7 +213,18 @@ class Stored(Subject, name="subjects", followed=["state"], partitions=1): ...
 class InMemory(Subject, name="subjects", durable=False, partitions=1): ...
 
 
+class Gauge(motet.Entity, name="gauges", durable=False, partitions=1):
+    count: int = 0
+
+    async def read(self) -> None:
+        self.count += 1
+        log.append(f"count {self.count}")
+
+
 class First:
+    class Gauge(Gauge, name="gauges"):
+        level: int = 0
+
     class Card(motet.Tasks, name="cards"):
         async def charge(self) -> None:
             log.append("charge EUR")
@@ -225,6 +238,9 @@ class First:
 
 
 class Second:
+    class Gauge(Gauge, name="gauges"):
+        level: str = ""
+
     class Card(motet.Tasks, name="cards"):
         async def charge(self, currency: str = "EUR") -> None:
             log.append(f"charge {currency}")
@@ -255,7 +271,7 @@ class Scenario:
 
     async def start(self, release):
         self.system = motet.System(SETTINGS)
-        for cls in self.subject, Ledger, release.Till:
+        for cls in self.subject, Ledger, release.Till, release.Gauge:
             self.system.host(cls)
         self.system.serve(release.Card, limit=1)
         await asyncio.sleep(60)
@@ -292,6 +308,8 @@ class Scenario:
             case "pay" | "plan" | "last":
                 call = motet.Message(f"tills.{command}", {"currency": words} if words else {})
                 await self.system.entity("tills", "ada").ask(call, timeout=20)
+            case "gauge":
+                await self.system.entity("gauges", "ada").ask(motet.Message("gauges.read", {}))
             case "listed":
                 return "yes" if (await self.system.stored_keys(words)).keys else "no"
             case "runs":
@@ -315,6 +333,10 @@ class Scenario:
             case "crash" | "update":
                 self.kit.crash(1)
                 await self.start(Second if command == "update" else First)
+            case "move":
+                leaving = self.system
+                await self.start(Second if words else First)
+                await leaving.close()
             case "serve":
                 self.system.serve(Cook, limit=1)
             case "wait":
@@ -327,7 +349,7 @@ class Scenario:
 
 @pytest.mark.parametrize(
     ("name", "subject", "size"),
-    [(name, Stored, 0) for name in SCENARIOS]
+    [(name, Stored, 0) for name in SCENARIOS if not name.startswith("memory:")]
     + [(name, InMemory, size) for name in SCENARIOS for size in (0, 100_000) if not name.startswith("durable:")],
 )
 def test_a_scenario_has_its_log(name, subject, size):

@@ -206,6 +206,7 @@ class MethodScenariosTest {
                 case "stash" -> context().actor().stash();
                 case "timer" -> context().actor().timer("t", Duration.ofSeconds(1), NOTE);
                 case "notify" -> context().actor().self().tell(NOTE);
+                case "bonus" -> bonus = 100;
                 case "stop" -> {
                     bonus = 100;
                     context().actor().stop();
@@ -296,6 +297,28 @@ class MethodScenariosTest {
             followed = {})
     class InMemory extends SubjectEntity {}
 
+    @EntityName("gauges")
+    interface Gauge {
+        void read();
+    }
+
+    @EntityOptions(partitions = 1, durable = false)
+    class GaugeEntity extends Entity<Gauge> implements Gauge {
+        long count;
+
+        public void read() {
+            log.add("count " + ++count);
+        }
+    }
+
+    class FirstGauge extends GaugeEntity {
+        long level;
+    }
+
+    class SecondGauge extends GaugeEntity {
+        String level = "";
+    }
+
     @EntityName("cards")
     interface FirstCard {
         void charge();
@@ -376,6 +399,7 @@ class MethodScenariosTest {
         system = node();
         system.host(Subject.class, isDurable ? SubjectEntity::new : InMemory::new);
         system.host(Ledger.class, LedgerEntity::new);
+        system.host(Gauge.class, isUpdated ? SecondGauge::new : FirstGauge::new);
         if (isUpdated) {
             system.host(SecondTill.class, SecondTillEntity::new);
             system.serve(SecondCard.class, () -> currency -> log.add("charge " + currency), 1);
@@ -425,6 +449,7 @@ class MethodScenariosTest {
                 Message raw = new Message("tills." + command, words.isEmpty() ? Map.of() : Map.of("currency", words));
                 Invocation.await(system.entity("tills", "ada").ask(raw, Duration.ofSeconds(20)));
             }
+            case "gauge" -> system.entity(Gauge.class, "ada").read();
             case "listed" -> {
                 var page = system.storedKeys(words, new ListKeys("", "", 10), MINUTE);
                 return page.join().keys().isEmpty() ? "no" : "yes";
@@ -451,6 +476,11 @@ class MethodScenariosTest {
             case "crash", "update" -> {
                 kit.crash(1);
                 start(command.equals("update"));
+            }
+            case "move" -> {
+                ActorSystem leaving = system;
+                start(!words.isEmpty());
+                leaving.close();
             }
             case "serve" -> system.serve(Cook.class, () -> this::cook, 1);
             case "wait" -> kit.advance(MINUTE);
@@ -494,7 +524,9 @@ class MethodScenariosTest {
         for (String scenario : Stream.of(file.strip().split("\n\n")).skip(1).toList()) {
             String name = scenario.lines().findFirst().orElseThrow();
             List<String> lines = scenario.lines().skip(1).toList();
-            tests.add(dynamicTest(name, () -> new MethodScenariosTest().runScenario(lines, true, 0)));
+            if (!name.startsWith("memory:")) {
+                tests.add(dynamicTest(name, () -> new MethodScenariosTest().runScenario(lines, true, 0)));
+            }
             for (int size : name.startsWith("durable:") ? new int[0] : new int[] {0, 100_000}) {
                 tests.add(dynamicTest(
                         name + ", in memory with " + size + " bytes",
