@@ -15,14 +15,15 @@ namespace motet {
 
 // These are never checked out behind other messages. A handler can cancel the timer of a tick, or end the watch of a
 // Terminated. It can also fail or unstash messages, and what the checkout then returns must come before the end of the
-// actor. It can also create a child. An input gate must be asked before each handler.
+// actor. It can also create a child. A mark says that the earlier messages are handled. An input gate must be asked
+// before each handler.
 static bool next_comes_alone(const Cell &cell) {
     const Envelope *next = cell.locked_mailbox() || cell.input_gate() ? nullptr : cell.inbox().peek();
     if (!next) {
         return true;  // such a message can arrive at this moment
     }
     return next->type() == types::timer_tick || next->type() == types::terminated || is_poison(next->type()) ||
-           next->type() == types::kill || next->type() == types::child_envelope;
+           next->type() == types::kill || next->type() == types::child_envelope || next->type() == types::catch_up_mark;
 }
 
 // What follows these depends on their outcome, or on what arrives meanwhile. A span needs the time of its own handler.
