@@ -391,6 +391,9 @@ func (s *System) ReloadKeys() error { return takeError(raw.System_reload_keys(s.
 // leaves its cluster in order, which can take up to 6 s more. Without a deadline, each phase has its own time
 // (docs/shutdown.md). Close may be called more than once. It calls Shutdown with the reason
 // ShutdownActorSystemTerminate.
+//
+// A close that has lost messages fails too: with CodeTimeout if an actor has not handled those that waited for it, and
+// with CodeUnreachable if another node has not acknowledged them.
 func (s *System) Close(ctx context.Context) error {
 	return s.Shutdown(ctx, ShutdownActorSystemTerminate, "")
 }
@@ -402,8 +405,8 @@ func isClosed(err error) bool { return err.(*Error).Code == CodeClosed }
 // because the end of the program's context only begins the close. To limit the wait, select on Done.
 //
 // It returns an error if the cluster ended the system. With CodeUnreachable, the cluster declared this node down. With
-// CodeJoinRefused or CodeIncompatible, no cluster admitted it. A service should then exit with a code other than 0, so
-// that it is started again.
+// CodeJoinRefused or CodeIncompatible, no cluster admitted it. With CodeStopped, the close has lost messages. A service
+// should then exit with a code other than 0, so that it is started again.
 func (s *System) WaitClosed() error {
 	s.awaitDone(context.Background())
 	return s.failure

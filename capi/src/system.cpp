@@ -11,6 +11,7 @@
 #include "capi/src/plugins.h"
 #include "capi/src/send.h"
 #include "core/base/thread.h"
+#include "core/local/actor/lifecycle/drain.h"
 #include "core/local/dispatch/event_loop.h"
 #include "core/remote/peer/aliases.h"
 
@@ -77,7 +78,7 @@ std::string why_refused(const Node &node) {
                : "its configuration or a message type does not match that of the cluster";
 }
 
-// Returns why a system has closed without a request of its program; OK for any other end.
+// Returns why a system has closed without a request of its program, or what its close has lost; OK for any other end.
 Status why_ended(const Node &node) {
     const auto ended = [&](Code code, const std::string &why) {
         return Status(code, "system \"" + node.system().name() + "\" has closed: " + why);
@@ -89,8 +90,9 @@ Status why_ended(const Node &node) {
         return ended(Code::JOIN_REFUSED, "no cluster accepted this node");
     case motet::ShutdownReason::incompatible_configuration_detected:
         return ended(Code::INCOMPATIBLE, why_refused(node));
-    default:
-        return {};
+    default:  // the codes of the close have other meanings in a wait
+        const Status lost = node.system().extensions().get<motet::Drain>().losses(node.system());
+        return lost.ok() ? Status() : Status(Code::STOPPED, lost.message());
     }
 }
 

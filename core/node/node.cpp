@@ -17,9 +17,8 @@
 #include "core/features/client/receptionist.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/map/maps.h"
-#include "core/local/actor/lifecycle/catch_up.h"
+#include "core/local/actor/lifecycle/drain.h"
 #include "core/local/actor/lifecycle/grace_period.h"
-#include "core/local/actor/remote_family.h"
 #include "core/local/shutdown/coordinated_shutdown.h"
 #include "core/node/manage/metrics.h"
 #include "core/node/manage/node_store.h"
@@ -406,6 +405,7 @@ void Node::end_waiting() {
 
 // The other nodes must detect the end by themselves. So nothing is sent from here on: no terminated notice, no leave.
 void Node::kill() {
+    system_->extensions().get<Drain>().waive();
     if (table_) {
         table_->close(0);
     }
@@ -476,6 +476,10 @@ Status Node::end(Nanos deadline) {
     constexpr Nanos kMaxExporting = 1 * kSecond;  // for the last spans
     constexpr Nanos kLeastExporting = 100 * kMillisecond;
     const auto left = [&] { return std::max<Nanos>(deadline - system_->clock().now().mono, 0); };
+    Drain &drain = system_->extensions().get<Drain>();
+    if (shutdown_->reason() == ShutdownReason::cluster_downing) {
+        drain.waive();
+    }
     termination_.stop();
     control_.close();
     std::vector<std::function<void()>> calls;
@@ -505,13 +509,18 @@ Status Node::end(Nanos deadline) {
         remoting_->stop(std::min(left() / 2, kMaxFlushing));
     }
     Status ended = system_->shut_down(left());
+    Status lost = drain.losses(*system_);
+    if (!lost.ok() && stopped.ok()) {  // a destructor or the end of a process has no other way to report it
+        system_->log().warning(lost.message());
+    }
     if (exporter_) {
         exporter_->finish(std::clamp(left(), kLeastExporting, kMaxExporting));
         exporter_.reset();
     }
     flush_standard_error();
     const Maps *maps = system_->extensions().find<Maps>();
-    return !stopped.ok() ? std::move(stopped) : ended.ok() && maps ? maps->losses() : std::move(ended);
+    Status unshared = maps ? maps->losses() : Status();
+    return std::move(!stopped.ok() ? stopped : !ended.ok() ? ended : !unshared.ok() ? unshared : lost);
 }
 
 Status Node::wait_up(Nanos timeout) const {
@@ -610,9 +619,14 @@ void Node::add_cluster_tasks() {
     add_task(phases::cluster_exiting, "hand over the partitions", [cluster, all = partitions_.get()](const Done &done) {
         cluster->when(Milestone::exiting, [all = Ptr<PartitionHost>(all), done] { all->leave(false, done); });
     });
-    // As for the calls, a node that was declared down does not wait.
-    add_task(phases::calls_done, "let the handlers of the partitions end", [this](const Done &done) {
-        shutdown_->reason() == ShutdownReason::cluster_downing ? done() : partitions_->await_actors(done);
+    // The entities of the last member stop when it leaves, and none takes over. So they and their senders catch up
+    // before.
+    add_task(phases::tasks_done, "let the actors of the last member catch up", [this, cluster](const Done &done) {
+        const auto is_alone = [](const Membership &machine, Now) { return machine.state().members().size() == 1; };
+        Drain &drain = system_->extensions().get<Drain>();  // every member counts its losses from here on
+        shutdown_->reason() != ShutdownReason::cluster_downing && cluster->inspect(is_alone)
+            ? drain.begin(*system_, CatchUp::Blocked::skipped, done)
+            : done();
     });
     add_task(phases::cluster_exiting_done, "pass on what the partitions have left",
              [all = partitions_.get()](const Done &done) { all->leave(true, done); });
@@ -620,22 +634,6 @@ void Node::add_cluster_tasks() {
         cluster->confirm_exit();
         cluster->when(Milestone::ended, done);
     });
-}
-
-// Returns the routers below an actor, and the guardian of the children of other nodes. It leaves out singletons and
-// partitions, which move with all that is below them.
-static std::vector<Ptr<Cell>> find_workers(const Ptr<Cell> &root) {
-    std::vector<Ptr<Cell>> found;
-    for (std::vector<Ptr<Cell>> left{root}; !left.empty();) {
-        const Ptr<Cell> actor = std::move(left.back());
-        left.pop_back();
-        if (actor->routing() || actor->tree().name() == ActorName::of(kRemoteGuardian)) {
-            found.push_back(actor);
-        } else if (!actor->is_proxy()) {
-            left.append_range(actor->children().all());
-        }
-    }
-    return found;
 }
 
 // A node that still joins must be up before it leaves, if messages wait for that. A client needs an actor below /user
@@ -669,22 +667,19 @@ void Node::add_terminate_tasks() {
             done();
         });
     }
-    // A node that was declared down gets no answers from the others, and should be started again soon.
-    add_task(phases::calls_done, "let the asks and streams under way end", [this, system](const Done &done) {
+    // Calls and the handlers of partitions give the other actors work, so those catch up last. They have the whole
+    // phase anyway, because they run meanwhile. A node that was declared down gets no answers from the others, and
+    // should be started again soon.
+    add_task(phases::calls_done, "let calls end and actors catch up", [this, system](const Done &done) {
         if (shutdown_->reason() == ShutdownReason::cluster_downing) {
             return done();
         }
-        system->extensions().get<GracePeriod>().await_node(*system, done);
+        const Done drain = [system, done] {
+            system->extensions().get<Drain>().begin(*system, CatchUp::Blocked::avoided, done);
+        };
+        system->extensions().get<GracePeriod>().await_node(
+            *system, [partitions = partitions_, drain] { partitions ? partitions->await_actors(drain) : drain(); });
     });
-    // These actors work for others, which continue without this node. So their backlog gets the grace period too.
-    add_task(
-        phases::calls_done, "let routees and the children of other nodes catch up", [this, system](const Done &done) {
-            const Ptr<Cell> users = system->user_guardian();
-            if (!users || shutdown_->reason() == ShutdownReason::cluster_downing || system->guardians().has_failed()) {
-                return done();
-            }
-            CatchUp::begin(*system, find_workers(users), CatchUp::Blocked::avoided, done);
-        });
     add_task(phases::cluster_exiting_done, "cancel the streams that remain", [system](const Done &done) {
         GracePeriod::cancel_all_streams(*system);
         done();

@@ -224,6 +224,40 @@ static void what_hangs_is_left_behind(void) {
     free(notes);
 }
 
+static int32_t work_slowly(motet_context_t *, const motet_message_t *message, void *) {
+    pause_ms(motet_message_type(message) >= MOTET_TYPE_FIRST_USER ? 10 : 0);
+    return MOTET_OK;
+}
+
+static void a_close_that_loses_messages_fails_and_so_does_the_wait(void) {
+    motet_system_t *system = start_system(NULL);
+    motet_ref_t *worker = spawn(system, "worker", work_slowly, NULL);
+    for (int job = 0; job < 10000; job++) {
+        CHECK_CODE(MOTET_OK, tell(worker, motet_system_type(system, "test.Job"), NULL));
+    }
+    CHECK_ERROR(MOTET_E_TIMEOUT, "/user/worker", motet_system_close(system, 100 * MOTET_MILLISECOND));
+    CHECK_ERROR(MOTET_E_STOPPED, "/user/worker: the time was over", motet_system_wait(system, -1));
+    motet_ref_free(worker);
+    motet_system_free(system);
+}
+
+static int32_t tell_itself(motet_context_t *context, const motet_message_t *message, void *) {
+    if (motet_message_type(message) >= MOTET_TYPE_FIRST_USER) {
+        tell(motet_context_self(context), motet_message_type(message), NULL);
+    }
+    return MOTET_OK;
+}
+
+static void an_actor_that_tells_itself_does_not_fail_a_close(void) {
+    motet_system_t *system = start_system("actor.grace-period", "1d", NULL);
+    motet_ref_t *restless = spawn(system, "restless", tell_itself, NULL);
+    CHECK_CODE(MOTET_OK, tell(restless, motet_system_type(system, "test.Job"), NULL));
+    CHECK_OK(motet_shutdown_begin(system, MOTET_SHUTDOWN_PROCESS_EXIT, NULL, -1));
+    CHECK_OK(motet_system_wait(system, PATIENCE_NS));
+    motet_ref_free(restless);
+    motet_system_free(system);
+}
+
 static void close_again(motet_system_t *system, uint64_t task, void *argument) {
     note(argument, "c");
     CHECK_OK(motet_system_close(system, PATIENCE_NS));
@@ -356,6 +390,8 @@ int main(int argc, char **argv) {
         TEST(a_failure_is_passed_by_unless_its_phase_is_strict),
         TEST(tasks_of_a_phase_run_together_and_may_block),
         TEST(what_hangs_is_left_behind),
+        TEST(a_close_that_loses_messages_fails_and_so_does_the_wait),
+        TEST(an_actor_that_tells_itself_does_not_fail_a_close),
         TEST(a_task_may_close_and_add_others),
         TEST(polled_dispatchers_get_tasks_as_deliveries),
         TEST(a_task_of_a_closed_dispatcher_does_not_hold_it_up),

@@ -373,6 +373,17 @@ def test_closing_host_gives_a_backlog_the_grace_period():
     run("remote", story)
 
 
+def test_close_fails_if_the_backlog_of_a_child_on_another_node_outlasts_it():
+    async def story(world):
+        _, child = await world.family()
+        for _ in range(300):
+            child.tell(Do("job", 0.3))
+        with pytest.raises(motet.TimeoutError):
+            await world.here.close()
+
+    run("remote", story)
+
+
 def test_closing_node_gives_the_backlog_of_a_pool_the_grace_period():
     async def story(world):
         pool = world.here.spawn(motet.pool(world.props(), motet.routing.RoundRobin(), 2))

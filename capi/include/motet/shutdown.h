@@ -28,7 +28,7 @@
  *   tasks-done                     30 s  the running tasks of entities end; the time is actor.grace-period
  *   cluster-leave                  5 s   the node leaves the cluster
  *   cluster-exiting                10 s  the node waits until the other members know this
- *   calls-done                     30 s  the asks and streams under way end; the time is actor.grace-period
+ *   calls-done                     30 s  calls end, and actors handle their messages; the time is actor.grace-period
  *   cluster-exiting-done           5 s   the other members can continue without this node
  *   cluster-shutdown               5 s   the membership ends
  *   before-actor-system-terminate  5 s
@@ -101,8 +101,7 @@ MOTET_API int32_t motet_shutdown_cancel(motet_system_t *system, uint64_t task);
  *               last one can use all of it, unless it has a timeout in the settings. Negative: each phase has its own
  *               time
  *
- * Errors: NOT_FOUND (no such phase), INVALID, TIMEOUT, FORKED, and the error of a failed phase whose setting "recover"
- * is off. Since 0.1.
+ * Errors: NOT_FOUND (no such phase), and those of motet_system_close(). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_shutdown_run(motet_system_t *system, int32_t reason, MOTET_NULLABLE const char *from, int64_t timeout_ns);

@@ -62,11 +62,14 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_start(MOTET_NUL
  * handler begins after the call has returned MOTET_OK or TIMEOUT. It returns UNREACHABLE if changes of a replicated map
  * have reached no other copy (motet/map.h). The system is closed then too.
  *
+ * A close that has lost messages fails too: with TIMEOUT if an actor has not handled those that waited for it, and with
+ * UNREACHABLE if another node has not acknowledged them (docs/shutdown.md).
+ *
  * Further calls join the first one. If a later call has less time left, its time applies. In a handler or a shutdown
  * task the call only starts the close, and returns at once.
  *
- * Errors: INVALID (a negative time), TIMEOUT, FORKED, and the error of a failed phase whose setting "recover" is off.
- * Since 0.1.
+ * Errors: INVALID (a negative time), TIMEOUT, UNREACHABLE, FORKED, and the error of a failed phase whose setting
+ * "recover" is off. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_close(motet_system_t *system, int64_t timeout_ns);
 
@@ -80,8 +83,9 @@ MOTET_API void motet_system_free(MOTET_TAKES MOTET_NULLABLE motet_system_t *syst
  *   UNREACHABLE   it has closed, because the cluster declared this node down
  *   JOIN_REFUSED  it has closed, because no cluster accepted this node
  *   INCOMPATIBLE  it has closed, because its configuration or its message types do not match those of the cluster
+ *   STOPPED       it has closed, and has lost messages; see motet_system_close()
  *
- * After the last three, a service should exit with a code other than 0, so that it is started again.
+ * After the last four, a service should exit with a code other than 0, so that it is started again.
  *
  * It fails at once with INVALID_STATE on the thread of an event loop that the close still needs. Since 0.1.
  */

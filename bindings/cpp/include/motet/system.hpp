@@ -301,15 +301,16 @@ class SystemView {
 
     // Closes the system in order: the node leaves its cluster, and the actors handle the messages that they already
     // have. Without a timeout, each phase of the shutdown has its own time. Throws Code::timeout if handlers still run
-    // after that. In a handler, it only starts the close. See motet_system_close().
+    // after that, and Code::timeout or unreachable if messages were lost. In a handler, it only starts the close. See
+    // motet_system_close().
     void close() const { shutdown().run(ShutdownReason::actor_system_terminate); }
     void close(milliseconds timeout) const {
         detail::check(motet_system_close(system_, Duration(timeout).nanoseconds()));
     }
 
     // Waits until the system has closed, at most this time. Throws Code::timeout if it has not closed yet. Throws
-    // Code::unreachable, join_refused or incompatible if the cluster ended it. A service should then exit with a code
-    // other than 0. See motet_system_wait().
+    // Code::unreachable, join_refused or incompatible if the cluster ended it, and Code::stopped if the close has lost
+    // messages. A service should then exit with a code other than 0. See motet_system_wait().
     void wait_closed() const { detail::check(motet_system_wait(system_, -1)); }
     void wait_closed(milliseconds timeout) const {
         detail::check(motet_system_wait(system_, Duration(timeout).nanoseconds()));
@@ -327,7 +328,7 @@ class SystemView {
 };
 
 // Owns a running node. The destructor closes it in order, as close() does. So declare what the handlers use before the
-// system. A destructor cannot throw: to learn that a handler has outlasted the close, call close() before.
+// system. A destructor cannot throw: to learn that the close has lost work, call close() before.
 class System : public SystemView {
   public:
     System() : System(Config()) {}

@@ -9,22 +9,23 @@
 
 namespace motet {
 
-void CatchUp::begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done) {
-    begin(system, root ? std::vector{std::move(root)} : std::vector<Ptr<Cell>>(), blocked, std::move(done));
+Ptr<CatchUp> CatchUp::begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done,
+                            const CatchUp *earlier) {
+    Rounds rounds;
+    if (earlier) {
+        const std::lock_guard lock(earlier->mutex_);
+        rounds = Rounds(earlier->restless_);
+    }
+    auto all = Ptr<CatchUp>::adopt(new CatchUp(system, std::move(root), blocked, std::move(done), std::move(rounds)));
+    all->next_round();
+    return all;
 }
 
-void CatchUp::begin(System &system, std::vector<Ptr<Cell>> roots, Blocked blocked, std::function<void()> done) {
-    std::unordered_set<const Cell *> known;
-    std::erase_if(roots, [&known](const Ptr<Cell> &root) { return !known.insert(root.get()).second; });
-    std::erase_if(roots, [&known](const Ptr<Cell> &root) {
-        const Cell *above = root->parent();
-        while (above && !known.contains(above)) {
-            above = above->parent();
-        }
-        return above != nullptr;
-    });
-    const auto all = Ptr<CatchUp>::adopt(new CatchUp(system, std::move(roots), blocked, std::move(done)));
-    all->next_round();
+// An actor leaves behind_ while its mark or the notice of its end still holds it.
+bool CatchUp::awaits_other_node() const {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::any_of(
+        behind_, [](const ActorRef *actor) { return stand_in_of(*static_cast<const Cell *>(actor)) != nullptr; });
 }
 
 // An actor has reached its mark.
@@ -47,13 +48,17 @@ static int64_t shared_waiting(const Cell &cell) {
     return routing ? routing->waiting() : 0;
 }
 
-static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, bool is_first_round,
+// all: receives the idle actors too, in the first round; nullptr in the later ones.
+static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, Rounds::Actors *all,
                      std::vector<Ptr<Cell>> &busy) {
     if (blocked == CatchUp::Blocked::avoided && cell->is_proxy()) {
         return;
     }
     for (const Ptr<Cell> &child : cell->children().all()) {
-        add_busy(child, blocked, is_first_round, busy);
+        add_busy(child, blocked, all, busy);
+    }
+    if (all) {
+        all->push_back(cell->incarnation());
     }
     // An idle actor has handled all messages that it may handle, unless it may have got direct ones since the last
     // round.
@@ -63,36 +68,48 @@ static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, bool is_fi
     const bool opens_soon = cell->input_gate() && cell->input_gate()->opens_soon();
     const bool is_awaited = (blocked == CatchUp::Blocked::awaited || opens_soon) && load.waiting() > 0;
     // The work of a child on another node cannot be seen from here.
-    const bool is_unknown = stand_in_of(*cell) && (stand_in_of(*cell)->take_traffic() || is_first_round);
+    const bool is_unknown = stand_in_of(*cell) && (stand_in_of(*cell)->take_traffic() || all);
     if ((was_open || is_unknown || !load.is_idle() || is_awaited) && !cell->stopped() && !cell->inbox().pauses()) {
         busy.push_back(cell);
     }
 }
 
-std::vector<Ptr<Cell>> CatchUp::busy_actors() const {
+// Returns the actors of the next round; none if there is to be none.
+std::vector<Ptr<Cell>> CatchUp::choose_actors() {
     std::vector<Ptr<Cell>> busy;
-    if (!system_.guardians().closing() && round_ < kRounds) {
-        for (const Ptr<Cell> &root : roots_) {
-            add_busy(root, blocked_, round_ == 0, busy);
-        }
+    Rounds::Actors all;
+    if (root_ && !system_.guardians().closing()) {
+        add_busy(root_, blocked_, rounds_.is_first() ? &all : nullptr, busy);
+    }
+    if (busy.empty()) {
+        return busy;
+    }
+    if (rounds_.is_first()) {
+        rounds_.set_known(std::move(all));
+    }
+    Rounds::Actors numbers;
+    int64_t shared = 0;
+    for (const Ptr<Cell> &cell : busy) {
+        numbers.push_back(cell->incarnation());
+        shared = std::max(shared, shared_waiting(*cell));
+    }
+    if (!rounds_.admit(system_.clock().mono(), std::move(numbers), shared)) {
+        busy.clear();
     }
     return busy;
 }
 
 void CatchUp::next_round() {
-    const std::vector<Ptr<Cell>> busy = busy_actors();
+    const std::vector<Ptr<Cell>> busy = choose_actors();
     if (busy.empty()) {
-        roots_.clear();
+        root_ = nullptr;
+        {
+            const std::lock_guard lock(mutex_);
+            restless_ = std::exchange(rounds_, Rounds()).restless();
+        }
         std::exchange(done_, nullptr)();
         return;
     }
-    // A mark is not behind the messages of a shared mailbox. So rounds do not count while those become fewer.
-    int64_t shared = 0;
-    for (const Ptr<Cell> &cell : busy) {
-        shared = std::max(shared, shared_waiting(*cell));
-    }
-    round_ = shared > 0 && shared < least_shared_ ? 1 : round_ + 1;
-    least_shared_ = shared > 0 ? std::min(least_shared_, shared) : least_shared_;
     {
         const std::lock_guard lock(mutex_);
         for (const Ptr<Cell> &cell : busy) {

@@ -2,9 +2,8 @@
 //
 // It puts a CatchUpMark at the end of each mailbox that is not empty, and the actor sends it back when it reaches it.
 // It also watches the actor, which may stop before. The next round finds the messages that the actors have sent each
-// other meanwhile. The number of rounds is limited, because some actors always have work. An actor in the
-// pause of a restart is not awaited. The StandIn of a child on another node returns its mark when that child has caught
-// up.
+// other meanwhile, for as long as Rounds admits one. An actor in the pause of a restart is not awaited. The StandIn of
+// a child on another node returns its mark when that child has caught up.
 //
 // Knows: actors, their mailboxes. Must never know: why they stop.
 #pragma once
@@ -16,6 +15,7 @@
 
 #include "core/base/lock_check.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/lifecycle/rounds.h"
 
 namespace motet {
 
@@ -25,11 +25,12 @@ class CatchUp final : public ActorRef {
     // proxies are left out with the actors behind them, because their gates close for good while they move.
     enum class Blocked { skipped, awaited, avoided };
 
-    // Calls done once, on any thread. root can be none.
-    static void begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done);
+    // Calls done once, on any thread. root can be none. earlier: one that has looked at the same actors before.
+    static Ptr<CatchUp> begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done,
+                              const CatchUp *earlier = nullptr);
 
-    // Does the same for several actors, which may also be below each other.
-    static void begin(System &system, std::vector<Ptr<Cell>> roots, Blocked blocked, std::function<void()> done);
+    // Returns whether a child on another node has not caught up yet.
+    bool awaits_other_node() const;
 
     // ActorRef
     Code deliver(Envelope *envelope) override;
@@ -40,21 +41,20 @@ class CatchUp final : public ActorRef {
     uint64_t incarnation() const override { return reinterpret_cast<uintptr_t>(this); }
 
   private:
-    static constexpr int kRounds = 8;
-
-    CatchUp(System &system, std::vector<Ptr<Cell>> roots, Blocked blocked, std::function<void()> done)
-        : system_(system), roots_(std::move(roots)), blocked_(blocked), done_(std::move(done)) {}
+    CatchUp(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done, Rounds rounds)
+        : system_(system), root_(std::move(root)), blocked_(blocked), done_(std::move(done)),
+          rounds_(std::move(rounds)) {}
     void next_round();
     void stop_waiting_for(const ActorRef *actor);
-    std::vector<Ptr<Cell>> busy_actors() const;
+    std::vector<Ptr<Cell>> choose_actors();
 
     System &system_;
-    std::vector<Ptr<Cell>> roots_;  // until it is done, because its watchers can hold this object
+    Ptr<Cell> root_;  // until it is done, because its watchers can hold this object
     const Blocked blocked_;
     std::function<void()> done_;
-    int round_ = 0;
-    int64_t least_shared_ = INT64_MAX;  // messages that have waited in the fullest shared mailbox
-    std::mutex mutex_;
+    Rounds rounds_;
+    mutable std::mutex mutex_;
+    Rounds::Actors restless_ MOTET_GUARDED_BY(mutex_);  // once it is done
     std::unordered_set<const ActorRef *>
         behind_ MOTET_GUARDED_BY(mutex_);  // the actors that have not reached their mark
 };

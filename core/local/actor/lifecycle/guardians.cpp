@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/cell.h"
-#include "core/local/actor/lifecycle/catch_up.h"
+#include "core/local/actor/lifecycle/drain.h"
 #include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/system.h"
 
@@ -100,7 +100,7 @@ void Guardians::begin_stop_users(std::function<void()> stopped) {
             catching_up = has_failed_ ? nullptr : user_;
         }
     }
-    CatchUp::begin(system_, std::move(catching_up), CatchUp::Blocked::skipped, [this] { send_stop_to_users(); });
+    system_.extensions().get<Drain>().begin_last(system_, std::move(catching_up), [this] { send_stop_to_users(); });
     if (stopped) {
         stopped();
     }
@@ -129,6 +129,8 @@ void Guardians::on_root_failed() {
 
 Status Guardians::stop_users(Nanos timeout) {
     constexpr Nanos kLeastStall = 10 * kMillisecond;  // a shorter one is the time between two polls
+    Drain &drain = system_.extensions().get<Drain>();
+    drain.cut_off(system_);
     closing_.store(true);
     PolledDispatchers &polled = system_.dispatchers().polled();
     (void)polled.stall_time(system_.clock().now().mono);  // starts the measurement
@@ -140,6 +142,7 @@ Status Guardians::stop_users(Nanos timeout) {
     if (stopped) {
         return {};
     }
+    drain.note_abandoned();
     const Nanos now = system_.clock().mono();
     const bool is_polled = polled.stall_time(now).value_or(0) < std::max(timeout / 2, kLeastStall);
     const std::string reason = describe_delay(system_.monitor().meters().busy_actors(), is_polled);

@@ -357,7 +357,8 @@ class System(Hosting):
         """Waits until the system has closed. Raises motet.TimeoutError if it still runs after timeout seconds.
 
         Raises motet.Error if the cluster ended the system: with Code.UNREACHABLE if it declared this node down, with
-        Code.JOIN_REFUSED or Code.INCOMPATIBLE if no cluster admitted it.
+        Code.JOIN_REFUSED or Code.INCOMPATIBLE if no cluster admitted it. Raises it with Code.STOPPED if the close has
+        lost messages.
         """
         try:
             async with asyncio.timeout(timeout):
@@ -389,9 +390,9 @@ class System(Hosting):
         Call it in the main thread, on any event loop. If the system was created outside of a coroutine, use
         `asyncio.run(system.run_until_terminated())`.
 
-        Raises motet.Error if the cluster declared this node down, or no cluster admitted it. The program should then
-        end with an exit code other than 0, so that it is started again. A handler that still blocks the main thread 2 s
-        after the end of the node is interrupted with SystemExit.
+        Raises motet.Error if the cluster declared this node down, if no cluster admitted it, or if the close has lost
+        messages. The program should then end with an exit code other than 0. A handler that still blocks the main
+        thread 2 s after the end of the node is interrupted with SystemExit.
         """
         if threading.current_thread() is not threading.main_thread():
             raise RuntimeError(
@@ -411,6 +412,9 @@ class System(Hosting):
         timeout: the time for all phases, in seconds. None: each phase has its own time. If handlers still run at the
         end of this time, raises motet.TimeoutError. The node always leaves its cluster in order, which can take up to 6
         s more.
+
+        A close that has lost messages raises too: motet.TimeoutError if an actor has not handled those that waited for
+        it, and motet.Error with Code.UNREACHABLE if another node has not acknowledged them.
 
         In a handler or a shutdown task, the call only starts the close, and does not wait for it.
         """

@@ -487,9 +487,10 @@ public final class ActorSystem implements AutoCloseable {
      * Waits until the system has closed. A program that only serves calls this at the end of its main method.
      *
      * <p>Fails if the cluster ended the system: with {@link Code#UNREACHABLE} if it declared this node down, with
-     * {@link Code#JOIN_REFUSED} or {@link Code#INCOMPATIBLE} if no cluster admitted it. If the main method does not
-     * catch this, the process ends with exit code 1, so that it is started again. An interrupt ends the wait with a
-     * {@link java.util.concurrent.CancellationException}.
+     * {@link Code#JOIN_REFUSED} or {@link Code#INCOMPATIBLE} if no cluster admitted it. Fails with {@link
+     * Code#STOPPED} if the close has lost messages. If the main method does not catch this, the process ends with exit
+     * code 1, so that it is started again. An interrupt ends the wait with a {@link
+     * java.util.concurrent.CancellationException}.
      */
     public void waitClosed() {
         waitClosed(Duration.ofMillis(-1));
@@ -517,6 +518,9 @@ public final class ActorSystem implements AutoCloseable {
      * <p>If handlers still run at the end of this time, fails with a {@link MotetException.Timeout}. The node always
      * leaves its cluster in order, which can take up to 6 s more. Further calls join the first one; the shorter time
      * applies. In a handler or a task of the {@link #shutdown}, it only starts the close.
+     *
+     * <p>A close that has lost messages fails too: with a {@link MotetException.Timeout} if an actor has not handled
+     * those that waited for it, and with {@link Code#UNREACHABLE} if another node has not acknowledged them.
      */
     public void close(Duration timeout) {
         shutDown(ShutdownReason.ACTOR_SYSTEM_TERMINATE, null, TimeUnit.NANOSECONDS.convert(timeout));

@@ -71,13 +71,13 @@ public final class Shutdown {
         return last != null ? last : ShutdownReason.of(Motet.shutdown_reason(system.handle()));
     }
 
-    /** Fails if the cluster ended the system. */
+    /** Fails if the cluster ended the system, or if the close has lost messages. */
     void checkReason() {
         Motet.system_wait(system.handle(), 0);
         check(cause);
     }
 
-    /** Fails if handlers were abandoned, or if a phase that does not recover has failed. */
+    /** Fails if handlers were abandoned, if messages were lost, or if a phase that does not recover has failed. */
     void checkOutcome() {
         check(outcome);
     }
