@@ -4,6 +4,7 @@
 
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/entity_ref.h"
+#include "core/local/actor/lifecycle/drain.h"
 #include "core/local/actor/method_rules.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/run_span.h"
@@ -27,6 +28,9 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, u
     }
     if (cause == Code::UNHANDLED || cause == Code::TYPE_MISMATCH) {
         system_.monitor().note_error(target, *envelope, cause, why);
+    }
+    if (cause == Code::STOPPED) {
+        Drain::note_unhandled(*envelope, target);
     }
     return take(envelope, cause, target.public_path(), limit, why);
 }

@@ -1,6 +1,7 @@
 #include "core/remote/peer/send_queue.h"
 
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/lifecycle/drain.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remote_ref.h"
 
@@ -8,6 +9,13 @@ namespace motet {
 
 static bool is_way_lost(Code cause) {
     return cause == Code::GATED || cause == Code::QUARANTINED || cause == Code::UNREACHABLE;
+}
+
+// Only the close of this node drops accepted messages with the cause CLOSED.
+static void note_if_closed(const Peer &peer, Code cause, const Envelope *message, std::string_view path) {
+    if (cause == Code::CLOSED) {
+        Drain::note_unsent(*peer.system, message, peer.text + std::string(path));
+    }
 }
 
 // Returns the cause of a message that the peer has not read. An ask fails with it, and may be repeated.
@@ -152,9 +160,11 @@ void SendQueue::drop(wire::Lane which, const OutboundLane::Frame *taken, Code ca
 
 void SendQueue::drop_large(Code cause) {
     const auto unsent = [&](Envelope *envelope, const ActorRef &target) {
+        note_if_closed(peer_, cause, envelope, static_cast<const RemoteRef &>(target).name());
         (void)give_up(envelope, static_cast<const RemoteRef &>(target), cause);
     };
     const auto offered = [&](Envelope *envelope, const ActorRef &target) {
+        note_if_closed(peer_, cause, envelope, static_cast<const RemoteRef &>(target).name());
         peer_.system->dead_letters().take(envelope, is_way_lost(cause) ? Code::UNREACHABLE : cause, target);
     };
     large_.drop(unsent, offered);
@@ -265,6 +275,7 @@ void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code
         --in_pieces;
     });
     if (in_pieces > 0) {
+        note_if_closed(peer_, cause, nullptr, "");
         peer_.system->dead_letters().count(cause, in_pieces);
     }
 }
@@ -277,6 +288,7 @@ void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause, s
     Envelope *envelope =
         Envelope::make(type.ok() ? type.value() : 0, message.payload, sender.ok() ? sender.value().get() : nullptr,
                        TraceContext::from_bytes(message.trace.data(), message.trace.size()));
+    note_if_closed(peer_, cause, envelope, message.target);
     if (envelope != nullptr) {
         envelope->read_hops(message.hops);
         if (!is_unread || !send_to_next_host(envelope, message.target, cause)) {
