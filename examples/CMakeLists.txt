@@ -17,7 +17,6 @@ set_target_properties(backend PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURREN
 
 if(MOTET_TESTS)
     add_c_example(hello actors/hello/hello.c)
-    target_link_libraries(hello PRIVATE motet_msgpack_c)
     add_test(NAME examples/hello COMMAND hello)
     set_tests_properties(examples/hello PROPERTIES TIMEOUT 60 PASS_REGULAR_EXPRESSION "Hello, world!\n")
 

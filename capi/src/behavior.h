@@ -3,6 +3,7 @@
 #pragma once
 
 #include <motet/actor.h>
+#include <motet/value.h>
 
 #include <memory>
 #include <utility>
@@ -18,7 +19,8 @@ class CBehavior;
 }
 namespace motet::classes {
 class MethodRun;
-}
+class PlainMessage;
+}  // namespace motet::classes
 
 struct motet_context {
     motet::Context &context;
@@ -27,6 +29,7 @@ struct motet_context {
     const motet_message *message;              // NULL while its state is created
     motet::classes::MethodRun *run = nullptr;  // in a function of a class
     const char *key = "";                      // while the state of an entity is created
+    mutable motet::classes::PlainMessage *in = nullptr;  // the message, once a plain handler reads it as a value
 
     motet_context(motet::Context &of, motet::capi::CBehavior *by, const motet_message *with)
         : context(of), trace(of.trace()), behavior(by), message(with) {}
@@ -41,15 +44,25 @@ Code no_code(Context &context, int32_t returned);
 // Returns whether the caller may use the actor itself. A call that is deferred can use its context on any thread.
 bool is_in_turn(const motet_context *context);
 
+// Returns the message of a plain handler as a value; NULL if there is none, or if it does not fit its declaration.
+const motet_value_t *handled_value(const motet_context &context);
+
+// Frees that value. Returns the outcome of the handler: the error of the value, or else code.
+Code end_handled_value(const motet_context &context, Code code) noexcept;
+
 // Runs a function of the program with this context. An exception from C++ is a failure.
 template <typename Call> inline Code contained(const motet_context &context, Call &&call) {
-    int32_t code;
+    Code code;
     try {
-        code = call();
+        const int32_t returned = call();
+        code = returned <= 0 ? static_cast<Code>(returned) : no_code(context.context, returned);
     } catch (...) {
-        return thrown(context.context);
+        code = thrown(context.context);
     }
-    return code <= 0 ? static_cast<Code>(code) : no_code(context.context, code);
+    if (context.in != nullptr) [[unlikely]] {
+        return end_handled_value(context, code);
+    }
+    return code;
 }
 
 // A handler that become() has added.

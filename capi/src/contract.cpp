@@ -2,6 +2,7 @@
 
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
+#include "core/classes/declarations.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/mismatch.h"
 #include "core/features/contract/payload_check.h"
@@ -20,6 +21,15 @@ namespace {
 
 Result<Schema> to_schema(const char *schema) {
     return schema == nullptr ? null_argument("schema") : Schema::parse(schema);
+}
+
+// A declaration begins with the name of its type, and JSON has a brace or bracket before any parenthesis.
+Result<std::string> to_json(std::string_view schema) {
+    const size_t first = schema.find_first_of("{[(");
+    if (first == schema.npos || schema[first] != '(') {
+        return std::string(schema);
+    }
+    return motet::classes::schema_of_message(schema);
 }
 
 // name: of the argument.
@@ -48,19 +58,22 @@ motet_error_t *motet_schema_check(const char *schema, const uint8_t *data, size_
 }
 
 motet_error_t *motet_config_declare(motet_config_t *config, const char *schema) {
-    return guard({{"config", config}}, [&]() -> Status {
-        Result<Schema> parsed = to_schema(schema);
+    return guard({{"config", config}, {"schema", schema}}, [&]() -> Status {
+        Result<std::string> json = to_json(schema);
+        Result<Schema> parsed = json.ok() ? Schema::parse(json.value()) : std::move(json.status());
         Result<bool> added = parsed.ok() ? config->declared.add(std::move(parsed.value())) : std::move(parsed.status());
         if (added.ok() && added.value()) {
-            config->config.add_schema(schema);
+            config->config.add_schema(json.value());
         }
         return std::move(added.status());
     });
 }
 
 motet_error_t *motet_system_declare(motet_system_t *system, const char *schema) {
-    return on_node(system, {{"schema", schema}},
-                   [&](Node &node) { return Contracts::of(node.system()).declare(schema); });
+    return on_node(system, {{"schema", schema}}, [&](Node &node) {
+        Result<std::string> json = to_json(schema);
+        return json.ok() ? Contracts::of(node.system()).declare(json.value()) : std::move(json.status());
+    });
 }
 
 motet_error_t *motet_system_schemas(motet_system_t *system, motet_bytes_t **out) {

@@ -229,6 +229,9 @@ motet_value_t *motet_context_fields(motet_context_t *context) {
 }
 
 const motet_value_t *motet_context_in(const motet_context_t *context) {
+    if (context != nullptr && context->run == nullptr) {
+        return guard_or(static_cast<const motet_value_t *>(nullptr), [&] { return handled_value(*context); });
+    }
     return to_handle(in_method<Value *>(context, {}, nullptr, [](MethodRun &run) { return &run.arguments(); }));
 }
 

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/config/value.h"
+#include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/classes/value.h"
 #include "core/features/contract/payload_check.h"
@@ -59,6 +60,14 @@ class MemberReader {
     std::string name() {
         const std::string word(next_word());
         expect(!folded(word).empty(), "a name");
+        take(word);
+        return word;
+    }
+    // Reads a name that can have dots, up to a space or parenthesis.
+    std::string type_name() {
+        rest_ = trim(rest_);
+        const std::string word(rest_.substr(0, rest_.find_first_of("( \t\n")));
+        expect(!word.empty(), "the name of a message type");
         take(word);
         return word;
     }
@@ -268,6 +277,22 @@ class ClassReader {
         return std::move(made_);
     }
 
+    // A plain message has its records behind it.
+    Schema read_message(std::string_view declaration) {
+        MemberReader reader(declaration);
+        Json schema{{"name", reader.type_name()}};
+        reader.expect(reader.take("("), "a list of fields in parentheses");
+        const Json fields = reader.fields();
+        if (reader.take("->")) {
+            schema["reply"] = reader.type_name();
+        }
+        while (!reader.at_end()) {
+            reader.expect(reader.take_word("record"), "a record or nothing more");
+            read_record(reader);
+        }
+        return schema_with(std::move(schema), fields);
+    }
+
     std::string place() const {
         return "the class " + excerpt(made_.name) + (member_ ? ", in \"" + printable(*member_) + '"' : "");
     }
@@ -412,6 +437,17 @@ std::string_view class_of(std::string_view member) {
 std::string call_type_of(std::string_view method) {
     const std::string_view owner = class_of(method);
     return std::string(owner) + folded(method.substr(owner.size()));
+}
+
+Result<std::string> schema_of_message(std::string_view declaration) {
+    try {
+        if (!is_utf8(declaration)) {
+            throw BadDeclaration{"it is not UTF-8"};
+        }
+        return ClassReader("", {}).read_message(declaration).json;
+    } catch (const BadDeclaration &bad) {
+        return Status(Code::INVALID, "the message " + excerpt(declaration) + ": " + bad.why);
+    }
 }
 
 bool Declarations::is_durable() const {

@@ -20,6 +20,9 @@ std::string call_type_of(std::string_view method);
 // Returns the part before the last dot.
 std::string_view class_of(std::string_view member);
 
+// Returns the JSON of a plain message such as "shop.Order(item: text)"; see motet/contract.h. Errors: INVALID.
+Result<std::string> schema_of_message(std::string_view declaration);
+
 struct Declarations {
     struct Method {
         std::string name;

@@ -80,6 +80,7 @@ class Value {
     Value *at(size_t index);
     Value *add(std::optional<std::string_view> key);
     Code remove(const Value *part);
+    Document &document() const { return document_; }
     const std::string &name() const { return name_; }  // its field, key or element; empty in a list
 
     bool is_nil() const;  // or was never set
@@ -152,6 +153,7 @@ class Document {
     Document(const contract::Schema &schema, FirstError &errors, Bytes payload = {});
     Document(const Document &) = delete;
     Document &operator=(const Document &) = delete;
+    virtual ~Document() = default;
 
     const contract::Schema &schema() const { return schema_; }
     Value &root() { return values_.front(); }

@@ -1,5 +1,5 @@
 # The C interface from outside: only public headers, only the shared library.
-set(tests bad_input basics codec contract meeting system fork stuck actor life mailbox timers dispatch ref find ask call stream future continuation trace dispatcher event_loop direct direct_entity remote cluster testkit process_kit shutdown router map events security topic discovery requests control health log meter signals step value method method_wait method_scenarios)
+set(tests bad_input basics codec contract meeting system fork stuck actor life mailbox timers dispatch ref find ask call stream future continuation trace dispatcher event_loop direct direct_entity remote cluster testkit process_kit shutdown router map events security topic discovery requests control health log meter signals step value plain_value method method_wait method_scenarios)
 add_compile_options(-O0)
 add_library(capi_test_parts OBJECT check.c world.c)
 target_link_libraries(capi_test_parts PUBLIC motet motet_warnings motet_msgpack_c Threads::Threads)

@@ -1,12 +1,12 @@
 /* Contracts: schemas describe the payloads of message types, so that nodes find mismatches before the first message.
  *
- * A schema is one JSON text; docs/contracts.md describes it. The bindings make it from a class. A program in C writes
- * it itself, if it wants its types to be compared:
+ * A schema is one JSON text; docs/contracts.md describes it. The bindings make it from a class. A program in C declares
+ * a type more briefly, with the types of motet/method.h. The type of its reply and its records can follow:
  *
- *     const char *order = "{\"name\": \"shop.Order\", \"type\": {\"record\": \"Order\"}, \"records\": {\"Order\": ["
- *                         "{\"name\": \"item\", \"type\": \"text\"},"
- *                         "{\"name\": \"count\", \"type\": \"i32\", \"default\": 1}]}}";
- *     motet_error_t *error = motet_config_declare(config, order);
+ *     motet_config_declare(config, "shop.Order(lines: list of Line) -> shop.Receipt "
+ *                                  "record Line(item: text, count: i32 = 1)");
+ *
+ * Only motet_config_declare() and motet_system_declare() accept that form.
  *
  * A schema has at most 64 KiB. A node has at most 4,096 schemas, with 8 MiB in all.
  *

@@ -106,7 +106,11 @@ MOTET_API MOTET_BORROWED MOTET_NULLABLE void *motet_context_state(const motet_co
 /* Returns self of the method, for a function that continues it. It is valid until the call has ended. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_value_t *motet_context_fields(motet_context_t *context);
 
-/* Returns in of the method, which is valid until the call has ended. Since 0.1. */
+/* Returns in of the method, which is valid until the call has ended.
+ *
+ * In the handler of a plain actor, it returns the message as a value (motet/value.h), which is valid until the handler
+ * returns. The result is NULL if the message does not fit its declaration. The message is then a dead letter with the
+ * cause TYPE_MISMATCH, even if the handler returns MOTET_OK. A wrong name or type fails the actor. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE const motet_value_t *motet_context_in(const motet_context_t *context);
 
 /* Returns out of the method, which is valid until the call has ended. Since 0.1. */

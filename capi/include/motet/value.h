@@ -1,5 +1,5 @@
-/* Values: the parameters, results, fields and rows of a class (motet/method.h). Each has a declared type, and you read
- * and set it by name:
+/* Values: the parameters, results, fields and rows of a class (motet/method.h), and plain messages. Each has a declared
+ * type, and you read and set it by name:
  *
  *     int64_t balance = motet_value_int(self, "balance") + motet_value_int(in, "amount");
  *     motet_value_set_int(self, "balance", balance);
@@ -23,14 +23,15 @@
  * first such error also fails the method or request to which the value belongs, with a text that names the field. So
  * you need not check each call. Every function accepts NULL as the value, and then returns 0, "", NULL or INVALID.
  *
- * Ownership: you never free a value. It belongs to its method or request, and its parts are valid as long as it is.
+ * Ownership: you free only the values of motet_value_new(). Any other belongs to its method, handler or request. The
+ * parts of a value are valid as long as it is.
  *
  * Threads: use the values of one method or request in one thread at a time, even if you only read them.
  */
 #ifndef MOTET_VALUE_H
 #define MOTET_VALUE_H
 
-#include <motet/export.h>
+#include <motet/ask.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -124,6 +125,45 @@ MOTET_API MOTET_BORROWED const uint8_t *motet_value_msgpack(const motet_value_t 
 
 /* Does the same as motet_value_set(), from MessagePack. Further error: MALFORMED. Since 0.1. */
 MOTET_API int32_t motet_value_set_msgpack(motet_value_t *value, const uint8_t *data, size_t size);
+
+/* ---- Plain messages
+ *
+ * Declare a type with motet_system_declare() or motet_config_declare(), as in "shop.Order(item: text, count: i32 = 1)".
+ * A type that is not declared, such as one of the engine, has the type any: it takes every field, and nothing is
+ * checked. A handler reads its own message with motet_context_in() of motet/method.h.
+ */
+
+/* Creates a message as a value, which can be sent any number of times. Free it with motet_value_free(), also after an
+ * error. Errors stick to it as to a request, and it is not sent then. Returns NULL only if there is no memory.
+ *
+ *   type  its name, such as "shop.Order"; NULL: that of from
+ *   from  a message whose fields it copies, such as the reply of a future; NULL: the fields have their defaults. If it
+ *         has another type or does not fit the declaration, the value has the error TYPE_MISMATCH
+ *
+ * Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_value_t *
+motet_value_new(motet_system_t *system, MOTET_NULLABLE const char *type, MOTET_NULLABLE const motet_message_t *from);
+
+/* Frees a value of motet_value_new(), and returns the first error that it has had. So one check covers all that was
+ * read or set. Further error: INVALID (it is another value, and stays). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_value_free(MOTET_TAKES MOTET_NULLABLE motet_value_t *message);
+
+/* Does the same as motet_ref_tell(), with a whole message as a value. If that has an error, or lacks a required field,
+ * it is not sent, and the function returns that code. In a handler, the sender is usually motet_context_self(). Since
+ * 0.1. */
+MOTET_API int32_t motet_ref_tell_value(const motet_ref_t *target, MOTET_NULLABLE const motet_ref_t *sender,
+                                       const motet_value_t *message);
+
+/* Does the same as motet_ref_ask(). Free the future with motet_future_free(). Further errors: those of the value. Since
+ * 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_ask_value(const motet_ref_t *target,
+                                                                        const motet_value_t *message,
+                                                                        int64_t timeout_ns,
+                                                                        MOTET_GIVES motet_future_t **out);
+
+/* Does the same as motet_context_reply(). If the value or that of motet_context_in() has an error, it sends nothing,
+ * and returns a code that fails the handler with the text of that error. Since 0.1. */
+MOTET_API int32_t motet_context_reply_value(motet_context_t *context, const motet_value_t *message);
 
 #ifdef __cplusplus
 }
