@@ -24,6 +24,16 @@ bool kit_has(const motet_process_kit_t *kit, int32_t node) {
 
 size_t node_number(int32_t node) { return static_cast<size_t>(node); }
 
+int32_t on_process(motet_process_kit_t *kit, int32_t node, void (ProcessKit::*act)(size_t)) {
+    return guard_number([&]() -> int32_t {
+        if (!kit_has(kit, node)) {
+            return MOTET_E_INVALID;
+        }
+        (*kit->processes.*act)(node_number(node));
+        return MOTET_OK;
+    });
+}
+
 }  // namespace
 
 motet_error_t *motet_process_kit_new(int32_t size, motet_process_kit_t **out) {
@@ -52,12 +62,25 @@ motet_error_t *motet_process_kit_start(motet_process_kit_t *kit, int32_t node, c
 }
 
 int32_t motet_process_kit_kill(motet_process_kit_t *kit, int32_t node) {
+    return on_process(kit, node, &ProcessKit::kill);
+}
+
+int32_t motet_process_kit_terminate(motet_process_kit_t *kit, int32_t node) {
+    return on_process(kit, node, &ProcessKit::terminate);
+}
+
+int32_t motet_process_kit_pause(motet_process_kit_t *kit, int32_t node) {
+    return on_process(kit, node, &ProcessKit::pause);
+}
+
+int32_t motet_process_kit_resume(motet_process_kit_t *kit, int32_t node) {
+    return on_process(kit, node, &ProcessKit::resume);
+}
+
+int32_t motet_process_kit_exit_code(motet_process_kit_t *kit, int32_t node) {
     return guard_number([&]() -> int32_t {
-        if (!kit_has(kit, node)) {
-            return MOTET_E_INVALID;
-        }
-        kit->processes->kill(node_number(node));
-        return MOTET_OK;
+        return kit_has(kit, node) ? kit->processes->exit_code(node_number(node)).value_or(MOTET_E_INVALID_STATE)
+                                  : MOTET_E_INVALID;
     });
 }
 

@@ -18,6 +18,7 @@ static int run_node(void) {
                                           {"cluster.failure-detector.acceptable-pause", "1s"},
                                           {"cluster.failure-detector.expected-response", "200ms"},
                                           {"cluster.join-retry", "500ms"},
+                                          {"shutdown.on-sigterm", "on"},
                                           {"cluster.downing.strategy", "manual"}};
     motet_config_t *config = motet_config_new();
     for (size_t i = 0; i < sizeof fast / sizeof *fast; i++) {
@@ -91,6 +92,45 @@ static void a_killed_node_starts_again_at_its_address(void) {
     motet_process_kit_free(kit);
 }
 
+static void a_paused_node_is_unreachable_and_a_terminated_one_leaves(void) {
+    motet_process_kit_t *kit = start_cluster(2);
+    CHECK_CODE(MOTET_OK, motet_process_kit_pause(kit, 2));
+    CHECK_TEXT("no answer", motet_process_kit_status(kit, 2, 2));
+    AWAIT_STATUS(kit, 1, 2, "unreachable");
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_process_kit_exit_code(kit, 2));
+    CHECK_CODE(MOTET_OK, motet_process_kit_resume(kit, 2));
+    AWAIT_STATUS(kit, 1, 2, "up");
+    AWAIT_STATUS(kit, 2, 1, "up");
+
+    CHECK_CODE(MOTET_OK, motet_process_kit_terminate(kit, 2));
+    CHECK_SOON(motet_process_kit_exit_code(kit, 2) >= 0);
+    CHECK_CODE(0, motet_process_kit_exit_code(kit, 2));
+    AWAIT_STATUS(kit, 1, 2, "none");
+    motet_process_kit_free(kit);
+}
+
+static void the_exit_code_is_that_of_the_last_process(void) {
+    motet_process_kit_t *kit = NULL;
+    CHECK_OK(motet_process_kit_new(1, &kit));
+    CHECK_CODE(MOTET_OK, motet_process_kit_pause(kit, 1));
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_process_kit_exit_code(kit, 1));
+    CHECK_OK(motet_process_kit_start(kit, 1, "sh -c 'exit 7'"));
+    CHECK_SOON(motet_process_kit_exit_code(kit, 1) == 7);
+    CHECK_CODE(MOTET_OK, motet_process_kit_pause(kit, 1));
+    CHECK_CODE(MOTET_OK, motet_process_kit_terminate(kit, 1));
+    CHECK_CODE(MOTET_OK, motet_process_kit_kill(kit, 1));
+    CHECK_CODE(7, motet_process_kit_exit_code(kit, 1));
+
+    CHECK_OK(motet_process_kit_start(kit, 1, "sleep 600"));
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_process_kit_exit_code(kit, 1));
+    CHECK_CODE(MOTET_OK, motet_process_kit_pause(kit, 1));
+    CHECK_CODE(MOTET_OK, motet_process_kit_kill(kit, 1));
+    CHECK_CODE(137, motet_process_kit_exit_code(kit, 1));
+    CHECK_CODE(MOTET_E_INVALID, motet_process_kit_exit_code(kit, 2));
+    CHECK_CODE(MOTET_E_INVALID, motet_process_kit_terminate(kit, 2));
+    motet_process_kit_free(kit);
+}
+
 static void no_other_socket_gets_the_port_of_a_node(void) {
     motet_process_kit_t *kit = NULL;
     CHECK_OK(motet_process_kit_new(1, &kit));
@@ -140,8 +180,12 @@ int main(int argc, char **argv) {
     }
     snprintf(node_command, sizeof node_command, "'%s' node", argv[0]);
     static const test_t tests[] = {
-        TEST(a_partition_separates_only_its_sides),    TEST(a_killed_node_starts_again_at_its_address),
-        TEST(no_other_socket_gets_the_port_of_a_node), TEST(wrong_nodes_and_commands_are_refused),
+        TEST(a_partition_separates_only_its_sides),
+        TEST(a_killed_node_starts_again_at_its_address),
+        TEST(no_other_socket_gets_the_port_of_a_node),
+        TEST(wrong_nodes_and_commands_are_refused),
+        TEST(a_paused_node_is_unreachable_and_a_terminated_one_leaves),
+        TEST(the_exit_code_is_that_of_the_last_process),
         TEST(await_until_passes_the_time_of_a_kit),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

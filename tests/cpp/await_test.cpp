@@ -29,6 +29,17 @@ TEST(CppProcessKit, StartsAndKillsProcesses) {
     EXPECT_THROW((void)kit.address(3), motet::Error);
 }
 
+TEST(CppProcessKit, APausedProcessEndsWhenItResumes) {
+    motet::ProcessKit kit(1);
+    kit.start(1, "sleep 600");
+    kit.pause(1);
+    kit.terminate(1);
+    EXPECT_EQ(kit.exit_code(1), std::nullopt);
+    kit.resume(1);
+    motet::await_until([&] { return kit.exit_code(1) == 143; });
+    EXPECT_THROW((void)kit.exit_code(2), motet::Error);
+}
+
 TEST(CppEventFamilies, OneHandlerGetsAllEventsOfAFamily) {
     std::vector<std::string> seen;
     motet::TestKit kit;

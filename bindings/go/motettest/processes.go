@@ -60,6 +60,33 @@ func (k *ProcessKit) Kill(node int) {
 	k.checkNodes(raw.Process_kit_kill(k.handle, node) == int(motet.CodeOK), node)
 }
 
+// Terminate sends SIGTERM to the process of a node, and does not wait for its end.
+func (k *ProcessKit) Terminate(node int) {
+	k.t.Helper()
+	k.checkNodes(raw.Process_kit_terminate(k.handle, node) == int(motet.CodeOK), node)
+}
+
+// Pause stops the process of a node with SIGSTOP, until Resume.
+func (k *ProcessKit) Pause(node int) {
+	k.t.Helper()
+	k.checkNodes(raw.Process_kit_pause(k.handle, node) == int(motet.CodeOK), node)
+}
+
+// Resume lets a paused process continue.
+func (k *ProcessKit) Resume(node int) {
+	k.t.Helper()
+	k.checkNodes(raw.Process_kit_resume(k.handle, node) == int(motet.CodeOK), node)
+}
+
+// ExitCode returns the exit code of the last process of a node, and whether that has ended. If a signal has ended it,
+// the code is 128 plus the number of the signal, as in a shell.
+func (k *ProcessKit) ExitCode(node int) (code int, ended bool) {
+	k.t.Helper()
+	code = raw.Process_kit_exit_code(k.handle, node)
+	k.checkNodes(code != int(motet.CodeInvalid), node)
+	return max(code, -1), code >= 0
+}
+
 // Address returns the address of a node, also before its start.
 func (k *ProcessKit) Address(node int) string {
 	k.t.Helper()

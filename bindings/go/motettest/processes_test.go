@@ -38,6 +38,21 @@ func TestProcessesStartAndAreKilled(t *testing.T) {
 	}
 }
 
+func TestAPausedProcessEndsWhenItResumes(t *testing.T) {
+	kit := NewProcessKit(t, 1)
+	kit.Start(1, "sleep 600")
+	kit.Pause(1)
+	kit.Terminate(1)
+	if code, ended := kit.ExitCode(1); ended {
+		t.Fatal(code)
+	}
+	kit.Resume(1)
+	AwaitUntil(t, func() bool { _, ended := kit.ExitCode(1); return ended }, Patience)
+	if code, _ := kit.ExitCode(1); code != 143 {
+		t.Fatal(code)
+	}
+}
+
 // fatalText is a test that only records its failure.
 type fatalText struct {
 	testing.TB

@@ -2,6 +2,7 @@
 
 import asyncio
 import re
+import sys
 import time
 
 import pytest
@@ -278,6 +279,43 @@ def test_a_process_kit_kills_its_nodes_at_the_end():
             with pytest.raises(motet.InvalidError):
                 wrong()
     kit.start(1, "true")
+
+
+LOSES_JOBS = """
+import asyncio, sys, motet
+
+@motet.message("test.Job")
+class Job:
+    pass
+
+async def work(context, job):
+    await asyncio.sleep(0.05)
+
+async def main():
+    system = motet.System({"actor.grace-period": "0s", "shutdown.phase.actor-system-terminate.timeout": "200ms"})
+    worker = system.spawn(work)
+    for _ in range(int(sys.argv[1])):
+        worker.tell(Job())
+    await system.run_until_terminated()
+
+asyncio.run(main())
+"""
+
+
+@pytest.mark.parametrize(("jobs", "code"), [(0, 0), (10_000, 1)])
+async def test_a_terminated_node_exits_with_0_only_if_it_has_lost_no_message(jobs, code):
+    with ProcessKit(1) as kit:
+        assert kit.exit_code(1) is None
+        kit.start(1, [sys.executable, "-c", LOSES_JOBS, str(jobs)])
+        await await_until(lambda: kit.status(1, 1) == "up", within=120)
+        kit.pause(1)
+        kit.terminate(1)
+        assert (kit.status(1, 1), kit.exit_code(1)) == ("no answer", None)
+        kit.resume(1)
+        await await_until(lambda: kit.exit_code(1) is not None, within=120)
+        assert kit.exit_code(1) == code
+        with pytest.raises(motet.InvalidError):
+            kit.exit_code(2)
 
 
 def test_member_events_are_one_subscription():

@@ -44,6 +44,23 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_process_kit_start(mote
  * run. Returns MOTET_OK or INVALID. Since 0.1. */
 MOTET_API int32_t motet_process_kit_kill(motet_process_kit_t *kit, int32_t node);
 
+/* Sends SIGTERM to the process of a node, and does not wait for its end. A paused process handles it when it resumes.
+ * Has no effect if it does not run. Returns MOTET_OK or INVALID. Since 0.1. */
+MOTET_API int32_t motet_process_kit_terminate(motet_process_kit_t *kit, int32_t node);
+
+/* Stops the process of a node and its process group with SIGSTOP, as a long garbage collection or a frozen virtual
+ * machine would. Waits until it stands still. Has no effect if it does not run. Returns MOTET_OK or INVALID. Since 0.1.
+ */
+MOTET_API int32_t motet_process_kit_pause(motet_process_kit_t *kit, int32_t node);
+
+/* Lets a paused process continue. Returns MOTET_OK or INVALID. Since 0.1. */
+MOTET_API int32_t motet_process_kit_resume(motet_process_kit_t *kit, int32_t node);
+
+/* Returns the exit code of the last process of a node, and does not wait. If a signal has ended it, that is 128 plus
+ * the number of the signal, as in a shell. Errors: INVALID_STATE (it still runs, or was never started), INVALID. Since
+ * 0.1. */
+MOTET_API int32_t motet_process_kit_exit_code(motet_process_kit_t *kit, int32_t node);
+
 /* Returns the address of a node, also before its start; "" if there is no such node. Valid until the next call with
  * this kit. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_process_kit_address(motet_process_kit_t *kit, int32_t node);
@@ -54,7 +71,7 @@ MOTET_API MOTET_BORROWED const char *motet_process_kit_address(motet_process_kit
  *   "up", "leaving", ...  the status of the member
  *   "unreachable"         the member cannot be reached, and is not down yet
  *   "none"                the node is not a member yet, or was removed
- *   "no answer"           the system of the observer does not run
+ *   "no answer"           the system of the observer does not run, or is paused
  *   ""                    there are no such nodes
  *
  * Since 0.1.

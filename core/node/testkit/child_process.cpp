@@ -147,9 +147,40 @@ Status ChildProcess::start(const Command &command) {
 }
 
 // The child is not reaped here, so its id cannot belong to another process before finish().
-bool ChildProcess::has_exited() const {
+std::optional<int> ChildProcess::exit_code() const {
+    constexpr int kUnknown = 255;  // the program has reaped the child itself, or ignores SIGCHLD
     siginfo_t info = {};
-    return waitid(P_PID, static_cast<id_t>(id_), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid != 0;
+    if (waitid(P_PID, static_cast<id_t>(id_), &info, WEXITED | WNOHANG | WNOWAIT) != 0) {
+        return kUnknown;
+    }
+    if (info.si_pid == 0) {
+        return std::nullopt;
+    }
+    return info.si_code == CLD_EXITED ? info.si_status : 128 + info.si_status;
+}
+
+void ChildProcess::terminate() const {
+    if (!has_exited()) {
+        kill(id_, SIGTERM);
+    }
+}
+
+void ChildProcess::pause() const {
+    if (has_exited()) {
+        return;
+    }
+    kill(-id_, SIGSTOP);
+    kill(id_, SIGSTOP);  // it can have left its group
+    siginfo_t info = {};
+    while (waitid(P_PID, static_cast<id_t>(id_), &info, WSTOPPED | WEXITED | WNOWAIT) != 0 && errno == EINTR) {
+    }
+}
+
+void ChildProcess::resume() const {
+    if (!has_exited()) {
+        kill(-id_, SIGCONT);
+        kill(id_, SIGCONT);
+    }
 }
 
 void ChildProcess::finish() {

@@ -8,6 +8,7 @@
 #include <sys/types.h>
 
 #include <array>
+#include <optional>
 #include <string>
 
 #include "core/base/descriptor.h"
@@ -31,7 +32,16 @@ class ChildProcess {
     // The pipes of its standard output and standard error. Reads do not block.
     std::array<Descriptor, 2> &outputs() { return outputs_; }
 
-    bool has_exited() const;
+    // Returns nothing while it runs, and 128 plus the number of a signal that has ended it, as a shell does.
+    std::optional<int> exit_code() const;
+    bool has_exited() const { return exit_code().has_value(); }
+
+    // Sends SIGTERM to the child alone, as a supervisor does.
+    void terminate() const;
+
+    // Stop and continue the child and its group. pause() returns when the child stands still, or has ended.
+    void pause() const;
+    void resume() const;
 
     // Kills it and its group, and waits for the child.
     void finish();

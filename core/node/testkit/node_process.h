@@ -21,8 +21,7 @@ class NodeProcess {
     // Kills the process and its group, and waits for its end.
     ~NodeProcess();
 
-    pid_t group() const { return child_.id(); }
-    bool has_exited() const { return child_.has_exited(); }
+    const ChildProcess &child() const { return child_; }
 
   private:
     explicit NodeProcess(std::string label) : label_(std::move(label)) {}

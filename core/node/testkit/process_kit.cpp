@@ -1,6 +1,7 @@
 #include "core/node/testkit/process_kit.h"
 
 #include <cerrno>
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <sstream>
@@ -52,7 +53,7 @@ std::string ProcessKit::address(size_t node) const {
 
 Status ProcessKit::start(size_t node, std::string_view command) {
     const std::string label = "node " + std::to_string(node);
-    if (nodes_[node - 1] && !nodes_[node - 1]->has_exited()) {
+    if (nodes_[node - 1].process && !exit_code(node)) {
         return {Code::ALREADY_EXISTS, label + " runs already; kill it first"};
     }
     Command program;
@@ -76,20 +77,50 @@ Status ProcessKit::start(size_t node, std::string_view command) {
     kill(node);
     relay_->set_group(node, Relay::kStarting);
     Result<std::unique_ptr<NodeProcess>> process = NodeProcess::start(program, label);
-    relay_->set_group(node, process.ok() ? process.value()->group() : 0);
+    relay_->set_group(node, process.ok() ? process.value()->child().id() : 0);
     if (process.ok()) {
-        nodes_[node - 1] = std::move(process.value());
+        nodes_[node - 1].process = std::move(process.value());
     }
     return std::move(process.status());
 }
 
 void ProcessKit::kill(size_t node) {
-    nodes_[node - 1].reset();
+    if (nodes_[node - 1].process) {
+        nodes_[node - 1] = {.process = nullptr, .exit_code = exit_code(node).value_or(128 + SIGKILL)};
+    }
     relay_->set_group(node, 0);
+}
+
+void ProcessKit::terminate(size_t node) {
+    if (const Slot &slot = nodes_[node - 1]; slot.process) {
+        slot.process->child().terminate();
+    }
+}
+
+void ProcessKit::pause(size_t node) {
+    if (Slot &slot = nodes_[node - 1]; slot.process) {
+        slot.process->child().pause();
+        slot.is_paused = true;
+    }
+}
+
+void ProcessKit::resume(size_t node) {
+    if (Slot &slot = nodes_[node - 1]; slot.process) {
+        slot.process->child().resume();
+        slot.is_paused = false;
+    }
+}
+
+std::optional<int> ProcessKit::exit_code(size_t node) const {
+    const Slot &slot = nodes_[node - 1];
+    return slot.process ? slot.process->child().exit_code() : slot.exit_code;
 }
 
 std::string ProcessKit::status(size_t observer, size_t node) const {
     constexpr Nanos kStatusPatience = 10 * kSecond;
+    if (nodes_[observer - 1].is_paused) {
+        return "no answer";
+    }
     const Result<ControlReply> reply = control_call(socket_of(observer), "members", kStatusPatience);
     if (!reply.ok() || reply.value().code != Code::OK) {
         return "no answer";

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,19 +31,31 @@ class ProcessKit {
     // Errors: INVALID (the command), ALREADY_EXISTS (the node runs), NOT_FOUND (the program), IO, NO_THREAD.
     Status start(size_t node, std::string_view command);
 
-    // Has no effect if the node does not run.
+    // These have no effect if the node does not run.
     void kill(size_t node);
+    void terminate(size_t node);
+    void pause(size_t node);
+    void resume(size_t node);
+
+    // Returns that of its last process; see ChildProcess::exit_code(). Nothing before its first start.
+    std::optional<int> exit_code(size_t node) const;
 
     // Returns what one node knows about another: its status, "unreachable", "none" or "no answer".
     std::string status(size_t observer, size_t node) const;
 
   private:
+    struct Slot {
+        std::unique_ptr<NodeProcess> process;
+        std::optional<int> exit_code;  // of the process that kill() has freed
+        bool is_paused = false;
+    };
+
     ProcessKit() = default;
     std::string socket_of(size_t node) const { return folder_ + "/" + std::to_string(node); }
 
     std::string folder_;  // of the control sockets
     std::unique_ptr<Relay> relay_;
-    std::vector<std::unique_ptr<NodeProcess>> nodes_;
+    std::vector<Slot> nodes_;
 };
 
 }  // namespace motet

@@ -12,6 +12,7 @@
 #include <motet/owned.hpp>
 #include <motet/process_kit.h>
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,21 @@ class ProcessKit {
 
     // Ends the process of a node with SIGKILL. It can start again.
     void kill(int node) { detail::check_number(motet_process_kit_kill(kit_.get(), known(node)), "kill"); }
+
+    // Sends SIGTERM to the process of a node, and does not wait for its end.
+    void terminate(int node) {
+        detail::check_number(motet_process_kit_terminate(kit_.get(), known(node)), "terminate");
+    }
+
+    // Stops the process of a node with SIGSTOP, until resume().
+    void pause(int node) { detail::check_number(motet_process_kit_pause(kit_.get(), known(node)), "pause"); }
+    void resume(int node) { detail::check_number(motet_process_kit_resume(kit_.get(), known(node)), "resume"); }
+
+    // The exit code of the last process of a node, or 128 plus the signal that has ended it; nothing while it runs.
+    [[nodiscard]] std::optional<int> exit_code(int node) {
+        const int code = motet_process_kit_exit_code(kit_.get(), known(node));
+        return code < 0 ? std::nullopt : std::optional(code);
+    }
 
     [[nodiscard]] std::string address(int node) { return motet_process_kit_address(kit_.get(), known(node)); }
 

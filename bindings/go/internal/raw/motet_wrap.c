@@ -4617,6 +4617,66 @@ intgo _wrap_process_kit_kill_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go
 }
 
 
+intgo _wrap_process_kit_terminate_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1) {
+  motet_process_kit_t *arg1 = 0 ;
+  int32_t arg2 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  result = (int32_t)motet_process_kit_terminate(arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_process_kit_pause_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1) {
+  motet_process_kit_t *arg1 = 0 ;
+  int32_t arg2 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  result = (int32_t)motet_process_kit_pause(arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_process_kit_resume_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1) {
+  motet_process_kit_t *arg1 = 0 ;
+  int32_t arg2 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  result = (int32_t)motet_process_kit_resume(arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_process_kit_exit_code_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1) {
+  motet_process_kit_t *arg1 = 0 ;
+  int32_t arg2 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  result = (int32_t)motet_process_kit_exit_code(arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 _gostring_ _wrap_process_kit_address_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1) {
   motet_process_kit_t *arg1 = 0 ;
   int32_t arg2 ;

@@ -200,6 +200,29 @@ class ProcessKit:
         """Ends the process of a node with SIGKILL. It can start again at the same address."""
         _check_node(_native.process_kit_kill(self._kit, node))
 
+    def terminate(self, node: int) -> None:
+        """Sends SIGTERM to the process of a node, and does not wait for its end."""
+        _check_node(_native.process_kit_terminate(self._kit, node))
+
+    def pause(self, node: int) -> None:
+        """Stops the process of a node with SIGSTOP, until `resume`."""
+        _check_node(_native.process_kit_pause(self._kit, node))
+
+    def resume(self, node: int) -> None:
+        """Lets a paused process continue."""
+        _check_node(_native.process_kit_resume(self._kit, node))
+
+    def exit_code(self, node: int) -> int | None:
+        """Returns the exit code of the last process of a node; None while it runs, and before its first start.
+
+        If a signal has ended it, that is 128 plus the number of the signal, as in a shell.
+        """
+        code: int = _native.process_kit_exit_code(self._kit, node)
+        if code == Code.INVALID_STATE:
+            return None
+        _check_node(min(code, 0))
+        return code
+
     def address(self, node: int) -> str:
         """Returns the address of a node, also before its start."""
         return _of_node(_native.process_kit_address(self._kit, node))

@@ -13,6 +13,7 @@ import dev.motet.testkit.ProcessKit;
 import dev.motet.testkit.TestKit;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +53,20 @@ class AwaitTest {
         }
         assertThrows(MotetException.Invalid.class, () -> kit.address(1));
         CodecTest.assertTells(() -> kit.start(1, "sleep 600"), Code.INVALID, "is closed");
+    }
+
+    @Test
+    void aPausedProcessEndsWhenItResumes() {
+        try (ProcessKit kit = new ProcessKit(1)) {
+            kit.start(1, "sleep 600");
+            kit.pause(1);
+            kit.terminate(1);
+            assertEquals(OptionalInt.empty(), kit.exitCode(1));
+            kit.resume(1);
+            Await.until(() -> kit.exitCode(1).isPresent());
+            assertEquals(OptionalInt.of(143), kit.exitCode(1));
+            assertThrows(MotetException.Invalid.class, () -> kit.exitCode(2));
+        }
     }
 
     @Test

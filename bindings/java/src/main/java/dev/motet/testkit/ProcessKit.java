@@ -4,6 +4,7 @@ import dev.motet.Code;
 import dev.motet.MotetException;
 import dev.motet.internal.ffi.Motet;
 import java.util.Objects;
+import java.util.OptionalInt;
 
 /**
  * Runs the nodes of a cluster as real processes, for a test.
@@ -32,6 +33,30 @@ public final class ProcessKit implements AutoCloseable {
     /** Ends the process of a node with SIGKILL. It can start again at the same address. */
     public synchronized void kill(int node) {
         TestKit.check(Motet.process_kit_kill(handleFor(node), node));
+    }
+
+    /** Sends SIGTERM to the process of a node, and does not wait for its end. */
+    public synchronized void terminate(int node) {
+        TestKit.check(Motet.process_kit_terminate(handleFor(node), node));
+    }
+
+    /** Stops the process of a node with SIGSTOP, until {@link #resume}. */
+    public synchronized void pause(int node) {
+        TestKit.check(Motet.process_kit_pause(handleFor(node), node));
+    }
+
+    /** Lets a paused process continue. */
+    public synchronized void resume(int node) {
+        TestKit.check(Motet.process_kit_resume(handleFor(node), node));
+    }
+
+    /**
+     * Returns the exit code of the last process of a node; nothing while it runs, and before its first start. If a
+     * signal has ended it, that is 128 plus the number of the signal, as in a shell.
+     */
+    public synchronized OptionalInt exitCode(int node) {
+        int code = Motet.process_kit_exit_code(handleFor(node), node);
+        return code < 0 ? OptionalInt.empty() : OptionalInt.of(code);
     }
 
     /** Returns the address of a node, also before its start. */
