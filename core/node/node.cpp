@@ -509,6 +509,7 @@ Status Node::end(Nanos deadline) {
         remoting_->stop(std::min(left() / 2, kMaxFlushing));
     }
     Status ended = system_->shut_down(left());
+    drain.end();
     Status lost = drain.losses(*system_);
     if (!lost.ok() && stopped.ok()) {  // a destructor or the end of a process has no other way to report it
         system_->log().warning(lost.message());

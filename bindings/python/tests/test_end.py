@@ -1,6 +1,7 @@
 """The end of a system that the program does not close: with its event loop, or with the process."""
 
 import asyncio
+import contextlib
 import gc
 import threading
 
@@ -37,7 +38,7 @@ async def start(behavior=echo):
     return system, ref
 
 
-def check_ended(system, ref, why="event loop has ended"):
+def check_ended(system, ref, why="event loop has ended", is_abandoned=False):
     """Checks that every call on a system whose event loop has ended reports this and does not wait."""
     assert system.closed and system.uid == 0
     assert ref.tell(Task()) == motet.Code.CLOSED
@@ -54,7 +55,10 @@ def check_ended(system, ref, why="event loop has ended"):
     for question in (Task(1), motet.Message("test.Newer", 1)):
         with pytest.raises(motet.ClosedError, match=why):
             asyncio.run(ref.ask(question, PATIENCE))
-    asyncio.run(system.wait_closed())
+    with (
+        pytest.raises(motet.Error, match="before its actors had handled") if is_abandoned else contextlib.nullcontext()
+    ):
+        asyncio.run(system.wait_closed())
     asyncio.run(system.close())
     asyncio.run(system.close())
 
@@ -100,7 +104,7 @@ def test_another_loop_closes_a_system_whose_loop_stands_still():
         assert system.closed
     finally:
         loop.close()
-    check_ended(system, ref, "is closed")
+    check_ended(system, ref, "is closed", is_abandoned=True)
 
 
 def test_calls_of_other_threads_end_when_the_loop_does():
@@ -276,6 +280,7 @@ def test_a_service_that_was_declared_down_fails(service):
 
 STUCK = """
 SETTINGS = {**LOCAL, "shutdown.phase-timeout": "100ms", "shutdown.phase.actor-system-terminate.timeout": "100ms"}
+SETTINGS["actor.grace-period"] = "100ms"
 def stuck(context, message):
     print("stuck", flush=True)
     threading.Event().wait()

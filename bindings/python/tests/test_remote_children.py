@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import contextlib
 
 import pytest
 
@@ -306,7 +307,11 @@ def test_close_waits_for_no_pause(place):
         child.tell(Do("job"))
         await world.noted("end")
         began = asyncio.get_running_loop().time()
-        await world.here.close()
+        # The job behind the pause is a dead letter on the node of the child.
+        with (
+            pytest.raises(motet.TimeoutError, match="lost 1 message") if place == "local" else contextlib.nullcontext()
+        ):
+            await world.here.close()
         assert world.times["parent's end"] - began < 1
 
     run(place, story)

@@ -101,7 +101,7 @@ void Drain::note_unhandled(const Envelope &message, const ActorRef &target) {
     }
     const std::string path = cell->public_path();
     const std::lock_guard lock(self->mutex_);
-    if (was_returned || !self->has_caught_up_ || self->blocked_.contains(cell->incarnation())) {
+    if (!self->has_ended_ && (was_returned || !self->has_caught_up_ || self->blocked_.contains(cell->incarnation()))) {
         self->unhandled_.add(path);
     }
 }
@@ -118,6 +118,11 @@ void Drain::note_unsent(System &system, const Envelope *message, std::string_vie
 void Drain::waive() {
     const std::lock_guard lock(mutex_);
     is_waived_ = true;
+}
+
+void Drain::end() {
+    const std::lock_guard lock(mutex_);
+    has_ended_ = true;
 }
 
 Status Drain::losses(const System &system) const {

@@ -42,6 +42,9 @@ class Drain final : public Extension {
     // The node does not close in order, so it promises nothing.
     void waive();
 
+    // The system has closed. What is sent to it from now on was never accepted, so it does not count.
+    void end();
+
     // Returns TIMEOUT or UNREACHABLE if the close has lost messages.
     Status losses(const System &system) const;
 
@@ -64,6 +67,7 @@ class Drain final : public Extension {
     bool has_caught_up_ MOTET_GUARDED_BY(mutex_) = false;            // for the last time
     std::unordered_set<uint64_t> blocked_ MOTET_GUARDED_BY(mutex_);  // the actors that could not run then
     bool is_waived_ MOTET_GUARDED_BY(mutex_) = false;
+    bool has_ended_ MOTET_GUARDED_BY(mutex_) = false;
     bool has_uncounted_ MOTET_GUARDED_BY(mutex_) = false;
     Lost unhandled_ MOTET_GUARDED_BY(mutex_);
     Lost unsent_ MOTET_GUARDED_BY(mutex_);
