@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import contextlib
 
 import pytest
 
@@ -306,7 +307,11 @@ def test_close_waits_for_no_pause(place):
         child.tell(Do("job"))
         await world.noted("end")
         began = asyncio.get_running_loop().time()
-        await world.here.close()
+        # The job behind the pause is a dead letter on the node of the child.
+        with (
+            pytest.raises(motet.TimeoutError, match="lost 1 message") if place == "local" else contextlib.nullcontext()
+        ):
+            await world.here.close()
         assert world.times["parent's end"] - began < 1
 
     run(place, story)
@@ -369,6 +374,17 @@ def test_closing_host_gives_a_backlog_the_grace_period():
         await world.there.close()
         await world.noted("terminated")
         assert world.notes.count("job") == 5
+
+    run("remote", story)
+
+
+def test_close_fails_if_the_backlog_of_a_child_on_another_node_outlasts_it():
+    async def story(world):
+        _, child = await world.family()
+        for _ in range(300):
+            child.tell(Do("job", 0.3))
+        with pytest.raises(motet.TimeoutError):
+            await world.here.close()
 
     run("remote", story)
 
