@@ -168,7 +168,7 @@ void Durables::add_layout(const std::shared_ptr<const Layout> &layout) {
 std::string Durables::awaited_tables(std::string_view path) const { return indexes_->hold(path).text; }
 
 void Durables::on_open(std::string path, std::function<void(const std::string &)> call) {
-    if (const std::lock_guard lock(mutex_); state_ != State::closed) {
+    if (const std::lock_guard lock(mutex_); state_ < State::closed) {
         on_open_.emplace_back(std::move(path), std::move(call));
     }
     notify();
@@ -188,17 +188,19 @@ Status Durables::post(Job job) {
 Status Durables::wait_for_tables(Nanos timeout) {
     using Stage = IndexUpkeep::Hold::Stage;
     std::unique_lock lock(mutex_);
-    const auto awaits_store = [this]() MOTET_REQUIRES(mutex_) { return state_ == State::open && !has_tried_store_; };
+    const auto awaits_store = [this]() MOTET_REQUIRES(mutex_) {
+        return state_ == State::open && opening_ == Opening::untried;
+    };
     system_->await(lock, has_run_, timeout, [&]() MOTET_REQUIRES(mutex_) {
         const Stage stage = indexes_->hold().stage;
-        return state_ == State::closed || report().is_unusable ||
+        return state_ >= State::closed || opening_ == Opening::impossible ||
                (!awaits_store() && !queue_.first_unprepared() && (stage == Stage::none || stage == Stage::failed));
     });
     const StoreReport store = report();
-    if (store.is_unusable) {
+    if (opening_ == Opening::impossible) {
         return unusable_store(store);
     }
-    if (state_ == State::closed) {
+    if (state_ >= State::closed) {
         return {Code::CLOSED, "the system is closed"};
     }
     if (awaits_store() && !queue_.first_unprepared()) {
@@ -306,7 +308,7 @@ void Durables::work() {
     task_inbox_->post([this] { tasks_->leave(nullptr); });
     (void)run_tasks();
     lock.lock();
-    has_finished_ = true;
+    state_ = State::finished;
     changed_.notify_all();
 }
 
@@ -353,8 +355,12 @@ Nanos Durables::run() {
 }
 
 void Durables::end_if_unusable() {
-    if (const StoreReport &store = writer_->report(); store.is_unusable && end_node_) {
-        std::exchange(end_node_, nullptr)(unusable_store(store));
+    if (writer_->is_unusable() && end_node_) {
+        {
+            const std::lock_guard lock(mutex_);
+            opening_ = Opening::impossible;  // before the close, which would hide the reason from a waiter
+        }
+        std::exchange(end_node_, nullptr)(unusable_store(writer_->report()));
     }
 }
 
@@ -364,7 +370,9 @@ void Durables::announce_store() {
     std::vector<std::function<void()>> calls;
     {
         const std::lock_guard lock(mutex_);
-        has_tried_store_ = has_tried_store_ || !store.id.empty() || !store.error.empty();
+        if (!store.id.empty() || !store.error.empty()) {
+            opening_ = writer_->is_unusable() ? Opening::impossible : Opening::tried;
+        }
         has_run_.notify_all();
         std::erase_if(on_open_, [&](const auto &each) {
             const Stage stage = indexes_->hold(each.first).stage;
@@ -512,7 +520,7 @@ void Durables::close(Nanos patience) {
         std::unique_lock lock(mutex_);
         changed_.notify_all();
         changed_.wait_for(lock, std::chrono::nanoseconds(std::clamp<Nanos>(patience, 0, kSecond)),
-                          [this]() MOTET_REQUIRES(mutex_) { return has_finished_; });
+                          [this]() MOTET_REQUIRES(mutex_) { return state_ == State::finished; });
         lock.unlock();
         store_->interrupt();
     }

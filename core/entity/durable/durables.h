@@ -118,12 +118,12 @@ class Durables final : public Extension {
     std::function<void(Status)> end_node_;
 
     std::mutex mutex_;
-    std::condition_variable changed_;  // for the thread, and for the close
-    std::condition_variable has_run_;  // after each round of the writer
-    enum class State { unused, open, closed };
+    std::condition_variable changed_;                     // for the thread, and for the close
+    std::condition_variable has_run_;                     // after each round of the writer
+    enum class State { unused, open, closed, finished };  // finished: after the close, the thread has ended too
     State state_ MOTET_GUARDED_BY(mutex_) = State::unused;
-    bool has_finished_ MOTET_GUARDED_BY(mutex_) = false;  // the thread
-    bool has_tried_store_ MOTET_GUARDED_BY(mutex_) = false;
+    enum class Opening { untried, tried, impossible };  // of the store
+    Opening opening_ MOTET_GUARDED_BY(mutex_) = Opening::untried;
     bool has_work_ MOTET_GUARDED_BY(mutex_) = false;
     std::thread thread_ MOTET_GUARDED_BY(mutex_);
     Timer timer_ MOTET_GUARDED_BY(mutex_);

@@ -46,12 +46,11 @@ std::string describe_blockers(std::span<const store::Holder> blockers, const std
 struct StoreReport {
     static constexpr Nanos kSlowAfter = 5 * kSecond;  // a wait is worth a report from then on
 
-    std::string name;          // empty: this node uses no store
-    std::string id;            // empty until it was open once
-    std::string error;         // of the last request; empty: it has succeeded
-    bool is_unusable = false;  // it was never open, and the error says why no repetition will open it
-    std::string rival;         // a sentence about another cluster that runs a path of this node; empty: there is none
-    Problem tables;            // about work on the tables of rows that the store rejects; without a text: there is none
+    std::string name;   // empty: this node uses no store
+    std::string id;     // empty until it was open once
+    std::string error;  // of the last request; empty: it has succeeded
+    std::string rival;  // a sentence about another cluster that runs a path of this node; empty: there is none
+    Problem tables;     // about work on the tables of rows that the store rejects; without a text: there is none
     std::vector<Problem> findings;  // about the paths that no node hosts, and an old snapshot
     Nanos failing_since = 0;
     int failures = 0;                 // rounds of requests in a row

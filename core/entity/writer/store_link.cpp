@@ -16,7 +16,7 @@ Status StoreLink::open() {
         return {};
     }
     Result<std::string> id = store.open(system_.name());
-    report.is_unusable = report.id.empty() && id.status().code() == Code::INCOMPATIBLE;
+    is_unusable_ = report.id.empty() && id.status().code() == Code::INCOMPATIBLE;
     if (!id.ok()) {
         return std::move(id.status());
     }
@@ -68,7 +68,7 @@ void StoreLink::end_round(const Status &status, Nanos begin) {
         report.latency.add(now - begin, now);
     } else {
         const bool is_new = std::exchange(report.error, status.message()) != status.message();
-        const bool is_logged = is_new && !report.is_unusable;  // the node ends then, and says why
+        const bool is_logged = is_new && !is_unusable_;  // the node ends then, and says why
         if (const std::optional<std::string> more = is_logged ? system_.log().admit("store", now) : std::nullopt) {
             system_.log().error("durable entities wait for the store " + report.name + ": " + report.error + *more);
         }

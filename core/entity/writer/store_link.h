@@ -23,6 +23,9 @@ class StoreLink {
     Status open();
     bool is_open() const { return is_open_; }
 
+    // Returns whether it was never open, and the error in the report says why no repetition will open it.
+    bool is_unusable() const { return is_unusable_; }
+
     // Follows an error of the store, after which the next request must be open().
     void close() { is_open_ = false; }
 
@@ -43,6 +46,7 @@ class StoreLink {
     Pool &pool_;
     Jobs &jobs_;
     bool is_open_ = false;
+    bool is_unusable_ = false;
     Nanos retry_at_ = 0;
 };
 

@@ -41,6 +41,7 @@ class Writer {
     std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }
 
     const StoreReport &report() const { return link_.report; }
+    bool is_unusable() const { return link_.is_unusable(); }
     const std::string &node() const { return fence_.node(); }
 
   private:
