@@ -580,7 +580,7 @@ void EntityParent::ended(Context &context, const ActorRef &gone) {
         false_starts_.ended(name, !entity.ending && returned > 0 && returned >= given, context.system().clock().mono());
         waiting_.begin_portions(name, given - returned);
         // An entity that stops itself, even during a move, wants its key to begin anew.
-        const bool moves = entity.ending && (!cold || !cold->ending.was_stopped || stragglers_.was_interrupted(name));
+        const bool moves = entity.ending && (!entity.actor->state().was_stopped() || stragglers_.was_interrupted(name));
         if (moves) {
             keep_fields(name, entity);
         }

@@ -52,7 +52,6 @@ struct HandoverState {
     std::atomic<bool> awaits_parent{false};  // it may not terminate yet
     bool has_addressed_children = false;     // it has passed on a ChildEnvelope since its children have last caught up
     bool has_skipped = false;                // see skip_to_stop()
-    bool was_stopped = false;                // an entity has got SystemKind::stop, which an orderly move does not send
     int64_t returned = 0;                    // messages, to its parent
 };
 
@@ -81,8 +80,6 @@ struct ColdState : Pooled {
     Gates gates;                                    // an actor with a gate of its own has a locked mailbox
     RemoteFamily remote_family;                     // this and the next: see Props
     bool is_proxy = false;
-
-    std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
 
     HandoverState ending;
 
@@ -136,7 +133,13 @@ class ActorState {
 
     // Whether a sender waits for room; see Cell::report_room(). Any thread can use these.
     bool is_awaited() const { return (flags_.load(std::memory_order_relaxed) & kAwaited) != 0; }
-    void set_awaited(bool is_awaited) { is_awaited ? flags_.fetch_or(kAwaited) : flags_.fetch_and(kEntity); }
+    void set_awaited(bool is_awaited) {
+        is_awaited ? flags_.fetch_or(kAwaited) : flags_.fetch_and(uint8_t{0xff ^ kAwaited});
+    }
+
+    // Whether it has got SystemKind::stop, which the orderly move of an entity does not send.
+    bool was_stopped() const { return (flags_.load(std::memory_order_relaxed) & kStopped) != 0; }
+    void note_stop() { flags_.fetch_or(kStopped); }
 
     // Creates the cold state if needed.
     ColdState &cold();
@@ -150,6 +153,7 @@ class ActorState {
   private:
     static constexpr uint8_t kEntity = 1;
     static constexpr uint8_t kAwaited = 2;
+    static constexpr uint8_t kStopped = 4;
 
     std::unique_ptr<Behavior> behavior_;
     std::unique_ptr<ColdState> cold_;

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "core/local/actor/cell.h"
+#include "core/local/actor/flow/forwarding.h"
 #include "core/local/actor/system.h"
 #include "core/local/actor/turn.h"
 
@@ -14,8 +15,8 @@ namespace {
 class BorrowedTurn {
   public:
     explicit BorrowedTurn(Cell &proxy)
-        : proxy_(proxy), is_borrowed_(proxy.state().cold_if_any()->is_borrowed),
-          is_first_(!is_borrowed_.exchange(true)), has_turn_(is_first_ && proxy.inbox().mailbox().seize()) {}
+        : proxy_(proxy), is_borrowed_(proxy.forwarding()->is_borrowed), is_first_(!is_borrowed_.exchange(true)),
+          has_turn_(is_first_ && proxy.inbox().mailbox().seize()) {}
     ~BorrowedTurn() {
         if (has_turn_) {
             end_turn(proxy_);
@@ -94,7 +95,7 @@ std::string called_path(const ActorRef &receiver) {
 }
 
 void close_proxy(Cell &proxy) {
-    while (proxy.state().cold_if_any()->is_borrowed.exchange(true)) {
+    while (proxy.forwarding()->is_borrowed.exchange(true)) {
         std::this_thread::yield();
     }
 }

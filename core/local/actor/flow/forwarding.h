@@ -40,6 +40,8 @@ class Forwarding {
 
     Code check_room(Room &room) MOTET_OUTWARD;
 
+    std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it; see proxy.h
+
   private:
     Cell &owner_;
     std::atomic<int64_t> waiting_{0};  // in all backlogs

@@ -47,7 +47,7 @@ void process_system_message(Cell &cell, SystemMessage &message, TraceContext &cr
         return is_followed_by_stop(message) ? void() : driver.start(message.trace);
     case SystemKind::stop:
         if (cell.state().is_entity()) {
-            cell.state().cold().ending.was_stopped = true;
+            cell.state().note_stop();
         }
         if (message.code != Code::OK) {
             cell.state().cold().end_reason = "the actor has failed and was stopped: " + message.text;
