@@ -29,11 +29,6 @@ def run(command, folder, environment):
     return done.stdout
 
 
-def msgpack_package():
-    """Returns the package name of msgpack-c for C, which differs between distributions."""
-    return "msgpack-c" if subprocess.run(["pkg-config", "--exists", "msgpack-c"]).returncode == 0 else "msgpack"
-
-
 # Spawns an ordinary actor for which the configuration defines a pool, and prints the number of routees.
 CONFIGURED_POOL = """
 import asyncio
@@ -131,7 +126,7 @@ class Readme(unittest.TestCase):
     def test_c(self):
         self.hello("hello.c")
         self.run_program(
-            "cc", "-std=c23", *STRICT, "hello.c", "-o", "hello", *self.pkg_config("motet", msgpack_package())
+            "cc", "-std=c23", *STRICT, "hello.c", "-o", "hello", *self.pkg_config("motet")
         )
         self.assertEqual(self.run_program("./hello"), "Hello, world!\n")
 

@@ -597,6 +597,10 @@ extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
 extern void _wrap_process_kit_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_310 arg3);
 extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_intgo _wrap_process_kit_terminate_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_intgo _wrap_process_kit_pause_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_intgo _wrap_process_kit_resume_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_intgo _wrap_process_kit_exit_code_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_type_311 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_type_312 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
@@ -3445,6 +3449,38 @@ func Process_kit_kill(arg1 uintptr, arg2 int) (_swig_ret int) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	swig_r = (int)(C._wrap_process_kit_kill_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1)))
+	return swig_r
+}
+
+func Process_kit_terminate(arg1 uintptr, arg2 int) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_process_kit_terminate_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1)))
+	return swig_r
+}
+
+func Process_kit_pause(arg1 uintptr, arg2 int) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_process_kit_pause_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1)))
+	return swig_r
+}
+
+func Process_kit_resume(arg1 uintptr, arg2 int) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_process_kit_resume_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1)))
+	return swig_r
+}
+
+func Process_kit_exit_code(arg1 uintptr, arg2 int) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_process_kit_exit_code_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1)))
 	return swig_r
 }
 

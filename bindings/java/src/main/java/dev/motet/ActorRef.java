@@ -165,7 +165,7 @@ public final class ActorRef {
      * {@link java.util.concurrent.CancellationException}.
      */
     public Code waitWritable(Object message, Duration timeout) {
-        return system.asks().awaitRoom(this, message, timeout);
+        return system.runner().asks().awaitRoom(this, message, timeout);
     }
 
     /** Does the same with a timeout of 30 s. */
