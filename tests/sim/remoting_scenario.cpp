@@ -150,7 +150,8 @@ void RemotingScenario::end(Life &life, bool killed) {
     present_.erase(life.place);
     if (killed) {
         simulation_.crash(life.place);
-    } else if (const Status closed = life.node->close(30 * kSecond); !closed.ok()) {
+    } else if (const Status closed = life.node->close(30 * kSecond);
+               !closed.ok() && closed.code() != Code::UNREACHABLE) {  // its letters can be on a broken link
         violated("close: " + closed.message());
     }
     life.node = {};
