@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "core/local/actor/entity_ref.h"
 #include "core/local/message/types.h"
 
 namespace motet {
@@ -49,6 +50,24 @@ void mark_as_oldest(Envelope &message) {
     const Hops hops{{message.hops().first.front(), kOldestHop}, 2};
     message.clear_hops();
     message.set_hops(hops);
+}
+
+// The other hops go too, so that the next transfer has room for its own.
+void forget_transfers(Envelope *message) {
+    const auto is_transfer = [](const std::string &hop) {
+        return hop[0] >= '0' && hop[0] <= '9' && hop.contains(":/");
+    };
+    if (std::ranges::none_of(message->hops().first, is_transfer)) {
+        return;
+    }
+    if (is_marked_as_oldest(message)) {
+        return mark_as_oldest(*message);
+    }
+    const std::string entity(addressed_entity(*message));
+    message->clear_hops();
+    if (!entity.empty()) {
+        message->set_hops({{entity}, 1});
+    }
 }
 
 void put_oldest_first(std::vector<Envelope *> &messages) {

@@ -543,6 +543,8 @@ std::vector<Envelope *> EntityParent::take_for_next_host(Context &context, const
     while (Envelope *message = others.pop_front()) {
         if (offered_ && offered_->contains(key_of(*message))) {
             mark_as_oldest(*message);
+        } else {
+            forget_transfers(message);
         }
         messages.push_back(message);
     }

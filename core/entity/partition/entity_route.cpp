@@ -8,6 +8,7 @@
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/lifecycle/drain.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 
@@ -45,6 +46,7 @@ Code EntityRoute::deliver(Envelope *envelope, uint64_t hash) {
             return refuse(envelope, callable.code(), callable.message());
         }
         const bool closes = system.guardians().closing();
+        const bool drains = Drain::has_begun(system);
         std::unique_lock lock(mutex_);
         if (is_open_.load() && !is_broken) {
             continue;  // it has just opened
@@ -64,6 +66,7 @@ Code EntityRoute::deliver(Envelope *envelope, uint64_t hash) {
         envelope->accepted = true;
         is_open_.store(false);
         const bool is_first = waiting_.empty();
+        waits_since_close_ = is_first ? drains : waits_since_close_;
         hold_ask(*envelope);
         count(waiting_size(*envelope));
         waiting_.push_back(envelope);
@@ -222,17 +225,23 @@ void EntityRoute::drop_ended_asks() {
     }
 }
 
+// Actors that never run dry go on sending when the hosts have gone, which must not fail the close.
 void EntityRoute::close() {
     EnvelopeList left;
+    bool are_lost = false;
     {
         const std::lock_guard lock(mutex_);
         is_closed_ = true;
+        are_lost = !waits_since_close_;
         while (Envelope *message = pop()) {
             left.push_back(message);
         }
     }
     set_way({});
     while (Envelope *message = left.pop_front()) {
+        if (are_lost) {
+            Drain::note_stranded(*shared_.system, *message, addressed_entity(*message));
+        }
         (void)refuse(message, Code::STOPPED, "this node has closed before it had found a host");
     }
 }

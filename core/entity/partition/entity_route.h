@@ -94,6 +94,7 @@ class EntityRoute final : public EntityGroup {
     EnvelopeList waiting_ MOTET_GUARDED_BY(mutex_);
     int64_t bytes_ MOTET_GUARDED_BY(mutex_) = 0;  // of these
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;
+    bool waits_since_close_ MOTET_GUARDED_BY(mutex_) = false;  // nothing has waited when the node began to close
 };
 
 }  // namespace motet
