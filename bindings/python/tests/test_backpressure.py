@@ -3,8 +3,9 @@
 import asyncio
 from collections import Counter
 
-import motet
 import pytest
+
+import motet
 from motet import Code, routing
 from motet.partition import ChildEnvelope
 from motet.router import Broadcast, ConsistentHashableEnvelope

@@ -287,3 +287,16 @@ def test_a_stash_does_not_fail_a_close():
         assert await timed_close(system) < 1
 
     TestKit().run(story())
+
+
+@pytest.mark.parametrize("kind", ["entity", "singleton"])
+def test_messages_that_have_found_no_host_fail_the_close(kind):
+    async def story():
+        (system,) = await members(1)
+        send(system.entity("nowhere", "a") if kind == "entity" else system.spawn(motet.singleton(None), "nowhere"), 3)
+        await asyncio.sleep(1)
+        with pytest.raises(motet.Error, match="lost 3 messages.*nowhere.*no node was hosting it") as error:
+            await system.close()
+        assert error.value.code is Code.UNREACHABLE
+
+    TestKit(1).run(story())

@@ -11,6 +11,7 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/flow/forwarding.h"
+#include "core/local/actor/lifecycle/drain.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/next_message.h"
 #include "core/local/actor/stash.h"
@@ -60,6 +61,7 @@ class PartitionProxy final : public Behavior {
     void on_recall(Context &context, const Envelope &recall);
     void ask_keeper(Context &context, const UniqueAddress &keeper);
     void give_back(Context &context);
+    void report_stranded(Context &context) const;
     void on_flushed(Context &context, const Envelope &flushed);
     void route(Context &context, const Envelope &envelope);
     void add_to_backlog(Context &context, const Envelope &envelope);
@@ -96,8 +98,9 @@ class PartitionProxy final : public Behavior {
     ReturnedMessages inherited_;   // the start of the backlog; the stash has the rest
     int64_t inherited_bytes_ = 0;  // that have come from other nodes since it was last empty
     Forwarding::Backlog inherited_backlog_;
-    uint64_t handed_over_ = 0;  // messages
-    uint64_t followed_ = 0;     // the digest of the last assignment, if follow() has read it
+    bool waits_since_close_ = false;  // the backlog was empty when the node began to close
+    uint64_t handed_over_ = 0;        // messages
+    uint64_t followed_ = 0;           // the digest of the last assignment, if follow() has read it
 
     // See ProxyMachine::Holds.
     std::unique_ptr<PartitionHost::Hold> actor_hold_;
@@ -128,6 +131,7 @@ Code PartitionProxy::handle(Context &context, const Envelope &envelope) {
         follow(context);
         return Code::OK;
     case types::post_stop:
+        report_stranded(context);
         if (partition_->allocator->of_singleton()) {
             partition_->allocator->end();
         }
@@ -298,6 +302,17 @@ void PartitionProxy::give_back(Context &context) {
     starter_->route->take_back(waiting.list);
 }
 
+// Drain counts the messages with a hop by itself, because those have come back from an actor.
+void PartitionProxy::report_stranded(Context &context) const {
+    std::vector<Envelope *> waiting = context.self().stash().pop_all();
+    for (const Envelope *message : waiting) {
+        if (!waits_since_close_ && !message->passed_on()) {
+            Drain::note_stranded(context.system(), *message, context.self().public_path());
+        }
+    }
+    context.self().stash().push_front(waiting);
+}
+
 // This node answers only when it no longer sends to the asking one, which asks again until then.
 void PartitionProxy::on_recall(Context &context, const Envelope &recall) {
     if (const auto *asker = dynamic_cast<const RemoteRef *>(recall.sender())) {
@@ -378,6 +393,7 @@ void PartitionProxy::add_to_backlog(Context &context, const Envelope &envelope) 
     }
     if (before == Machine::Backlog::empty) {
         partition_->waiting_since = context.system().clock().mono();
+        waits_since_close_ = Drain::has_begun(context.system());
     }
     partition_->waiting = context.self().stash().size() + static_cast<int64_t>(inherited_.list.size());
     if (backlog(context) != before) {
@@ -626,6 +642,11 @@ void PartitionProxy::transfer(Context &context, bool with_stash) {
     }
     Stash &stash = context.self().stash();
     const int64_t kept = with_stash ? 0 : stash.size();
+    if (with_stash) {
+        std::vector<Envelope *> settled = stash.pop_all();
+        std::ranges::for_each(settled, forget_transfers);
+        stash.push_front(settled);
+    }
     stash.push_front(inherited_.list);
     const auto *remote = dynamic_cast<const RemoteRef *>(proxy.value().get());
     while (stash.size() > kept) {

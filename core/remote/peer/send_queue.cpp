@@ -12,9 +12,10 @@ static bool is_way_lost(Code cause) {
     return cause == Code::GATED || cause == Code::QUARANTINED || cause == Code::UNREACHABLE;
 }
 
-// Only the close of this node drops accepted messages with the cause CLOSED.
-static void note_if_closed(const Peer &peer, Code cause, const Envelope *message, std::string_view path) {
-    if (cause == Code::CLOSED) {
+// A close of this node reports the accepted messages that it gives up. A peer that has closed too has no receivers
+// left.
+static void note_if_closed(const Peer &peer, const Envelope *message, std::string_view path) {
+    if (Drain::has_begun(*peer.system) && (!peer.association.is_over() || peer.has_crashed())) {
         Drain::note_unsent(*peer.system, message, peer.text + std::string(path));
     }
 }
@@ -195,11 +196,11 @@ void SendQueue::drop(wire::Lane which, const OutboundLane::Frame *taken, Code ca
 
 void SendQueue::drop_large(Code cause) {
     const auto unsent = [&](Envelope *envelope, const ActorRef &target) {
-        note_if_closed(peer_, cause, envelope, static_cast<const RemoteRef &>(target).name());
+        note_if_closed(peer_, envelope, static_cast<const RemoteRef &>(target).name());
         (void)give_up(envelope, static_cast<const RemoteRef &>(target), cause);
     };
     const auto offered = [&](Envelope *envelope, const ActorRef &target) {
-        note_if_closed(peer_, cause, envelope, static_cast<const RemoteRef &>(target).name());
+        note_if_closed(peer_, envelope, static_cast<const RemoteRef &>(target).name());
         peer_.system->dead_letters().take(envelope, is_way_lost(cause) ? Code::UNREACHABLE : cause, target);
     };
     large_.drop(unsent, offered);
@@ -310,7 +311,7 @@ void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code
         --in_pieces;
     });
     if (in_pieces > 0) {
-        note_if_closed(peer_, cause, nullptr, "");
+        note_if_closed(peer_, nullptr, "");
         peer_.system->dead_letters().count(cause, in_pieces);
     }
 }
@@ -323,7 +324,7 @@ void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause, s
     Envelope *envelope =
         Envelope::make(type.ok() ? type.value() : 0, message.payload, sender.ok() ? sender.value().get() : nullptr,
                        TraceContext::from_bytes(message.trace.data(), message.trace.size()));
-    note_if_closed(peer_, cause, envelope, message.target);
+    note_if_closed(peer_, envelope, message.target);
     if (envelope != nullptr) {
         envelope->read_hops(message.hops);
         if (!is_unread || !send_to_next_host(envelope, message.target, cause)) {

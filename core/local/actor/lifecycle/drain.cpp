@@ -115,6 +115,15 @@ void Drain::note_unsent(System &system, const Envelope *message, std::string_vie
     }
 }
 
+void Drain::note_stranded(System &system, const Envelope &message, std::string_view target) {
+    if (Drain *self = system.extensions().find<Drain>(); self && is_tell_of_program(system, message)) {
+        const std::lock_guard lock(self->mutex_);
+        self->stranded_.add(target);
+    }
+}
+
+bool Drain::has_begun(System &system) { return system.extensions().find<Drain>() != nullptr; }
+
 void Drain::waive() {
     const std::lock_guard lock(mutex_);
     is_waived_ = true;
@@ -142,6 +151,9 @@ Status Drain::losses(const System &system) const {
     if (has_uncounted_) {
         return {Code::TIMEOUT,
                 "system \"" + system.name() + "\" has closed before its actors had handled their messages" + kAdvice};
+    }
+    if (stranded_.count > 0) {
+        return {Code::UNREACHABLE, describe(stranded_) + ": no node was hosting it"};
     }
     return unsent_.count > 0 ? Status(Code::UNREACHABLE, describe(unsent_) + ": that node has not acknowledged them")
                              : Status();

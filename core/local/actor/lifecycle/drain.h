@@ -39,6 +39,10 @@ class Drain final : public Extension {
     static void note_unhandled(const Envelope &message, const ActorRef &target);
     static void note_unsent(System &system, const Envelope *message, std::string_view target);
 
+    // Does the same for a message that has waited since before the close for a host of its entity or singleton.
+    static void note_stranded(System &system, const Envelope &message, std::string_view target);
+    static bool has_begun(System &system);
+
     // The node does not close in order, so it promises nothing.
     void waive();
 
@@ -71,6 +75,7 @@ class Drain final : public Extension {
     bool has_uncounted_ MOTET_GUARDED_BY(mutex_) = false;
     Lost unhandled_ MOTET_GUARDED_BY(mutex_);
     Lost unsent_ MOTET_GUARDED_BY(mutex_);
+    Lost stranded_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet

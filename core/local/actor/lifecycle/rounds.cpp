@@ -21,12 +21,15 @@ bool Rounds::admit(Nanos now, Actors busy, int64_t shared) {
     const auto is_repeated = [&busy](const Actors &before) {
         return before.empty() ? busy.empty() : std::ranges::includes(busy, before);
     };
-    // A mark is not behind the messages of a shared mailbox. So rounds do not count while those become fewer.
-    if (shared > 0 && shared < least_shared_) {
-        least_shared_ = shared;
-        earlier_.clear();
+    const bool repeats = std::ranges::any_of(earlier_, is_repeated);
+    // A mark is not behind the messages of a shared mailbox. But each round takes one of them, so those rounds are
+    // free.
+    owed_ = repeats ? std::min(owed_ - 1, shared) : shared;
+    if (repeats && owed_ > 0) {
+        round_begin_ = unchanged_since_ = now;
+        return true;
     }
-    repetitions_ = std::ranges::any_of(earlier_, is_repeated) ? repetitions_ + 1 : 0;
+    repetitions_ = repeats ? repetitions_ + 1 : 0;
     unchanged_since_ = is_unchanged && repetitions_ > 0 ? unchanged_since_ : now;
     const bool is_known_as_restless = repetitions_ > 0 && is_unchanged && !busy.empty() && busy == restless_;
     if (is_known_as_restless || earlier_.size() >= kMostRounds || repetitions_ >= kMostRepetitions ||

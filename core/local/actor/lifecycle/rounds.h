@@ -37,7 +37,7 @@ class Rounds {
     std::vector<Actors> earlier_;  // the busy actors of each round
     Actors restless_;
     int repetitions_ = 0;
-    int64_t least_shared_ = INT64_MAX;
+    int64_t owed_ = 0;  // at most so many messages in a shared mailbox are older than the repetitions
     Nanos round_begin_ = 0;
     Nanos unchanged_since_ = 0;  // the begin of the first of the rounds that had the same actors as the last one
 };

@@ -39,6 +39,16 @@ TEST(RoundsTest, NewActorsDoNotCountAsProgress) {
     EXPECT_EQ(count_rounds(kMillisecond, [](uint64_t round) { return Rounds::Actors{7, 1000 + round}; }), 8);
 }
 
+TEST(RoundsTest, ASharedMailboxThatIsKeptFullGetsARoundForEachMessageThatItHad) {
+    Rounds rounds;
+    rounds.set_known({7});
+    int count = 0;
+    while (rounds.admit(count * kMillisecond, {7}, 500)) {
+        ++count;
+    }
+    EXPECT_EQ(count, 500 + 7);
+}
+
 TEST(RoundsTest, ASlowActorRepeatsForTenSecondsAndNotAgainInALaterPhase) {
     Rounds first;
     EXPECT_EQ(count_rounds(first, 4 * kSecond, always_the_same), 3);
