@@ -1,6 +1,7 @@
 """Shows that the judge of plain actors can fail, and that a plan for them repeats exactly."""
 
 import copy
+import dataclasses
 import os
 import pathlib
 import subprocess
@@ -9,16 +10,26 @@ import unittest
 from collections.abc import Callable
 
 from actors.generator import FEATURES, make_plan
-from actors.history import DeadLetter, History
+from actors.history import DeadLetter, Fault, History, LostItem
 from actors.judge import judge
-from actors.plan import Event, Job, Options, Plan, Role
+from actors.plan import Event, Flood, Job, Options, Plan, Role
 from actors.trial import try_plan
 from shrink import shrink
 
 FOLDER = pathlib.Path(__file__).parent
 
 
-class AlteredHistoryTest(unittest.TestCase):
+class Alterations(unittest.TestCase):
+    def findings_after(self, alter: Callable[[History], object]) -> dict[str, str]:
+        self.assertEqual(self.verdict.findings, {})
+        alter(history := copy.deepcopy(self.history))
+        return judge(self.plan, history).findings
+
+    def expect(self, finding: str, alter: Callable[[History], object]) -> None:
+        self.assertIn(finding, self.findings_after(alter))
+
+
+class AlteredHistoryTest(Alterations):
     """An actor handles two jobs, and the second one stops its child. It gets Terminated, and then fails."""
 
     @classmethod
@@ -27,11 +38,6 @@ class AlteredHistoryTest(unittest.TestCase):
         root = Event(0, "spawn", role=Role("a", [Role("a1")], watches_children=True))
         cls.plan = Plan(1, Options(), [root, *(Event(job.id, "send", job=job) for job in jobs)])
         cls.history, cls.verdict = try_plan(cls.plan)
-
-    def expect(self, finding: str, alter: Callable[[History], object]) -> None:
-        self.assertEqual(self.verdict.findings, {})
-        alter(history := copy.deepcopy(self.history))
-        self.assertIn(finding, judge(self.plan, history).findings)
 
     def test_a_job_that_runs_twice_is_found(self) -> None:
         self.expect("messages: a job arrives twice", lambda it: it.runs.insert(0, copy.copy(it.runs[0])))
@@ -64,6 +70,91 @@ class AlteredHistoryTest(unittest.TestCase):
         self.expect(finding, lambda it: setattr(it.instances[1], "end", 3.5))
 
 
+class AlteredFloodTest(Alterations):
+    """Node 0 floods an actor of node 1, which closes while the last items wait."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        flood = Flood(1, "actor", host=1, lasts=1, burst=25, gap=0.1, takes=0.1)
+        events = [Event(1, "flood", flood=flood), Event(3, "restart", 1)]
+        cls.plan = Plan(1, Options(2, mailbox_capacity=10), events)
+        cls.history, cls.verdict = try_plan(cls.plan)
+
+    def test_an_item_that_arrives_twice_is_found(self) -> None:
+        self.expect("floods: an item arrives twice", lambda it: it.arrivals.append(it.arrivals[-1]))
+
+    def test_items_in_the_wrong_order_are_found(self) -> None:
+        self.expect("floods: an item passes an earlier one", lambda it: it.arrivals.insert(1, it.arrivals.pop(0)))
+
+    def test_a_refused_item_that_arrives_is_found(self) -> None:
+        self.expect("floods: a refused item arrives", lambda it: setattr(it.tells[0], "code", "QUEUE_FULL"))
+
+    def test_a_lost_item_is_found(self) -> None:
+        self.expect("floods: an accepted item is lost", lambda it: it.arrivals.pop(0))
+
+    def test_a_later_crash_does_not_cover_an_item_that_others_have_passed(self) -> None:
+        def lose(history: History, index: int) -> None:
+            del history.arrivals[index]
+            history.lives[1].how = "crashed"
+
+        self.expect("floods: an accepted item is lost", lambda it: lose(it, 0))
+        self.assertEqual(self.findings_after(lambda it: lose(it, -1)), {})
+
+    def test_a_lost_contact_needs_a_dead_letter_on_the_node_of_the_sender(self) -> None:
+        def lose(history: History, letters: list[LostItem]) -> None:
+            del history.arrivals[0]
+            history.faults.insert(0, Fault("split", 1, -5, 1))
+            history.lost_items = letters
+
+        self.expect("floods: a lost contact leaves no dead letter", lambda it: lose(it, []))
+        self.assertEqual(self.findings_after(lambda it: lose(it, [LostItem(1, 0, 2, "UNREACHABLE")])), {})
+
+    def test_a_close_that_hides_a_loss_is_found(self) -> None:
+        self.expect("floods: a close loses an item, and reports success", lambda it: it.arrivals.pop())
+
+    def test_a_close_that_gives_up_early_is_found(self) -> None:
+        def give_up(history: History) -> None:
+            del history.arrivals[-1]
+            history.lives[1].how = "timed out"
+
+        self.expect("floods: a close loses an item that it has time for", give_up)
+
+    def test_a_backlog_without_a_bound_is_found(self) -> None:
+        def accept_all(history: History) -> None:
+            for tell in (each for each in history.tells if each.code != "OK"):
+                tell.code = "OK"
+                history.arrivals.append(dataclasses.replace(history.arrivals[-1], item=tell.item))
+
+        self.expect("floods: more items wait than the mailboxes hold", accept_all)
+
+    def test_a_sender_that_waits_for_an_idle_receiver_is_found(self) -> None:
+        self.expect("floods: wait_writable waits for nothing", lambda it: setattr(it.tells[-1], "waited_until", 70))
+
+
+class AlteredFieldsTest(Alterations):
+    """Three methods of an entity run, and the last one fails. Then both of its hosts restart in turn."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        flood = Flood(1, "entity", burst=3, fails_every=3)
+        events = [Event(1, "flood", flood=flood), Event(2, "restart", 0), Event(2, "restart", 1)]
+        cls.plan = Plan(1, Options(2), events)
+        cls.history, cls.verdict = try_plan(cls.plan)
+
+    def test_a_failed_method_that_resets_the_field_is_found(self) -> None:
+        self.expect("fields: a field is reset by a failed method", lambda it: setattr(it.arrivals[4], "count", 0))
+
+    def test_a_failed_method_that_is_not_undone_is_found(self) -> None:
+        finding = "fields: a field has a wrong value after a failed method"
+        self.expect(finding, lambda it: setattr(it.arrivals[4], "count", 3))
+
+    def test_a_move_that_resets_the_field_is_found(self) -> None:
+        self.expect("fields: a field is reset by a close", lambda it: setattr(it.arrivals[5], "count", 0))
+
+    def test_a_moved_entity_that_does_not_start_is_found(self) -> None:
+        self.expect("fields: a moved entity does not start", lambda it: setattr(it, "arrivals", it.arrivals[:5]))
+
+
 class ToolsTest(unittest.TestCase):
     def test_a_seed_repeats_exactly_in_another_process_and_after_another_seed(self) -> None:
         def last_trace(seeds: str, hash_seed: str) -> str:
@@ -85,6 +176,12 @@ class ToolsTest(unittest.TestCase):
             every = set(FEATURES) - ({"short_splits"} if feature == "small_buffers" else set())  # no plan has both
             plans = ((make_plan(seed, only=every), make_plan(seed, only=every - {feature})) for seed in range(50))
             self.assertTrue(any(first.to_json() != second.to_json() for first, second in plans), feature)
+
+    def test_floods_only_add_events_to_the_plan_of_a_seed(self) -> None:
+        for seed in range(20):
+            plain = make_plan(seed, without=["floods"])
+            self.assertLessEqual(plain.jobs.keys(), make_plan(seed).jobs.keys())
+            self.assertEqual(repr(plain.roles), repr(make_plan(seed).roles))
 
     def test_shrinking_keeps_only_the_roles_and_fields_that_the_failure_needs(self) -> None:
         def fails(plan: Plan) -> bool:

@@ -1,4 +1,5 @@
-"""Shows that the plans for plain actors can fail: they must find a bug against each rule of docs/actors.md.
+"""Shows that the plans for plain actors can fail: they must find a bug against each rule of docs/actors.md, and
+against each promise that the floods check.
 
     source scripts/activate
     python3 tests/whole/planted_actors.py [NAME ...]
@@ -65,6 +66,18 @@ BUGS = [
         "core/features/client/client_contact.cpp",
         "bool ClientContact::is_up() const {", "... if (PLANTED) return answered_at_.has_value();",
         "clients,splits", "health: a client is ready without its cluster"),
+    Bug("dropped_tells", "a full mailbox drops a tell that another node has accepted",
+        "core/local/actor/cell.cpp",
+        "if (!is_accepted(*envelope)", "... || PLANTED",
+        "floods,remote_children", "floods: an accepted item is lost"),
+    Bug("hasty_close", "a close gives waiting messages only its last phase",
+        "core/local/actor/lifecycle/drain.cpp",
+        "if (system.guardians().has_failed()", "... || PLANTED",
+        "floods,rolling_restarts,failing_floods", "floods: a close loses an item.*"),
+    Bug("fields_left_behind", "an entity in memory starts without the fields that have moved",
+        "core/local/actor/spawn/spawner.cpp",
+        "if (!fields.empty()", "... && !PLANTED",
+        "floods,rolling_restarts,remote_children", "fields: a field is reset by a (close|join)"),
 ]
 # fmt: on
 

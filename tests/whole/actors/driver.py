@@ -5,6 +5,7 @@ import contextlib
 import functools
 import re
 
+from actors.floods import Floods
 from actors.history import Contact, Fault, History, Life, Look, Probe, Request, Spawn
 from actors.plan import FOR_EVER, HARMLESS_SPLIT, RECOVERY, Event, Plan, Role
 from actors.script import MOST_INSTANCES, Cast
@@ -23,6 +24,7 @@ class Driver:
         self.plan, self.world = plan, world
         self.stage = Stage(plan, world.clock, world.addresses)
         self.cast, self.history = Cast(self.stage), self.stage.history
+        self.floods = Floods(self.stage)
         self.history.jitter = world.JITTER
         self.lives: dict[int, int] = {}  # the present one of each node that runs, and is not frozen
         #: One node is away or cut off at a time, unless others end by themselves.
@@ -57,8 +59,16 @@ class Driver:
         history.end = self.stage.now()
 
     def settings(self, node: int) -> dict[str, str]:
-        size = self.plan.options.system_message_buffer
-        return self.cluster_settings(node) | ({"remote.system-message-buffer": str(size)} if size else {})
+        options, settings = self.plan.options, self.cluster_settings(node)
+        if options.system_message_buffer:
+            settings["remote.system-message-buffer"] = str(options.system_message_buffer)
+        if options.mailbox_capacity:
+            settings["actor.mailbox-capacity"] = str(options.mailbox_capacity)
+        if options.small_queues:
+            settings |= {"actor.mailbox-size": "64KiB", "remote.queue-size": "64KiB"}
+        if options.mailbox_capacity or options.small_queues:  # the observer must miss no dead letter
+            settings |= {"actor.mailbox.roomy.capacity": "0", 'actor.deployment."/observer".mailbox': "roomy"}
+        return settings
 
     def cluster_settings(self, node: int) -> dict[str, str]:
         is_client, members = node == self.plan.options.nodes, self.world.addresses[: self.plan.options.nodes]
@@ -79,6 +89,8 @@ class Driver:
         self.history.lives.append(Life(node, self.stage.now()))
         await self.world.start(node, self.settings(node), functools.partial(self.cast.converse, life))
         self.lives[node] = life
+        if node < self.plan.options.nodes and (system := self.world.system(node)):
+            self.tasks.create_task(self.floods.open(system, life))
 
     async def stop(self, node: int, how: str = "closed") -> None:
         life = self.history.lives[self.lives.pop(node)]
@@ -133,6 +145,9 @@ class Driver:
             await self.inspect_after_the_recovery()
         elif event.kind in ("spawn", "respawn"):
             await self.spawn_roots()
+        elif flood := event.flood:
+            members = self.plan.options.nodes
+            await self.floods.send(flood, self.lives.get(event.node % members), self.lives.get(flood.host % members))
         elif target := self.find(event.job.to if event.job else event.to, self.lives.get(node)):
             # Only its own node can stop an actor at once. A pool is adjusted there too, so that no order is lost.
             life = target.life if event.kind in ("stop", "adjust") else self.lives.get(node)

@@ -9,8 +9,10 @@ import itertools
 import random
 from collections.abc import Iterable
 
-from actors.plan import HARMLESS_SPLIT, RECOVERY, Event, Job, Options, Plan, Pool, Role
+from actors.plan import HARMLESS_SPLIT, IN_A_CLUSTER, ON_A_HOST, RECOVERY, Event, Flood, Job, Options, Plan, Pool, Role
 
+#: The first one switches floods on, and the others vary them.
+FLOODS = "floods waiting_senders heavy_floods small_queues failing_floods".split()
 FEATURES = [
     # What the actors do.
     *"watches reactions stashes small_stashes timers timer_pills overflowing_timers".split(),
@@ -22,6 +24,7 @@ FEATURES = [
     *"remote_children singletons mutual_watches small_buffers seed_nodes late_seeds clients".split(),
     # How they end.
     *"stops graceful_stops restarts rolling_restarts crashes short_splits splits links freezes".split(),
+    *FLOODS,
 ]
 #: The features that need several nodes.
 SPREAD = {"pools_on_members", "pools_on_nodes", "remote_children", "mutual_watches", "seed_nodes"}
@@ -32,7 +35,10 @@ def make_plan(seed: int, without: Iterable[str] = (), only: Iterable[str] = ()) 
     chance = random.Random(seed)
     share = chance.choice([0.4, 0.6, 0.9])
     # Without slow handlers there is no backlog, and without failures no supervision.
-    drawn = {each for each in FEATURES if chance.random() < max(share, 0.8 * (each in ("slow", "failures")))}
+    others = [each for each in FEATURES if each not in FLOODS]
+    drawn = {each for each in others if chance.random() < max(share, 0.8 * (each in ("slow", "failures")))}
+    # Floods come on top of the plan that the seed has without them, so a finding can be compared with that.
+    drawn |= {each for each in FLOODS if random.Random(f"{each} {seed}").random() < (0.4 if each == "floods" else 0.6)}
     author = Author(chance, set(only) or drawn - set(without))
     return Plan(seed, author.options, author.make_events())
 
@@ -90,6 +96,8 @@ class Author:
             # Only a calm time shows what a long fault has broken for good.
             if away := sum(each.lasts for each in scene if each.kind != "outage" and each.lasts > HARMLESS_SPLIT):
                 at += self.one_of(0, away, away + RECOVERY, away + RECOVERY)
+        if self.has("floods"):
+            events += self.make_floods(events, at)
         for event in events:
             event.at = round(event.at, 3)
         return sorted(events, key=lambda each: each.at)
@@ -219,6 +227,38 @@ class Author:
         node, job = (root.node + 1) % self.senders, Job(next(self.ids), root.role.name, "ask", timeout=1)
         self.last_split = 0
         return [Event(0, "split", node, lasts=self.one_of(5, 15)), Event(0.05, "send", node, job=job)]
+
+    def make_floods(self, events: list[Event], end: float) -> list[Event]:
+        """Floods begin just before a node leaves, fails or comes back, or at any time."""
+        one_of, options = self.one_of, self.options
+        options.mailbox_capacity, options.small_queues = one_of(30, 40), self.has("small_queues", 0.6)
+        for job in (each for event in events if event.job for each in event.job.walk()):
+            job.bytes = min(job.bytes, 2000) if options.small_queues else job.bytes
+        added = self.disturb([each for each in self.make_faults(end + 5) if "restart" in each.kind])
+        faults = [each for each in events + added if each.kind in ("restart", "crash", "split", "link", "freeze")]
+        for _ in range(one_of(2, 3, 4)):
+            calm = Event(self.chance.uniform(3, end + 3), "", self.any_node())
+            fault = one_of(calm, *faults[-1:], *[one_of(*faults or [calm]) for _ in range(2)])
+            at = max(fault.at + one_of(0, 0, 0, fault.lasts) - one_of(0.05, 1, 3), 0)
+            to = one_of(*ON_A_HOST, *(*IN_A_CLUSTER, "singleton", "entity", "entity") * bool(options.cluster))
+            host = one_of(fault.node, fault.node, self.any_node()) % options.nodes
+            for _ in range(one_of(1, 2, 3) if to == "entity" else one_of(1, 1, 2)):
+                sender = self.chance.randrange(options.nodes)
+                added.append(Event(at, "flood", sender, flood=self.make_flood(to, host)))
+        # A last item shows what has become of the field of each entity.
+        for key in sorted({each.flood.key for each in added if each.flood and each.flood.to == "entity"}):
+            added.append(Event(end + 60, "flood", flood=Flood(next(self.ids), "entity", key=key)))
+        return added
+
+    def make_flood(self, to: str, host: int) -> Flood:
+        one_of, has = self.one_of, self.has
+        flood = Flood(next(self.ids), to, host, one_of(0, 1, 2) if to == "entity" else 0)
+        flood.lasts, flood.burst, flood.gap = one_of((0.5, 25, 0.1), (4, 15, 0.4), (4, 3, 0.1), (15, 3, 0.5))
+        flood.takes = one_of(0.02, 0.1, 0.1, 0.3, 0.3, 2)  # no close has the time for a full mailbox of the slowest
+        flood.waits = has("waiting_senders", 0.6)
+        flood.bytes = 3000 * has("heavy_floods", 0.5)
+        flood.fails_every = one_of(3, 10) * has("failing_floods", 0.6)
+        return flood
 
     def disturb(self, choices: list[Event]) -> list[Event]:
         if not choices:

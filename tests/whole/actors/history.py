@@ -165,6 +165,42 @@ class Contact:
 
 
 @dataclass
+class Tell:
+    """One item of a flood. A sender that tries again after a refusal sends a new one."""
+
+    item: int
+    flood: int
+    life: int
+    host: int  # the life on which its receiver runs; -1 for those in a cluster
+    at: float
+    code: str
+    waited_until: float = 0  # in wait_writable
+
+
+@dataclass
+class Arrival:
+    """The handler of an item has run, or with the item 0, the first hook of an entity."""
+
+    item: int
+    receiver: str  # the path of an actor, "singleton", or "entity" with the key
+    life: int
+    begin: float
+    count: int = 0  # the field of an entity at the begin. Each method adds 1, also before it fails
+    end: float = FOREVER  # unless the handler was canceled, or its process has ended
+    has_failed: bool = False
+
+
+@dataclass
+class LostItem:
+    """A node has made a dead letter of an item that a tell had accepted."""
+
+    item: int
+    life: int
+    at: float
+    cause: str
+
+
+@dataclass
 class History:
     lives: list[Life] = field(default_factory=list)
     faults: list[Fault] = field(default_factory=list)
@@ -180,6 +216,9 @@ class History:
     probes: list[Probe] = field(default_factory=list)
     looks: list[Look] = field(default_factory=list)
     contacts: list[Contact] = field(default_factory=list)
+    tells: list[Tell] = field(default_factory=list)  # in the order of their items, from 1
+    arrivals: list[Arrival] = field(default_factory=list)
+    lost_items: list[LostItem] = field(default_factory=list)
 
     jitter: float = 0  # the seconds by which the effect of a command can follow its note
     rest: float = FOREVER  # when nothing had happened for a while, or the plan's last nodes began to close
@@ -187,4 +226,5 @@ class History:
     end: float = 0
 
     def summary(self) -> str:
-        return f"{len(self.instances)} instances, {len(self.runs)} runs and {len(self.faults)} faults"
+        work = f"{len(self.runs)} runs, {len(self.tells)} items"
+        return f"{len(self.instances)} instances, {work} and {len(self.faults)} faults"

@@ -19,6 +19,9 @@ HARMLESS_SPLIT = 3
 RECOVERY = 35
 #: The timeout of an ask that has none of its own. So long after the last event, the driver gives up waiting for rest.
 FOR_EVER = 900
+#: The kinds of references to the receivers of a flood. The first ones run on one node, and the others need a cluster.
+ON_A_HOST = ("actor", "child", "pool", "balancing pool")
+IN_A_CLUSTER = ("spread pool", "service", "singleton", "entity")
 
 
 @dataclass
@@ -96,9 +99,26 @@ class Job:
             yield from job.walk()
 
 
+@dataclass(eq=False)
+class Flood:
+    """Bursts of tells to slow receivers, which have no role. It ends early if its sender's node closes."""
+
+    id: int
+    to: str  # one of `ON_A_HOST` or `IN_A_CLUSTER`. The sender spawns a remote child or a spread pool for itself
+    host: int = 0
+    key: int = 0  # of an entity
+    lasts: float = 0
+    burst: int = 1
+    gap: float = 1  # between two bursts
+    waits: bool = False  # with wait_writable after a refusal. Otherwise it ignores that
+    bytes: int = 0
+    takes: float = 0  # the handler of each item
+    fails_every: int = 0
+
+
 @dataclass
 class Event:
-    """Something that the driver does: "spawn", "send", "adjust", one of the `STOPS`, or one of the `FAULTS`.
+    """Something that the driver does: "spawn", "send", "flood", "adjust", one of the `STOPS`, or one of the `FAULTS`.
 
     At a "respawn", and after the restart of a node, it spawns the roots again that have stopped.
     """
@@ -108,6 +128,7 @@ class Event:
     node: int = 0  # on which it spawns or sends, or that a fault hits. A broken "link" is that to the next node
     role: Role | None = None
     job: Job | None = None
+    flood: Flood | None = None
     to: str = ""  # the role to stop or adjust
     change: int = 0  # of the size of a pool
     lasts: float = 0  # an "outage" is one of the database that some actors need, and not of Motet's own
@@ -120,6 +141,8 @@ class Options:
     has_client: bool = False
     first_is_late: float = 0  # the time at which node 0 starts
     system_message_buffer: int = 0  # a small one makes a few watches a flood
+    mailbox_capacity: int = 0
+    small_queues: bool = False  # mailboxes and the queues to other nodes hold only 64 KiB
 
 
 @dataclass
@@ -136,10 +159,15 @@ class Plan:
     def jobs(self) -> dict[int, Job]:
         return {each.id: each for event in self.events if event.job for each in event.job.walk()}
 
+    @functools.cached_property
+    def floods(self) -> dict[int, Flood]:
+        return {event.flood.id: event.flood for event in self.events if event.flood}
+
     @property
     def cluster(self) -> str:
         roles = self.roles.values()
         is_needed = any(it.is_singleton or (it.pool and it.pool.place in ("members", "nowhere")) for it in roles)
+        is_needed |= any(each.to in IN_A_CLUSTER for each in self.floods.values())
         return self.options.cluster or "url" * (is_needed or self.options.has_client)
 
     @property
@@ -150,6 +178,7 @@ class Plan:
         """Yields all that shrinking can simplify."""
         for event in self.events:
             yield from event.job.walk() if event.job else ()
+            yield from [event.flood] if event.flood else ()
             for role in event.role.walk() if event.role else ():
                 yield role
                 yield from [role.pool] if role.pool else ()
@@ -161,5 +190,6 @@ class Plan:
     @staticmethod
     def from_json(text: str) -> Plan:
         plan = from_data(Plan, json.loads(text))
-        expect({each.kind for each in plan.events}, ("spawn", "respawn", "send", "adjust", *STOPS, *FAULTS))
+        expect({each.kind for each in plan.events}, ("spawn", "respawn", "send", "flood", "adjust", *STOPS, *FAULTS))
+        expect({each.to for each in plan.floods.values()}, ON_A_HOST + IN_A_CLUSTER)
         return plan

@@ -1,5 +1,7 @@
 """The states that must occur in some plan for plain actors. The checks of the judge add them to `Facts.seen`."""
 
+from actors.plan import IN_A_CLUSTER, ON_A_HOST
+
 MUST_OCCUR = [
     "a parent pauses",
     "a node closes during a pause",
@@ -33,4 +35,13 @@ MUST_OCCUR = [
     "a failure keeps a singleton down",
     "a cluster starts without its first seed node",
     "a client is cut off",
+    *(f"a full {kind} refuses a tell" for kind in ON_A_HOST + IN_A_CLUSTER),
+    *(f"a sender {how} an actor of {its} node" for how in ("waits for", "ignores") for its in ("its own", "another")),
+    *(f"a close waits for the backlog of the {kind}" for kind in (*ON_A_HOST, "spread pool", "service")),
+    *(f"a backlog follows its {kind} to a new node" for kind in ("singleton", "entity")),
+    "a close fails, and loses items",
+    "a crash loses items",
+    "a lost contact leaves dead letters",
+    *(f"a field survives {step}" for step in ("a close", "a join", "a failed method")),
+    "a fault resets a field",
 ]

@@ -2,9 +2,9 @@
 
 from programs.puppet import Conversation, Words
 
-from actors.history import DeadLetter, Failure, Instance, Request, Run, Send, Wait, Watch
+from actors.history import DeadLetter, Failure, Instance, LostItem, Request, Run, Send, Wait, Watch
 from actors.plan import Job, Role
-from actors.stage import Refused, Script, Stage, attempt, trace_of
+from actors.stage import ITEMS, Refused, Script, Stage, attempt, trace_of
 
 #: The seconds in which an actor finds that its database or the node of a child is away. They keep a loop of restarts
 #: from stopping the clock.
@@ -31,15 +31,15 @@ class Cast:
         token, event, *rest = words
         if event == "start":
             spawn = int(rest.pop(0))
-            self._actors[life, token] = Actor(self.stage, life, spawn) if spawn else Observer(self.stage)
+            self._actors[life, token] = Actor(self.stage, life, spawn) if spawn else Observer(self.stage, life)
         return self.stage.conversation(self._actors[life, token].on(event, *rest), life)
 
 
 class Observer:
     """Each node has one, which notes its dead letters, and answers other nodes."""
 
-    def __init__(self, stage: Stage) -> None:
-        self.stage = stage
+    def __init__(self, stage: Stage, life: int) -> None:
+        self.stage, self.life = stage, life
 
     def on(self, *event: str) -> Script:
         match event:
@@ -47,6 +47,10 @@ class Observer:
                 yield ("reply",)
             case "dead_letter", "whole.Do", trace, cause:
                 self.stage.history.dead_letters.append(DeadLetter(self.job_in(trace), self.stage.now(), cause))
+            case "dead_letter", "whole.Item" | "tallies.take", trace, cause:
+                item = int(trace.split("-")[1], 16) - ITEMS
+                if self.stage.history.tells[item - 1].code == "OK":
+                    self.stage.history.lost_items.append(LostItem(item, self.life, self.stage.now(), cause))
 
     def job_in(self, trace: str) -> int:
         """The message of a timer has the trace of the handler that has set it."""

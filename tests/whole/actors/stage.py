@@ -17,6 +17,8 @@ type Script[T = None] = Generator[tuple[object, ...], str, T]
 
 #: The role of members that a pool with the place "nowhere" needs.
 MISSING_ROLE = "gpu"
+#: The ids in the traces of the items of floods come after this, and those of jobs before.
+ITEMS = 2**64
 
 
 class Refused(Exception):

@@ -9,12 +9,14 @@ from collections.abc import Collection
 from judge import Verdict, run_checks
 
 from actors.history import History
-from actors.judge import asks, children, contact, health, lifecycle, messages, pools, singletons
+from actors.judge import asks, children, contact, fields, floods, health, lifecycle, messages, pools, singletons
 from actors.judge.facts import Facts
 from actors.plan import Plan
 
 CHECKS = [
-    check for each in (lifecycle, messages, contact, children, pools, asks, singletons, health) for check in each.CHECKS
+    check
+    for each in (lifecycle, messages, contact, children, pools, asks, singletons, health, floods, fields)
+    for check in each.CHECKS
 ]
 
 

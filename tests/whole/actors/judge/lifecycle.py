@@ -123,6 +123,7 @@ def no_close_waits_for_a_pause(facts: Facts) -> Findings:
         if life.how == "died":
             continue
         spans = facts.waits(None, "work") + [span for pool in pools for span in facts.waits(pool, "timer")]
+        spans += [(each.begin, each.end) for each in history.arrivals if each.end < FOREVER]
         spans += facts.faults(life.closing, life.end, "crash", "split", "short split")
         for send in history.sends:
             if send.life == number and send.end < FOREVER and facts.actors[send.to].life is not life:

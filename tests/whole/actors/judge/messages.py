@@ -11,9 +11,6 @@ from plan import FOREVER
 from actors.history import Run, Send, Watch
 from actors.judge.facts import LOSSES, TICK, Actor, Facts, Findings
 
-#: The seconds of the phase of a close in which the actors stop.
-LAST_PHASE = 10
-
 
 def is_remote(facts: Facts, send: Send) -> bool:
     target = facts.actors[send.to]
@@ -100,13 +97,12 @@ def may_be_lost(facts: Facts, send: Send, at: float) -> bool:
 
 
 def is_drained(facts: Facts, send: Send, closing: float) -> bool:
-    """A close lets actors handle the messages that they have, also remote children, unless it runs out of time."""
-    target, sender = facts.actors[send.to], facts.history.lives[send.life]
+    """A close lets actors handle the messages that they have, also remote children, or it fails."""
+    sender = facts.history.lives[send.life]
     life = next(each for each in facts.history.lives if each.closing == closing)
-    if life.how != "closed" or sender is not life or send.at + facts.history.jitter > closing or facts.runs[send.job]:
-        return False
-    is_pausing = any(begin <= life.end and send.at <= end for begin, end in facts.waits(target, "pause"))
-    return not is_pausing and life.end - closing < LAST_PHASE
+    is_waiting = sender is life and send.at + facts.history.jitter <= closing and not facts.runs[send.job]
+    is_from_itself = send.instance and facts.actor_of(send.instance) is facts.actors[send.to]  # that fails no close
+    return is_waiting and not is_from_itself and life.how == "closed"
 
 
 def is_hosted(actor: Actor) -> bool:

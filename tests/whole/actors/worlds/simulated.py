@@ -63,6 +63,9 @@ class Simulated(World):
     async def perform(self, node: int, conversation: Conversation) -> None:
         await Turn(self._hosts[node], conversation).finish()
 
+    def system(self, node: int) -> motet.System:
+        return self._hosts[node].system
+
     @contextlib.contextmanager
     def cut(self, node: int, others: list[int]) -> Iterator[None]:
         links = [(1 + min(node, other), 1 + max(node, other)) for other in others]

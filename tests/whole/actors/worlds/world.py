@@ -6,6 +6,8 @@ from contextlib import AbstractContextManager
 
 from programs.puppet import Conversation, Words
 
+import motet
+
 
 class World(AbstractContextManager):
     """A node keeps its number and its address for the whole plan."""
@@ -39,6 +41,10 @@ class World(AbstractContextManager):
     @abc.abstractmethod
     async def perform(self, node: int, conversation: Conversation) -> None:
         """Lets the main program of a node obey these commands, until they or the node have ended."""
+
+    def system(self, node: int) -> motet.System | None:
+        """Returns None if the node runs in another process. Such a world leaves out the floods of a plan."""
+        return None
 
     @abc.abstractmethod
     def cut(self, node: int, others: list[int]) -> AbstractContextManager[None]:
