@@ -622,12 +622,24 @@ void Node::add_cluster_tasks() {
     });
     // The entities of the last member stop when it leaves, and none takes over. So they and their senders catch up
     // before.
-    add_task(phases::tasks_done, "let the actors of the last member catch up", [this, cluster](const Done &done) {
+    const auto is_behind = std::make_shared<std::atomic<bool>>(false);
+    add_task(phases::tasks_done, "let the actors of the last member catch up", [=, this](const Done &done) {
         const auto is_alone = [](const Membership &machine, Now) { return machine.state().members().size() == 1; };
         Drain &drain = system_->extensions().get<Drain>();  // every member counts its losses from here on
-        shutdown_->reason() != ShutdownReason::cluster_downing && cluster->inspect(is_alone)
-            ? drain.begin(*system_, CatchUp::Blocked::skipped, done)
-            : done();
+        if (shutdown_->reason() == ShutdownReason::cluster_downing || !cluster->inspect(is_alone)) {
+            return done();
+        }
+        is_behind->store(true);
+        drain.begin(*system_, CatchUp::Blocked::skipped, [is_behind, done] {
+            is_behind->store(false);
+            done();
+        });
+    });
+    add_task(phases::calls_done, "cancel the streams that have had their grace period", [=, this](const Done &done) {
+        if (is_behind->load()) {
+            GracePeriod::cancel_all_streams(*system_);
+        }
+        done();
     });
     add_task(phases::cluster_exiting_done, "pass on what the partitions have left",
              [all = partitions_.get()](const Done &done) { all->leave(true, done); });
