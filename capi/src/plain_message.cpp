@@ -20,7 +20,7 @@ struct Encoded {
 Result<Encoded> encode_plain(const motet_value_t *value) {
     PlainMessage *message = PlainMessage::of(to_value(value));
     if (message == nullptr) {
-        return Status(Code::INVALID, "only a whole message can be sent; make one with motet_value_new()");
+        return Status(Code::INVALID, "only a whole message can be sent, not a part of one");
     }
     Result<Bytes> payload = message->checked_payload();
     return payload.ok() ? Result<Encoded>(Encoded{message->type, payload.value()}) : std::move(payload.status());
@@ -70,7 +70,7 @@ motet_error_t *motet_value_free(motet_value_t *message) {
         }
         PlainMessage *whole = PlainMessage::of(to_value(message));
         if (whole == nullptr || whole->is_lent) {
-            return {Code::INVALID, "only a value of motet_value_new() can be freed"};
+            return {Code::INVALID, "only a message that the program has made can be freed"};
         }
         return std::unique_ptr<PlainMessage>(whole)->errors.status();
     });

@@ -159,7 +159,15 @@ static void a_full_direct_mailbox_refuses_all_messages_until_there_is_room(void)
     CHECK((state_of(actor) & MOTET_DIRECT_FULL) != 0);
     CHECK_CODE(MOTET_E_MAILBOX_FULL, tell(actor, polled.type, NULL));
     CHECK_CODE(MOTET_E_TIMEOUT, motet_ref_wait_writable(actor, 1, 0));
+    CHECK_CODE(MOTET_E_TIMEOUT, motet_dispatcher_writable(polled.dispatcher, actor, 7, polled.type, NULL, 0, 0));
+    CHECK_CODE(1, motet_dispatcher_writable(polled.dispatcher, actor, 7, polled.type, NULL, 0, PATIENCE_MS));
+    motet_future_t *room = NULL;
+    CHECK_OK(motet_ref_writable(actor, polled.type, NULL, 0, PATIENCE_MS * MOTET_MILLISECOND, &room));
+    CHECK_ERROR(MOTET_E_TIMEOUT, "not complete", motet_future_wait_for(room, MOTET_MILLISECOND));
     motet_direct_make_room(actor);
+    CHECK_OK(motet_future_wait(room));
+    motet_future_free(room);
+    CHECK_CODE(MOTET_DELIVERY_REPLY, next(&polled)->kind);
     CHECK_CODE(MOTET_OK, motet_ref_wait_writable(actor, 1, 0));
     CHECK_CODE(MOTET_OK, tell(actor, polled.type, NULL));
     end(&polled);

@@ -16,7 +16,7 @@ static int32_t take_order(motet_context_t *context, const motet_message_t *messa
     if (order == NULL) {
         return MOTET_OK;
     }
-    CHECK_ERROR(MOTET_E_INVALID, "motet_value_new()", motet_value_free((motet_value_t *)order));
+    CHECK_ERROR(MOTET_E_INVALID, "that the program has made", motet_value_free((motet_value_t *)order));
     int items = 0;
     for (size_t i = 0; i < motet_value_count(lines); i++) {
         items += (int)motet_value_int(motet_value_at(lines, i), strcmp(note, "misread") == 0 ? "amount" : "count");
@@ -78,7 +78,7 @@ static void a_value_can_be_told_again(void) {
 static void a_value_with_a_mistake_is_not_sent(void) {
     motet_value_t *order = new_order(NULL);
     CHECK_CODE(MOTET_E_INVALID, motet_ref_tell_value(shop, NULL, motet_value_part(order, "lines")));
-    CHECK_ERROR(MOTET_E_INVALID, "motet_value_new()", motet_value_free(motet_value_edit(order, "lines")));
+    CHECK_ERROR(MOTET_E_INVALID, "that the program has made", motet_value_free(motet_value_edit(order, "lines")));
     motet_value_set_text(order, "notes", "");
     CHECK_CODE(MOTET_E_NOT_FOUND, motet_ref_tell_value(shop, NULL, order));
     CHECK_ERROR(MOTET_E_NOT_FOUND, "shop.Order: it has no field \"notes\"", motet_value_free(order));

@@ -32,7 +32,7 @@ static void close_gives_up_on_a_stuck_actor_in_time(void) {
     CHECK_CODE(MOTET_E_TIMEOUT, motet_error_code(error));
     motet_error_free(error);
     CHECK(now_ms() - started < PATIENCE_MS);
-    CHECK_OK(motet_system_wait(system, -1));
+    CHECK_ERROR(MOTET_E_STOPPED, "before its actors had handled their messages", motet_system_wait(system, -1));
     CHECK_ERROR(MOTET_E_TIMEOUT, "a handler still runs", motet_system_wait_threads(system, MOTET_MILLISECOND));
     atomic_store(&blocker->release, 1);
     CHECK_OK(motet_system_wait_threads(system, -1));

@@ -125,9 +125,7 @@ class Readme(unittest.TestCase):
 
     def test_c(self):
         self.hello("hello.c")
-        self.run_program(
-            "cc", "-std=c23", *STRICT, "hello.c", "-o", "hello", *self.pkg_config("motet")
-        )
+        self.run_program("cc", "-std=c23", *STRICT, "hello.c", "-o", "hello", *self.pkg_config("motet"))
         self.assertEqual(self.run_program("./hello"), "Hello, world!\n")
 
     def test_embedding_in_c(self):

@@ -231,6 +231,10 @@ void RemotingScenario::trouble() {
     case 3:
         return lasting(10 * kSecond, {.from = {one}, .both_ways = true, .most_lateness = kSecond});
     case 4:
+        // A connection between the first two keeps breaking, which ends its association.
+        for (Nanos later = 1; one == 1 && other == 2 && later <= 6; ++later) {
+            simulation_.scheduler.after(later * 200 * kMillisecond, [=, this] { simulation_.reset(one, other); });
+        }
         return simulation_.reset(one, other);
     default:
         if (present_.count(one) == 0) {

@@ -373,7 +373,10 @@ TEST_F(CloseUnderLoad, WithoutTime) {
     EXPECT_TRUE(motet_error_code(error) == MOTET_OK || motet_error_code(error) == MOTET_E_TIMEOUT)
         << motet_error_message(error);
     motet_error_free(error);
-    expect_ok(motet_system_wait(system_, kPatienceNs));
+    error = motet_system_wait(system_, kPatienceNs);  // it reports the messages that the close has lost
+    EXPECT_TRUE(!error || std::string_view(motet_error_message(error)).contains("raise actor.grace-period"))
+        << motet_error_message(error);
+    motet_error_free(error);
     load.expect_quiet();
 }
 

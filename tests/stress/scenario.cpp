@@ -124,7 +124,12 @@ void end(ActorSet &actors, Stage &stage, Outcome &outcome) {
         ledger.violated("terminated", "never came: " + ledger.not_yet_announced());
     }
     Ptr<Node> node = capi::systems().find(actors.system);
-    check(ledger, motet_system_close(actors.system, 60 * MOTET_SECOND));
+    // Messages behind the pause of a restart fail the close. The ledger still demands a dead letter for each.
+    motet_error_t *closed = motet_system_close(actors.system, 60 * MOTET_SECOND);
+    if (closed && std::string_view(motet_error_message(closed)).ends_with("the actor could not handle them in time")) {
+        motet_error_free(std::exchange(closed, nullptr));
+    }
+    check(ledger, closed);
     uint64_t letters = 0;
     for (const auto &[cause, count] : node->system().dead_letters().counts()) {
         letters += count;

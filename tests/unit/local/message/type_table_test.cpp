@@ -73,6 +73,7 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::console_answer,
                                    types::durable_wake,
                                    types::durable_witness,
+                                   types::entity_fields,
                                    types::task_progress};
 
 TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
@@ -97,7 +98,7 @@ TEST(TypeTable, ProtocolTypesAreMarked) {
             type == types::map_exchange || type == types::map_quorum || type == types::cluster_packet ||
             type == types::ticket_question || type == types::ticket_answer || type == types::topic_update ||
             type == types::load_gossip || type == types::console_question || type == types::console_answer ||
-            type == types::durable_wake || type == types::durable_witness ||
+            type == types::durable_wake || type == types::durable_witness || type == types::entity_fields ||
             (type >= types::partition_recall && type <= types::entities_answer) ||
             (type >= types::partition_question && type <= types::client_answer) ||
             (type >= types::contract_summary && type <= types::contract_page);
