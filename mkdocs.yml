@@ -60,6 +60,7 @@ nav:
       - Examples:
           - source/examples/README.md
           - source/examples/apps/search/README.md
+          - source/examples/pipeline/README.md
   - Actors:
       - Actors and messages:
           - source/examples/actors/tour/README.md
