@@ -16,11 +16,11 @@ void price(Context context, Object message) throws InterruptedException {
     var priced = new Priced(number, 100 + number % 900);
 
     ActorRef customer = context.system().entity("customers", name);
-    Code code = customer.tell(priced);
-    while (code == Code.MAILBOX_FULL || code == Code.QUEUE_FULL) {
+    Code code;
+    while ((code = customer.tell(priced)) == Code.MAILBOX_FULL || code == Code.QUEUE_FULL) {
         customer.waitWritable(priced);
-        code = customer.tell(priced);
     }
+    if (code != Code.OK) throw new IllegalStateException(name + " does not take the order: " + code);
 }
 
 void main() {

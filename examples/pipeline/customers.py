@@ -3,6 +3,7 @@
 import asyncio
 
 import motet
+from motet import Code
 
 
 @motet.message("shop.Priced")
@@ -30,8 +31,10 @@ class Customer(motet.Entity, name="customers", durable=False):
         self.orders += 1
         self.total += priced.cents
         receipt = Receipt(priced.number, self.context.key, self.orders, self.total)
-        while self._printer.tell(receipt) in (motet.Code.MAILBOX_FULL, motet.Code.QUEUE_FULL):
+        while (code := self._printer.tell(receipt)) in (Code.MAILBOX_FULL, Code.QUEUE_FULL):
             await self._printer.wait_writable(receipt)
+        if code is not Code.OK:
+            raise RuntimeError(f"the printer does not take the receipt: {code.name}")
 
 
 async def main() -> None:
