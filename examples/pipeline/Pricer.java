@@ -12,7 +12,7 @@ void price(Context context, Object message) throws InterruptedException {
         context.unhandled();
         return;
     }
-    Thread.sleep(2); // stands for a slow lookup
+    Thread.sleep(1); // stands for a slow lookup
     var priced = new Priced(number, 100 + number % 900);
 
     ActorRef customer = context.system().entity("customers", name);
