@@ -192,10 +192,12 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
         return;
     }
     Link &link = found->second;
-    // While keys are tried, links to one endpoint follow each other quickly, and the retries of earlier ones arrive
-    // late. Only a retry that directly follows a failed attempt then shows that nothing listens.
-    const bool counts_retry =
-        std::exchange(link.has_given_up, event.kind == ZMQ_EVENT_CLOSED) || !link.destination.is_guess;
+    // The retries of earlier links to the endpoint can arrive late. So only a retry that directly follows a failed
+    // attempt counts fully. Another one counts half, since a lack of files causes only such retries. While keys are
+    // tried, links follow each other too quickly even for that.
+    constexpr int kUnreachable = 4;
+    const bool follows_failure = std::exchange(link.has_given_up, event.kind == ZMQ_EVENT_CLOSED);
+    const int weight = follows_failure ? 2 : link.destination.is_guess ? 0 : 1;
     if (event.kind == ZMQ_EVENT_CONNECTED) {
         watch_.closed(link.file);
         watch_.opened(now, event.value, false);
@@ -219,7 +221,8 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
         losses.push_back(loss_of(link, Loss::Cause::refused,
                                  "the program at " + event.endpoint +
                                      " is not a node with the same remote.curve.enabled and the expected key"));
-    } else if (event.kind == ZMQ_EVENT_CONNECT_RETRIED && counts_retry && link.file < 0 && ++link.failures == 2) {
+    } else if (event.kind == ZMQ_EVENT_CONNECT_RETRIED && link.file < 0 && link.failures < kUnreachable &&
+               (link.failures += weight) >= kUnreachable) {
         // The first attempt may only have lost its packets, while other lanes work. The second attempt also puts the
         // pause of ZeroMQ between two rounds over the addresses of a host.
         losses.push_back(
