@@ -39,7 +39,7 @@ class Drain final : public Extension {
     static void note_unhandled(const Envelope &message, const ActorRef &target);
     static void note_unsent(System &system, const Envelope *message, std::string_view target);
 
-    // Does the same for a message that has waited since before the close for a host of its entity or singleton.
+    // Does the same for a message that has waited since before the close for a node to host its receiver.
     static void note_stranded(System &system, const Envelope &message, std::string_view target);
     static bool has_begun(System &system);
 
