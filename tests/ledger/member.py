@@ -232,8 +232,10 @@ class Member:
 
     async def close(self) -> None:
         self.notes.closing = self._clock()
-        await self.system.close(PROMISED)
-        await asyncio.gather(*self._asks)  # none may outlast its system
+        try:
+            await self.system.close(PROMISED)
+        finally:
+            await asyncio.gather(*self._asks)  # none may outlast its system
 
 
 async def _main() -> None:

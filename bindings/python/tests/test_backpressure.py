@@ -466,7 +466,8 @@ def test_a_wait_ends_with_its_receiver_or_its_system(end, code):
             target.stop()
             sink.is_open.set()
         else:
-            await system.close()
+            with pytest.raises(motet.Error, match="no node was hosting it"):
+                await system.close()
         assert await waiting in (code, Code.OK)  # the queue is emptied on the way
         assert target.tell(Item(0)) in (Code.STOPPED, Code.CLOSED)
 

@@ -159,6 +159,8 @@ def judge_loss(target: Target, item: Item) -> str | None:
 def is_out_of_time(target: Target, item: Item, life: Life) -> bool:
     """Returns whether a close has waited for this item as long as it must."""
     is_supervisor = life is item.sender and target.kind in ("child", "spread pool")
+    if is_supervisor and target.may_lose_contact(item):
+        return True  # a child stops when its node loses contact, so waiting would not help
     if life is item.sender and (target.may_lose_contact(item) or (item.flood.bytes and not is_supervisor)):
         return life.end - life.closing >= FLUSH  # heavy items wait on the sender's node while their receiver is slow
     if target.kind in MOVING and has_successor(target, life):

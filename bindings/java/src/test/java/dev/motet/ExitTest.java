@@ -69,7 +69,11 @@ class ExitTest {
             } catch (MotetException.Timeout cutOff) {
                 System.out.println("cut off");
             }
-            system.waitClosed();
+            try {
+                system.waitClosed();
+            } catch (MotetException lost) {
+                System.out.println(lost.code());
+            }
         }
     }
 
@@ -161,7 +165,7 @@ class ExitTest {
 
     @Test
     void aProgramWithAStuckHandlerEnds() throws Exception {
-        assertEquals(List.of("cut off"), Jvm.run(directory, true, Stuck.class));
+        assertEquals(List.of("cut off", "STOPPED"), Jvm.run(directory, true, Stuck.class));
     }
 
     @Test
