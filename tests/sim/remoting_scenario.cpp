@@ -357,7 +357,8 @@ void RemotingScenario::add_up() {
     uint64_t lost = strikes(Forgery::lost_with_connection) ? 1 : 0;
     for (const auto &[place, life] : present_) {
         for (const auto &[cause, count] : life->node->system().dead_letters().counts()) {
-            dead += count;
+            // The sender reports a letter without an acknowledgment too, but its receiver handles or counts it.
+            dead += cause == Code::UNREACHABLE ? 0 : count;
             lost += cause == Code::TRANSPORT || cause == Code::UNREACHABLE || cause == Code::GATED ? count : 0;
         }
     }
