@@ -244,6 +244,20 @@ def test_a_rolling_restart_behind_a_cluster_router_loses_no_job():
     TestKit().run(story())
 
 
+def test_an_ask_that_has_timed_out_does_not_fail_the_close():
+    async def story(kit):
+        here, there = motet.System(QUIET), motet.System(QUIET)
+        there.spawn(worker([]), "sink")
+        sink = await here.resolve(f"{there.address}/user/sink")
+        kit.partition([1])
+        with pytest.raises(TimeoutError):
+            await sink.ask(motet.Message("test.Question"), 1)
+        await here.close()
+
+    kit = TestKit()
+    kit.run(story(kit))
+
+
 @pytest.mark.parametrize("is_cut_off", [False, True])
 def test_messages_for_another_node_arrive_or_fail_the_close(is_cut_off):
     async def story(kit):

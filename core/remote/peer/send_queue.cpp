@@ -3,6 +3,7 @@
 #include "core/base/hash.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/lifecycle/drain.h"
+#include "core/local/actor/path.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remote_ref.h"
 
@@ -324,7 +325,9 @@ void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause, s
     Envelope *envelope =
         Envelope::make(type.ok() ? type.value() : 0, message.payload, sender.ok() ? sender.value().get() : nullptr,
                        TraceContext::from_bytes(message.trace.data(), message.trace.size()));
-    note_if_closed(peer_, envelope, message.target);
+    if (!message.sender.contains(kAskPrefix)) {  // of an ask that has ended, only the path is left
+        note_if_closed(peer_, envelope, message.target);
+    }
     if (envelope != nullptr) {
         envelope->read_hops(message.hops);
         if (!is_unread || !send_to_next_host(envelope, message.target, cause)) {
