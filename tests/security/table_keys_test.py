@@ -153,6 +153,8 @@ async def stranger_gets_nothing_in(cluster):
     assert not member.peers()
     (await cluster.member()).ref(f"{member.address}/user/trap").tell(Call("of a member"))
     assert await until("a member's message has arrived", lambda: seen) == [Call("of a member")]
+    closes = await asyncio.gather(*(stranger.close() for stranger in strangers), return_exceptions=True)
+    assert all(it is None or it.code == motet.Code.UNREACHABLE for it in closes), closes  # if its tell still waited
 
 
 async def client_finds_the_members_and_has_only_its_rights(cluster):
