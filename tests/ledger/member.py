@@ -235,6 +235,7 @@ class Member:
         try:
             await self.system.close(PROMISED)
         finally:
+            await self.system.close()  # a close that fails leaves the log open, and its dead letters may be under way
             await asyncio.gather(*self._asks)  # none may outlast its system
 
 
