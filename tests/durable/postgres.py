@@ -53,10 +53,15 @@ def hand_over(folder, programs):
 
 
 def free_port(host):
-    """Returns a port below those of outgoing connections, which could take it while the server is stopped."""
+    """Returns a port that stays free while its server is stopped.
+
+    It is below those of outgoing connections, and an abstract socket keeps other tests from choosing it too.
+    """
     for port in random.SystemRandom().sample(range(10000, 20000), 100):
-        with socket.socket() as probe, contextlib.suppress(OSError):
+        with socket.socket() as probe, socket.socket(socket.AF_UNIX) as claim, contextlib.suppress(OSError):
+            claim.bind(f"\0motet-test-port-{port}")
             probe.bind((host, port))
+            claim.detach()  # it stays open until this process ends
             return port
     raise RuntimeError(f"no port is free on {host}")
 
