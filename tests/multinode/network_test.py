@@ -80,6 +80,14 @@ def all_arrive(a, b, count):
     assert (there["received"], there["disorder"], there["dead"]) == (count, 0, 0), there
 
 
+def check_losses(here, there, count):
+    """Checks that the sender has reported each lost message, and that only those without an acknowledgment can have
+    arrived all the same."""
+    assert here["accepted"] + here["refused"] == count, here
+    assert 0 <= there["received"] + here["dead"] - count <= here["unsure"], (here, there)
+    assert there["received"] + there["dead"] + here["dead"] - here["unsure"] <= count, (here, there)
+
+
 def lossy(share, count, *sides, lasts=None):
     def scenario(network, a, b):
         a.tell(f"send {SINK} 1 0")
@@ -145,10 +153,10 @@ def stopped_for_long(network, a, b):
     wait("it is told so", lambda: b.stats()["quarantined"] == 1)
     wait("the two are associated again", lambda: a.stats()["state"] == "active")
     wait("everything is sent", lambda: a.stats()["sending"] == 0)
+    wait("every message is accounted for", lambda: b.stats()["received"] + a.stats()["dead"] >= 1000)
     here, there = a.stats(), b.stats()
     assert here["terminated"] == 1 and there["disorder"] == 0, (here, there)
-    # Messages that were refused at first are dead letters here. Messages in socket buffers are not reported.
-    assert 1000 - there["received"] - here["dead"] - there["dead"] >= 0, (here, there)
+    check_losses(here, there, 1000)
 
 
 def never_reads(network, a, b):
@@ -184,13 +192,10 @@ def lost_for_good(network, a, b):
     network.heal()
     wait("the two are associated again", lambda: a.stats()["state"] == "active")
     wait("everything is sent", lambda: a.stats()["sending"] == 0)
+    wait("every message is accounted for", lambda: b.stats()["received"] + a.stats()["dead"] >= 6000)
     here, there = a.stats(), b.stats()
-    assert here["refused"] > 0 and here["accepted"] + here["refused"] == 6000, here
     assert there["disorder"] == 0, there
-    # Messages in socket buffers at the time of the fault are not reported. There are fewer of them than the buffers can
-    # hold.
-    silent = here["accepted"] + here["refused"] - there["received"] - here["dead"] - there["dead"]
-    assert 0 <= silent <= 4000, (silent, here, there)
+    check_losses(here, there, 6000)
     a.tell(f"send {SINK} 1 0")
     wait("messages arrive again", lambda: b.stats()["received"] > there["received"])
 
@@ -215,7 +220,7 @@ def killed(network, a, b):
 
 
 def slow_reader(network, a, b):
-    """A slow reader has a full mailbox. Every message is received or becomes a dead letter."""
+    """A slow reader has a full mailbox. Every message is refused at once, or arrives."""
     b.tell("slow 2000")
     a.tell(f"send {SINK} 20000 0")
     wait("everything is sent", lambda: a.stats()["sending"] == 0)
@@ -226,7 +231,8 @@ def slow_reader(network, a, b):
         return there["received"] + there["dead"] + here["dead"] == 20000 and (here, there)
 
     here, there = wait("every message is accounted for", counted)
-    assert there["disorder"] == 0 and there["dead"] > 0, there
+    assert (there["received"], there["disorder"], there["dead"]) == (here["accepted"], 0, 0), (here, there)
+    assert here["accepted"] > 500, here
     assert a.memory() < 400 << 20 and b.memory() < 400 << 20
 
 

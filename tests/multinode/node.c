@@ -133,10 +133,11 @@ static void print_stats(void) {
     const msgpack_object_str state = of_peer(peers, "state").via.str;
     const double phi = number_of(of_peer(peers, "phi"));
     printf("{\"sending\": %ld, \"accepted\": %ld, \"refused\": %ld, \"received\": %ld, \"disorder\": %ld, "
-           "\"terminated\": %ld, \"quarantined\": %ld, \"dead\": %" PRIu64
+           "\"terminated\": %ld, \"quarantined\": %ld, \"dead\": %" PRIu64 ", \"unsure\": %" PRIu64
            ", \"state\": \"%.*s\", \"phi\": %f, \"queued\": %" PRIu64 "}\n",
            (long)sending, (long)accepted, (long)refused, (long)received, (long)disorder, (long)terminated,
-           (long)quarantined, motet_dead_letters_total(letters, 0), (int)state.size, state.ptr,
+           (long)quarantined, motet_dead_letters_total(letters, 0),
+           motet_dead_letters_total(letters, MOTET_E_UNREACHABLE), (int)state.size, state.ptr,
            phi < 1e6 ? phi : 1e6, /* JSON has no infinity */
            (uint64_t)number_of(of_peer(peers, "queued")));
     motet_dead_letters_free(letters);
