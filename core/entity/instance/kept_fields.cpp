@@ -12,17 +12,17 @@ bool keeps_fields(const Cell *actor) {
     return actor && !actor->stopped() && !actor->output_gate() && actor->props().class_type != 0;
 }
 
-void leave_fields(Cell &actor, std::string_view fields) { actor.state().cold().fields = fields; }
+void leave_fields(Cell &actor, std::string_view fields) { actor.state().cold().ending.fields = fields; }
 
 bool has_left_fields(const Cell &actor) {
     const ColdState *cold = actor.state().cold_if_any();
-    return cold && !cold->fields.empty();
+    return cold && !cold->ending.fields.empty();
 }
 
 std::string take_left_fields(Cell &actor) {
     std::string fields;
     if (has_left_fields(actor)) {
-        fields.swap(actor.state().cold().fields);
+        fields.swap(actor.state().cold().ending.fields);
     }
     return fields;
 }

@@ -53,6 +53,7 @@ struct HandoverState {
     bool has_addressed_children = false;     // it has passed on a ChildEnvelope since its children have last caught up
     bool has_skipped = false;                // see skip_to_stop()
     int64_t returned = 0;                    // messages, to its parent
+    std::string fields;                      // of a class that is not durable, for its next instance
 };
 
 // Of the last restart, and of the failures that have led to it.
@@ -82,8 +83,6 @@ struct ColdState : Pooled {
     bool is_proxy = false;
 
     HandoverState ending;
-
-    std::string fields;  // of a class that is not durable, between two instances; see core/entity/instance
 
     bool is_interrupted = false;  // the node has canceled the handler that is about to fail
 

@@ -133,7 +133,7 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
     Ptr<Cell> cell = make_counted<Cell>(system_, &parent, std::move(name), *props, *runs, mailbox.value());
     cell->state().set_tag(tag);
     if (!fields.empty()) {
-        cell->state().cold().fields = std::move(fields);
+        cell->state().cold().ending.fields = std::move(fields);
     }
     (void)polled.release();
     Status joined = props->polled ? props->polled->add(*cell) : Status();

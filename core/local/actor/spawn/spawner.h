@@ -34,7 +34,7 @@ class Spawner {
 
     // Creates one cell of exactly these props, and ignores all strategies. Errors: INVALID (no behavior), BAD_NAME,
     // ALREADY_EXISTS, BAD_VALUE (no such dispatcher or mailbox), STOPPED (the parent stops), CLOSED.
-    // fields: for its first instance; see ColdState.
+    // fields: for its first instance; see HandoverState.
     Result<Ptr<Cell>> create(Cell &parent, Ptr<const Props> props, ActorName name, std::string fields = {}) noexcept;
 
     // Releases the dispatcher of an actor that has terminated. cell is nullptr if the actor could not be created.
