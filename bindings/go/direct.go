@@ -31,6 +31,9 @@ const (
 	byKey                   // through that of its singleton or entity
 )
 
+// asReply is added to the access of a reply. If that finds no room, the engine takes it.
+const asReply access = 1 << 7
+
 // The bytes that count towards the limit of the process: see motet_direct_reserve.
 const (
 	directBlock    = uint16(raw.DIRECT_BLOCK)
@@ -238,11 +241,19 @@ func sourceOf(sender *cell, trace *Trace) *source {
 	return &source{cell: sender, trace: trace}
 }
 
+// refuse returns the result of tell for a message that finds no room.
+func (c *cell) refuse(access access, from *source, message any, cause Code) Code {
+	if access&asReply != 0 {
+		return notDirect
+	}
+	return c.deadLetter(&envelope{message: message, from: from}, cause)
+}
+
 // tell sends a direct message to this actor. It returns the result of Tell, or notDirect. If a handler sends
 // it, teller is the actor of that handler. Otherwise teller is nil.
 func (c *cell) tell(access access, teller *cell, from *source, message any) Code {
 	s := c.self.system
-	if c.inbox.access != access || from.cell != nil && from.cell.self.system != s || from.trace.sampled() && s.recordsSpans {
+	if c.inbox.access != access&^asReply || from.cell != nil && from.cell.self.system != s || from.trace.sampled() && s.recordsSpans {
 		return notDirect
 	}
 	var size uint16
@@ -261,7 +272,7 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 	}
 	if !in.hasRoom(&c.handled) {
 		in.Unlock()
-		return c.deadLetter(&envelope{message: message, from: from}, CodeMailboxFull)
+		return c.refuse(access, from, message, CodeMailboxFull)
 	}
 	wake, mutable := !in.busy && c.hasTurn, shape != nil && !shape.IsImmutable()
 	sum := size + directOverhead
@@ -270,7 +281,7 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 	}
 	if sum >= directBlock && raw.Direct_reserve(c.self.handle) != int(CodeOK) {
 		in.Unlock()
-		return c.deadLetter(&envelope{message: message, from: from}, CodeNoMemory)
+		return c.refuse(access, from, message, CodeNoMemory)
 	}
 	if !wake && shape != nil && !mutable && shape.Borrows(message) && !in.burst.admits() {
 		message = shape.Copy(message, true)

@@ -4,7 +4,7 @@
 
 #include "core/entity/step/step_ref.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/flow/admission.h"
+#include "core/local/actor/flow/answer.h"
 #include "core/local/actor/gates.h"
 
 namespace motet::capi {
@@ -21,7 +21,7 @@ inline Code tell_through_gate(ActorRef &target, TypeId type, Bytes payload, cons
 inline Code reply_through_gate(const ActorRef &self, const ActorRef *asker, TypeId type, Bytes payload,
                                const TraceContext &trace) {
     if (OutputGate *gate = CurrentGate::get(); gate && (asker || gate->owns_message())) [[unlikely]] {
-        return asker ? gate->send(asker, Envelope::make(type, payload, &self, trace))
+        return asker ? gate->send(asker, make_answer(self, type, payload, trace))
                      : durable::StepRef::of_this_thread()->reply(nullptr, type, payload, trace);
     }
     return Context::answer(self, asker, type, payload, trace);

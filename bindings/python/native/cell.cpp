@@ -37,7 +37,7 @@ Object CellBase::refuse(int32_t cause, const Copy &copy, PyObject *sender, PyObj
     return code ? call_method(object(), constants.refuse, code.get(), copy.message.get(), sender, trace) : Object();
 }
 
-Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
+Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace, bool is_reply) {
     // The lock is held from here until the message is in the ring. So no TURN is handled in between.
     uint32_t seen = state();
     if (!(seen & MOTET_DIRECT_OPEN) && !closed) {
@@ -50,7 +50,7 @@ Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
         return none();
     }
     if (is_full()) {
-        return refuse(MOTET_E_MAILBOX_FULL, copy, sender, trace);
+        return is_reply ? none() : refuse(MOTET_E_MAILBOX_FULL, copy, sender, trace);
     }
     auto *added = static_cast<DirectMessage *>(PyMem_Malloc(sizeof(DirectMessage)));
     if (!added) {
@@ -60,7 +60,7 @@ Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
     const bool has_block = sum >= MOTET_DIRECT_BLOCK;
     if (has_block && motet_direct_reserve(ref) != MOTET_OK) {
         PyMem_Free(added);
-        return refuse(MOTET_E_NO_MEMORY, copy, sender, trace);
+        return is_reply ? none() : refuse(MOTET_E_NO_MEMORY, copy, sender, trace);
     }
     unreserved = static_cast<uint16_t>(sum % MOTET_DIRECT_BLOCK);
     *added = {last ? last->next : added,

@@ -142,6 +142,7 @@ static PyTypeObject *make_scheduler_class() {
                                    flag_field("closed", offsetof(SchedulerBase, closed)),
                                    {}};
     static PyMethodDef methods[] = {method<&SchedulerBase::send>("send"),
+                                    method<&SchedulerBase::reply>("reply"),
                                     method<&SchedulerBase::run_ready>("run_ready"),
                                     method<&SchedulerBase::start_clock>("start_clock"),
                                     method<&SchedulerBase::is_late>("is_late"),

@@ -185,8 +185,9 @@ struct CellBase : Instance<CellBase> {
 
     uint32_t state() const { return state_address ? __atomic_load_n(state_address, __ATOMIC_SEQ_CST) : 0; }
 
-    // Appends a message. Returns None if the engine must take it, and otherwise its code.
-    Object push(Copy copy, PyObject *sender, PyObject *trace);
+    // Appends a message. Returns None if the engine must take it, as it does for a reply that finds no room, and
+    // otherwise its code.
+    Object push(Copy copy, PyObject *sender, PyObject *trace, bool is_reply = false);
     // Handles some direct messages, as the scheduler does for each ready actor. Returns false after an exception.
     // context: that of an earlier message of any actor, or nothing.
     bool run_slice(int most, Object &context);
@@ -284,7 +285,13 @@ struct SchedulerBase : Instance<SchedulerBase> {
     Object show_task(PyObject *address, PyObject *actor, PyObject *type, PyObject *trace);
     Object show_wait(PyObject *address, PyObject *what);
     Object read_meter(PyObject *address, PyObject *word);
-    Object send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace);
+    Object send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace) {
+        return pass(target, message, sender, trace, false);
+    }
+    Object reply(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace) {
+        return pass(target, message, sender, trace, true);
+    }
+    Object pass(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace, bool is_reply);
     Object run_ready(PyObject *nanoseconds);
     Object start_clock();
     Object is_late() { return boolean(is_past_deadline()); }

@@ -85,7 +85,7 @@ Route SchedulerBase::route(PyObject *target, PyObject *message, PyObject *trace)
     return found;
 }
 
-Object SchedulerBase::send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace) {
+Object SchedulerBase::pass(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace, bool is_reply) {
     if (Ask *ask = as_ask(target)) {
         return closed ? none() : ask->answer(*this, message);
     }
@@ -98,7 +98,7 @@ Object SchedulerBase::send(PyObject *target, PyObject *message, PyObject *sender
     if (!found.receiver) {
         return PyErr_Occurred() ? Object() : none();
     }
-    return CellBase::from(found.receiver.get())->push(std::move(found.copy), from.get(), trace);
+    return CellBase::from(found.receiver.get())->push(std::move(found.copy), from.get(), trace, is_reply);
 }
 
 bool SchedulerBase::add(CellBase &cell) {

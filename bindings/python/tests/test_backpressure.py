@@ -205,6 +205,44 @@ def test_a_router_passes_over_a_full_routee(kind, nodes):
     TestKit(1).run(story())
 
 
+@pytest.mark.parametrize("kind", ["group", "service"])
+def test_a_new_routee_ends_the_wait_at_once(kind):
+    async def story():
+        (system,), sink = await cluster(1), Sink()
+        full, fresh = system.spawn(sink.take), system.spawn(sink.take)
+        service = system.service("work")
+        await service.add(full)
+        target = service.ref if kind == "service" else system.spawn(motet.group(routing.RoundRobin(), [full.path]))
+        await flood(target)
+        waiting = asyncio.ensure_future(target.wait_writable(Item(0)))
+        await asyncio.sleep(1.01)
+        if kind == "service":
+            await service.add(fresh)
+        else:
+            target.tell(motet.router.AddRoutee(fresh))
+        assert await asyncio.wait_for(waiting, 0.005) is Code.OK
+        await sink.go_on()
+
+    TestKit(1).run(story())
+
+
+@pytest.mark.parametrize("size", [0, 2000])
+@pytest.mark.parametrize("nodes", [1, 2])
+def test_replies_arrive_at_a_full_mailbox(nodes, size):
+    async def story():
+        systems, sink = await cluster(nodes), Sink()
+        asker = systems[0].spawn(sink.take)
+        echo = systems[0].ref(systems[-1].spawn(lambda context, item: context.reply(item)).path)
+        for number in range(10 * CAPACITY):
+            assert echo.tell(Item(number, filling=bytes(size)), asker) is Code.OK
+            await asyncio.sleep(0.01)
+        assert asker.tell(Item(0)) is Code.MAILBOX_FULL
+        await sink.go_on()
+        assert sink.arrived == list(range(10 * CAPACITY))
+
+    TestKit(1).run(story())
+
+
 def test_a_sender_waits_only_for_the_routee_of_its_key():
     async def story():
         (system,), sink = await cluster(1), Sink()

@@ -12,6 +12,7 @@
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
+#include "core/local/actor/flow/answer.h"
 #include "core/local/actor/path.h"
 #include "core/store/rules.h"
 
@@ -377,7 +378,7 @@ const char *StepRef::message_id() const {
 Code StepRef::reply(const ActorRef *asker, TypeId type, Bytes payload, const TraceContext &trace) const {
     OpenStep &open_step = actor_.open_step();
     if (asker) {
-        return open_step.send(number_, asker, Envelope::make(type, payload, &open_step.cell, trace));
+        return open_step.send(number_, asker, make_answer(open_step.cell, type, payload, trace));
     }
     const std::optional<Status> stored = store_reply(type, payload, trace);
     if (!stored) {

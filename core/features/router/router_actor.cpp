@@ -34,6 +34,7 @@ class RouterActor final : public Behavior {
     bool takes_poison() const override { return pool_ != nullptr; }
 
   private:
+    Code handle(Context &context, const Envelope &envelope);
     Code receive_for_pool(Context &context, const Envelope &envelope);
     Code add(Context &context, const Envelope &request);
     Code remove(Context &context, const Envelope &request);
@@ -48,6 +49,12 @@ class RouterActor final : public Behavior {
 };
 
 Code RouterActor::receive(Context &context, const Envelope &envelope) {
+    const Code code = handle(context, envelope);
+    self_.report_room();  // its routees may have changed
+    return code;
+}
+
+Code RouterActor::handle(Context &context, const Envelope &envelope) {
     switch (envelope.type()) {
     case types::get_routees:
         (void)context.reply(types::routees, encode_routees(router_.routees()->list));

@@ -107,7 +107,7 @@ Code TopicTable::check_room(System &system, const TopicPath &topic, Room &room) 
             break;
         }
     }
-    return code;
+    return is_lack_of_room(code) ? room.is_full_at(kQueue, code) : code;  // a new subscriber would have room
 }
 
 Code TopicTable::enqueue(System &system, const TopicPath &topic, OwnedEnvelope &envelope, bool &wakes) {
@@ -252,6 +252,7 @@ void TopicTable::change_subscribers(System &system, const std::vector<Directory:
             subscribers_.erase(subscribers);
         }
     }
+    system.backpressure().changed(kQueue);
 }
 
 void TopicTable::set_unknown(const std::set<Address> &members) {

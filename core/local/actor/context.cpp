@@ -1,6 +1,6 @@
 #include "core/local/actor/context.h"
 
-#include "core/local/actor/flow/admission.h"
+#include "core/local/actor/flow/answer.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/method_rules.h"
 #include "core/local/actor/stash.h"
@@ -20,9 +20,17 @@ static Code drop_answer(const ActorRef &self, TypeId type, Bytes payload, const 
     return envelope ? self.system().dead_letters().take(envelope, Code::STOPPED, "no receiver") : Code::NO_MEMORY;
 }
 
+static Code send_answer(const ActorRef &self, ActorRef &asker, TypeId type, Bytes payload, const TraceContext &trace) {
+    if (asker.is_ask() || !is_held_back(type)) {
+        return asker.tell(type, payload, &self, trace);
+    }
+    Envelope *answer = make_answer(self, type, payload, trace);
+    return answer ? asker.deliver(answer) : Code::NO_MEMORY;
+}
+
 Code Context::answer(const ActorRef &self, const ActorRef *asker, TypeId type, Bytes payload,
                      const TraceContext &trace) {
-    const Code code = asker ? const_cast<ActorRef *>(asker)->tell(type, payload, &self, trace)
+    const Code code = asker ? send_answer(self, *const_cast<ActorRef *>(asker), type, payload, trace)
                             : drop_answer(self, type, payload, trace);
     switch (code) {
     case Code::INVALID:

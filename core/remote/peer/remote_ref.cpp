@@ -122,7 +122,8 @@ Code RemoteRef::transmit(Envelope *envelope, bool &in_pieces) {
         return large ? peer_->queue.append_large(Ref(this), path_, message, envelope) : peer_->send(lane_, message);
     };
     Code code = append();
-    if (code == Code::QUEUE_FULL && is_accepted(*envelope) && !is_ask()) [[unlikely]] {
+    // A client that does not read its replies must not take the memory of a member.
+    if (code == Code::QUEUE_FULL && is_accepted(*envelope) && !is_ask() && !peer_->is_client()) [[unlikely]] {
         system().backpressure().note_full(*this, {message.payload.size()});
         message.overdraft = system().mailboxes().overdraft();
         code = append();

@@ -10,7 +10,7 @@ namespace motet {
 
 namespace {
 
-// No queue reports that the memory of the process has become free, or that a message would take another way.
+// No queue reports that the memory of the process has become free.
 constexpr Nanos kSweepInterval = 250 * kMillisecond;
 
 // For the senders that were woken to use their room. Whatever they leave goes to the next ones.

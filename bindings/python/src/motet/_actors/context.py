@@ -97,7 +97,7 @@ class Context(_native.ContextBase):
         If the reply cannot be delivered, it becomes a dead letter, and the result is still Code.OK.
         """
         cell = self._cell
-        if cell.scheduler.send(self._sender, message, cell, self._trace) is not None:
+        if cell.scheduler.reply(self._sender, message, cell, self._trace) is not None:
             return _OK
         number, data = cell.node.codec.encode(message)
         return outcome(_native.ref_reply(cell, self._sender, number, data, self._trace))

@@ -261,17 +261,17 @@ public final class ActorRef {
 
     /** step: holds the message back; null for none. */
     Code tell(Object message, ActorRef sender, byte[] trace, Step step) {
-        Code code = step == null ? tellDirectly(message, sender, trace) : null;
+        Code code = step == null ? tellDirectly(message, sender, trace, false) : null;
         return code != null ? code : send(system.types().outgoing(message), sender, trace, step);
     }
 
     /** Returns null if the message must take the way of the engine. */
-    private Code tellDirectly(Object message, ActorRef sender, byte[] trace) {
+    private Code tellDirectly(Object message, ActorRef sender, byte[] trace, boolean isReply) {
         if (target instanceof DirectAsk ask) {
             return ask.reply(message, sender, trace);
         }
         Cell cell = sender == null || sender.system == system && sender.isJavaActor() ? receiver(message) : null;
-        return cell == null ? null : cell.tell(message, sender, trace);
+        return cell == null ? null : cell.tell(message, sender, trace, isReply);
     }
 
     /** Returns the actor that can get this message directly; null if there is none. */
@@ -332,7 +332,7 @@ public final class ActorRef {
         if (step != null) {
             return step.reply(asker, message, trace);
         }
-        if (asker != null && asker.tellDirectly(message, this, trace) != null) {
+        if (asker != null && asker.tellDirectly(message, this, trace, true) != null) {
             return Code.OK;
         }
         Types.Outgoing outgoing = system.types().outgoing(message);

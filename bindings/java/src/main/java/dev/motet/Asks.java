@@ -309,7 +309,7 @@ final class Asks {
         Cell cell = message != null && DirectAsk.isAllowed(millis, within) ? target.receiver(message) : null;
         DirectAsk ask =
                 cell == null ? null : new DirectAsk(this, target, cell, Types.kindOf(message), trace, within, millis);
-        if (ask == null || cell.tell(message, new ActorRef(system, ask), trace) == null) {
+        if (ask == null || cell.tell(message, new ActorRef(system, ask), trace, false) == null) {
             return null;
         }
         if (system.runner().isSimulated()) {

@@ -98,8 +98,11 @@ final class Cell implements Runnable {
         return mailbox != null && mailbox.isFenced;
     }
 
-    /** Sends a direct message to this actor. Returns null if the message must take the way of the engine. */
-    Code tell(Object message, ActorRef sender, byte[] trace) {
+    /**
+     * Sends a direct message to this actor. Returns null if the message must take the way of the engine, as a reply does that finds no
+     * room.
+     */
+    Code tell(Object message, ActorRef sender, byte[] trace, boolean isReply) {
         DirectMailbox target = mailbox;
         Types types = runner.types();
         Budget budget = types.budget();
@@ -117,8 +120,8 @@ final class Cell implements Runnable {
         if (pushed == DirectMailbox.Pushed.WOKEN) {
             schedule();
         } else if (pushed == DirectMailbox.Pushed.FULL || pushed == DirectMailbox.Pushed.CROWDED) {
-            return runner.deadLetter(
-                    context.self(), direct, pushed == DirectMailbox.Pushed.FULL ? Code.MAILBOX_FULL : Code.NO_MEMORY);
+            Code cause = pushed == DirectMailbox.Pushed.FULL ? Code.MAILBOX_FULL : Code.NO_MEMORY;
+            return isReply ? null : runner.deadLetter(context.self(), direct, cause);
         }
         return pushed == DirectMailbox.Pushed.CLOSED ? null : Code.OK;
     }
