@@ -236,7 +236,7 @@ def test_replies_arrive_at_a_full_mailbox(nodes, size):
         for number in range(10 * CAPACITY):
             assert echo.tell(Item(number, filling=bytes(size)), asker) is Code.OK
             await asyncio.sleep(0.01)
-        assert asker.tell(Item(0)) is Code.MAILBOX_FULL
+        assert asker.tell(Item(0, filling=bytes(2000))) is Code.MAILBOX_FULL
         await sink.go_on()
         assert sink.arrived == list(range(10 * CAPACITY))
 
