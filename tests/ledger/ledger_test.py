@@ -218,11 +218,7 @@ async def strangers(seed: int) -> list[str]:
 
     async def close(member: Member) -> None:
         await asyncio.sleep(chance.choice([0, 0.004]) * chance.random())
-        try:
-            await member.close()
-        except motet.Error as error:  # the receiver has closed before their first contact
-            if error.code != motet.Code.UNREACHABLE or not any(member.notes.dead.values()):
-                raise
+        await member.close()
 
     await asyncio.gather(*map(close, members))
     return [

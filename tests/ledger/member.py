@@ -234,9 +234,12 @@ class Member:
         self.notes.closing = self._clock()
         try:
             await self.system.close(PROMISED)
-        finally:
+        except motet.Error as error:
+            # Members also send to nodes that have closed. The rules judge each message that is lost in this way.
             await self.system.close()  # a close that fails leaves the log open, and its dead letters may be under way
-            await asyncio.gather(*self._asks)  # none may outlast its system
+            if "has closed, and lost" not in error.message or not self.notes.dead:
+                raise
+        await asyncio.gather(*self._asks)  # none may outlast its system
 
 
 async def _main() -> None:
