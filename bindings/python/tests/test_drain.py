@@ -228,6 +228,20 @@ def test_the_last_host_handles_a_backlog_or_reports_it(kind, jobs):
     TestKit().run(story())
 
 
+@pytest.mark.parametrize("filling", [0, 2000])
+def test_a_handler_that_the_close_interrupts_counts_as_a_loss(filling):
+    async def story():
+        (system,), done = await members(1), []
+        system.host("sinks", motet.entities(worker(done, 3600)))
+        await asyncio.sleep(5)
+        system.entity("sinks", "a").tell(motet.Message("drain.Other", bytes(filling)) if filling else Job())
+        await asyncio.sleep(1)
+        with pytest.raises(motet.TimeoutError, match="lost 1 message"):
+            await system.close()
+
+    TestKit().run(story())
+
+
 def test_a_rolling_restart_behind_a_cluster_router_loses_no_job():
     async def story():
         systems, done = await members(2), []

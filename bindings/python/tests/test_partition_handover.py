@@ -218,7 +218,7 @@ def test_hanging_actor_holds_up_its_own_key_only(caplog):
 
     silent, in_the_end = TestKit(1).run(story())
     assert set(silent) == {"0", "1", "2", "3", "4"}
-    assert "must stop, because its partition moves to another node, but still runs" in caplog.text
+    assert "must stop, because its partition leaves this node, but still runs" in caplog.text
     assert in_the_end == []
 
 

@@ -12,8 +12,7 @@ namespace motet {
 static void warn_of_straggler(const Cell &actor, Nanos now, const std::string &what) {
     Logger &log = actor.system().log();
     if (const std::optional<std::string> more = log.admit("actors that do not end", now)) {
-        log.warning(actor.public_path() + " must stop, because its partition moves to another node, but " + what +
-                    *more);
+        log.warning(actor.public_path() + " must stop, because its partition leaves this node, but " + what + *more);
     }
 }
 

@@ -115,6 +115,17 @@ void Drain::note_unsent(System &system, const Envelope *message, std::string_vie
     }
 }
 
+void Drain::note_interrupted(const Envelope &message, const Cell &actor) {
+    Drain *self = actor.system().extensions().find<Drain>();
+    if (self && message.sender() != &actor && is_tell_of_program(actor.system(), message)) {
+        const std::string path = actor.public_path();
+        const std::lock_guard lock(self->mutex_);
+        if (!self->has_ended_ && !self->has_caught_up_) {
+            self->unhandled_.add(path);
+        }
+    }
+}
+
 void Drain::note_stranded(System &system, const Envelope &message, std::string_view target) {
     if (Drain *self = system.extensions().find<Drain>(); self && is_tell_of_program(system, message)) {
         const std::lock_guard lock(self->mutex_);

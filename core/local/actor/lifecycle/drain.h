@@ -39,6 +39,9 @@ class Drain final : public Extension {
     static void note_unhandled(const Envelope &message, const ActorRef &target);
     static void note_unsent(System &system, const Envelope *message, std::string_view target);
 
+    // Does the same for a message whose handler the node has canceled.
+    static void note_interrupted(const Envelope &message, const Cell &actor);
+
     // Does the same for a message that has waited since before the close for a node to host its receiver.
     static void note_stranded(System &system, const Envelope &message, std::string_view target);
     static bool has_begun(System &system);

@@ -7,6 +7,7 @@
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/lifecycle/drain.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/terminate.h"
@@ -242,6 +243,10 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
                                                               ? "the handler has outlasted actor.grace-period"
                                                               : "its node lost the quorum lease while the handler ran");
     }
+    if (const Envelope *cut_off =
+            turn.cancelled && code != Code::OK ? turn.cell->polled()->checkout()->at(count) : nullptr) {
+        Drain::note_interrupted(*cut_off, *turn.cell);
+    }
     // A durable actor restarts from its stored state, so that no field keeps a change of the dropped step.
     const bool is_interrupted = turn.cancelled && !turn.is_overdue && code != Code::OK && !turn.cell->output_gate();
     if (is_interrupted) {
@@ -469,6 +474,9 @@ Code PolledDispatcher::refuse_direct(Cell &cell, Envelope *message, Code cause, 
         skip_ask(cell, message, cause);
         return cause;
     }
+    if (cause != Code::UNHANDLED && cell.stopped()) {  // its language learns of that only when its thread is free
+        return system_->dead_letters().take(message, Code::STOPPED, cell);
+    }
     if (cause == Code::MAILBOX_FULL && cell.polled()->direct().set(DirectState::kFull)) {
         // The actor may have become idle meanwhile, and would then never clear the flag.
         replies_.add({DeliveryKind::revoke, cell.polled()->number()});
@@ -481,6 +489,7 @@ Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *me
     const Ref asker = hold(message->sender());
     Ptr<Cell> cell;
     bool is_overflow = false;
+    bool is_interrupted = false;
     {
         const std::lock_guard lock(mutex_);
         cell = Ptr<Cell>(running(actor));
@@ -488,8 +497,11 @@ Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *me
         if (cell && reason.code() != Code::REFUSAL && !is_overflow) {
             system_->monitor().note_error(*cell, *message, reason.code(), reason.message());
             std::swap(cell->state().cold().failed_message, message);
-            cell->state().cold().is_interrupted = is_cancelled(actor);
+            cell->state().cold().is_interrupted = is_interrupted = is_cancelled(actor);
         }
+    }
+    if (is_interrupted) {
+        Drain::note_interrupted(*cell->state().cold().failed_message, *cell);
     }
     if (is_overflow) {
         drop_overflow(*cell, *message);
