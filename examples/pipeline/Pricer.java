@@ -18,7 +18,7 @@ void price(Context context, Object message) throws InterruptedException {
     ActorRef customer = context.system().entity("customers", name);
     Code code;
     while ((code = customer.tell(priced)) == Code.MAILBOX_FULL || code == Code.QUEUE_FULL) {
-        customer.waitWritable(priced);
+        if ((code = customer.waitWritable(priced)) != Code.OK) break;
     }
     if (code != Code.OK) throw new IllegalStateException(name + " does not take the order: " + code);
 }

@@ -32,7 +32,8 @@ class Customer(motet.Entity, name="customers", durable=False):
         self.total += priced.cents
         receipt = Receipt(priced.number, self.context.key, self.orders, self.total)
         while (code := self._printer.tell(receipt)) in (Code.MAILBOX_FULL, Code.QUEUE_FULL):
-            await self._printer.wait_writable(receipt)
+            if (code := await self._printer.wait_writable(receipt)) is not Code.OK:
+                break
         if code is not Code.OK:
             raise RuntimeError(f"the printer does not take the receipt: {code.name}")
 

@@ -512,6 +512,26 @@ def test_a_wait_ends_with_its_receiver_or_its_system(end, code):
     TestKit(1).run(story())
 
 
+def test_a_full_actor_that_a_close_has_stopped_refuses_for_good():
+    async def story():
+        system, sink, codes = motet.System(SETTINGS), Sink(), asyncio.Queue()
+        target = system.spawn(sink.take)
+        await flood(target)
+
+        async def send_again(context, item):
+            while (waited := await target.wait_writable(item)) is Code.OK:
+                target.tell(item)
+            codes.put_nowait((waited, target.tell(item)))
+
+        system.spawn(send_again).tell(Item(0))
+        await asyncio.sleep(1)
+        with pytest.raises(motet.TimeoutError):
+            await system.close(1)
+        assert codes.get_nowait() == (Code.STOPPED, Code.STOPPED)
+
+    TestKit(1).run(story())
+
+
 def test_the_sender_counts_what_was_in_flight_when_contact_was_lost():
     kit = TestKit(1)
 
