@@ -11,7 +11,8 @@ using motet::Status;
 using motet::durable::RowsRef;
 using namespace motet::capi;
 
-static_assert(MOTET_STEP_CURRENT == motet::durable::kCurrentStep && MOTET_ROWS_MAX_READ == RowsRef::kMaxRead);
+static_assert(MOTET_STEP_CURRENT == motet::durable::kCurrentStep && MOTET_ROWS_MAX_READ == RowsRef::kMaxRead &&
+              MOTET_ROWS_ALL == RowsRef::kAll);
 static_assert(MOTET_TYPE_POST == motet::types::post && MOTET_TYPE_POSTED == motet::types::posted &&
               MOTET_TYPE_FOLLOW == motet::types::follow);
 

@@ -35,7 +35,7 @@ struct BuiltIn {
     BuiltIn() {
         constexpr std::string_view members[] = {
             R"(follow(what: text, after: i64 = 0, cursor: text = "", task: text = ""))",
-            "rows(id: optional any, after: optional any, before: optional any, limit: i32 = 100)",
+            "rows(id: optional any, after: optional any, before: optional any, limit: optional i32)",
             "progress(task: text)"};
         const Declarations all = std::move(Declarations::parse("request", members).value());
         follow = all.methods[0].call;
@@ -304,11 +304,12 @@ Status Request::find_reader() {
     Value &wanted = *arguments();
     const auto read = [&]() -> Result<Ref> {
         Result<RowsRef> rows = RowsRef::of(step, collection_);
+        Value &limit = *wanted.find("limit");
         return !rows.ok() ? std::move(rows.status())
                : !wanted.find("id")->is_nil()
                    ? rows.value().get(id_in(wanted, "id"))
                    : rows.value().read(id_in(wanted, "after"), id_in(wanted, "before"),
-                                       static_cast<int32_t>(wanted.find("limit")->integer()));
+                                       limit.is_nil() ? RowsRef::kAll : static_cast<int32_t>(limit.integer()));
     };
     Result<Ref> reader = collection_.empty() ? RowsRef::read_progress(step, wanted.find("task")->text()) : read();
     target_ = reader.ok() ? std::move(reader.value()) : nullptr;

@@ -335,3 +335,29 @@ def test_the_follows_of_a_client_count_toward_its_limit_of_streams(tmp_path):
                     await asyncio.sleep(0.05)
 
     asyncio.run(asyncio.wait_for(story(), 120))
+
+
+def test_a_range_without_a_limit_has_all_its_rows_or_fails():
+    async def fill(chat):
+        for _ in range(10_000):
+            chat.lines.append(Line("a"))
+        assert len(await chat.lines.range()) == 10_000
+
+    async def overfill(chat):
+        assert len(await chat.lines.range()) == 10_000
+        chat.lines.append(Line("b"))
+        await read(chat)
+
+    async def read(chat):
+        with pytest.raises(motet.Error, match="more than 10,000 rows; read it in pages") as refused:
+            await chat.lines.range()
+        assert refused.value.code is Code.TOO_LARGE
+        assert [row.id for row in await chat.lines.range(after=9_850)] == list(range(9_851, 10_002))
+        assert len(await chat.lines.range(limit=100)) == 100
+
+    async def story():
+        async with await host() as system:
+            for action in fill, overfill, read:
+                await run(system.entity(Chat, "long"), action)
+
+    TestKit(1).run(story())

@@ -209,9 +209,9 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_request_t *motet_request_follow(motet
 /* Returns a read of the entity's own rows, for motet_context_call(). Its result is a list of {id, value}. Free it with
  * motet_request_free().
  *
- * Its arguments are id, for one row; or the bounds after and before, which are not included, and limit. That is 100 by
- * default, and reads the last rows if it is negative. The collection "progress" has the items that a task has yielded
- * so far, and the argument task. Since 0.1. */
+ * Its arguments are id, for one row; or the bounds after and before, which are not included, and limit. A negative
+ * limit reads the last rows. Without one, it reads all, and fails with TOO_LARGE if they are more than 10,000. The
+ * collection "progress" has the items that a task has yielded so far, and the argument task. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_request_t *motet_request_rows(motet_context_t *context,
                                                                          const char *collection);
 

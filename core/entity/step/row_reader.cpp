@@ -1,6 +1,7 @@
 #include "core/entity/step/row_reader.h"
 
 #include "core/base/text.h"
+#include "core/entity/step/rows_ref.h"
 #include "core/entity/step/stored_message.h"
 #include "core/entity/step/unknown_fields.h"
 #include "core/features/contract/contracts.h"
@@ -90,6 +91,11 @@ bool answer_read(Question &question, const store::FoundRows &found) {
             question.read = std::make_shared<const RowRead>(rest_of(read, found));
             return false;
         }
+    }
+    if (std::ssize(rows) > RowsRef::kMaxRead) {
+        refuse(question, Code::TOO_LARGE,
+               name() + ": this range has more than 10,000 rows; read it in pages, with limit and after");
+        return true;
     }
     const contract::Schema *schema = row_schema_of(question);
     std::vector<std::string> items;

@@ -180,7 +180,9 @@ Result<Ref> RowsRef::get(std::string_view id) const {
 
 // A text has no predecessor, so a bound is read too, and then left out as if the step had deleted it.
 Result<Ref> RowsRef::read(std::string_view after, std::string_view before, int32_t limit) const {
-    if (limit < -kMaxRead || limit > kMaxRead) {
+    if (limit == kAll) {
+        limit = kMaxRead + 1;  // answer_read() refuses a page that has this last row
+    } else if (limit < -kMaxRead || limit > kMaxRead) {
         return invalid("one read returns at most 10,000 rows, and not " + std::to_string(std::abs(int64_t{limit})));
     }
     RowRead read{.range = {.table = {}, .key = {}, .is_reversed = limit < 0}, .limit = std::abs(limit)};

@@ -8,6 +8,7 @@ namespace motet::durable {
 class RowsRef {
   public:
     static constexpr int32_t kMaxRead = 10'000;
+    static constexpr int32_t kAll = INT32_MAX;  // as a limit: the read fails if it has more than kMaxRead rows
 
     // Errors: INVALID.
     static Result<RowsRef> of(const StepRef &step, std::string_view collection);

@@ -43,11 +43,11 @@
 
 namespace motet {
 
-// The rows that range() reads: the first ones between two ids, which are not included.
+// The rows that range() reads: those between two ids, which are not included.
 template <class Id> struct RowRange {
     std::optional<Id> after = {};
     std::optional<Id> before = {};
-    int limit = 100;  // 1 to MOTET_ROWS_MAX_READ
+    int limit = MOTET_ROWS_ALL;  // or 1 to MOTET_ROWS_MAX_READ, for only the first ones
 };
 
 namespace detail {
@@ -93,7 +93,8 @@ template <class Value, class Id> class Collection {
         return ask_reader(Ref(reader), names_->page, &only_value);
     }
 
-    // Reads the first rows of a range: lines.range({.after = 10, .limit = 50}).
+    // Reads the rows of a range: lines.range({.after = 10, .limit = 50}). Without a limit, it returns all of them, or
+    // fails with Code::too_large if they are more than 10,000.
     [[nodiscard]] Future<std::vector<Row<Value, Id>>> range(const RowRange<GivenId> &wanted = {}) const {
         return read(wanted, 1);
     }

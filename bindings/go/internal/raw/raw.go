@@ -1744,6 +1744,7 @@ func Step_abort(arg1 uintptr, arg2 int64, arg3 string) {
 }
 
 const ROWS_MAX_READ int = 10000
+const ROWS_ALL int = 2147483647
 func Step_append_row(arg1 uintptr, arg2 int64, arg3 string, arg4 int, arg5 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1

@@ -157,6 +157,9 @@ MOTET_API void motet_step_abort(const motet_ref_t *actor, int64_t step, const ch
 /* The most rows that one read returns. */
 #define MOTET_ROWS_MAX_READ 10000
 
+/* The limit of a read that returns all its rows, or fails with TOO_LARGE if they are more than that. */
+#define MOTET_ROWS_ALL 2147483647
+
 /* Appends a row to a list. motet_step_last_row() then returns its number. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_append_row(const motet_ref_t *actor, int64_t step,
                                                                           const char *collection, motet_type_t type,
@@ -194,7 +197,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_get_row(const mot
                                                                        MOTET_GIVES motet_ref_t **out);
 
 /* Does the same for the rows between two ids, which are not included. An empty id stands for no bound. It returns the
- * first `limit` rows, or the last ones if the limit is negative.
+ * first `limit` rows, or the last ones if the limit is negative. The limit can also be MOTET_ROWS_ALL.
  *
  * The ask also fails with TOO_LARGE if these rows have more than 16 MiB. Free the reader with motet_ref_free(). Since
  * 0.1. */

@@ -69,22 +69,28 @@ class _Rows[Id: (int, str), T]:
         found = await self._read(_native.step_get_row, self._text_of(id))
         return found[0].value if found else None
 
-    async def range(self, *, after: Id | None = None, before: Id | None = None, limit: int = 100) -> list[Row[Id, T]]:
-        """Returns the first rows between two ids, which are not included, in the order of their ids.
+    async def range(
+        self, *, after: Id | None = None, before: Id | None = None, limit: int | None = None
+    ) -> list[Row[Id, T]]:
+        """Returns the rows between two ids, which are not included, in the order of their ids.
 
-        limit: at most 10,000. Raises motet.Error with Code.TOO_LARGE if the rows have more than 16 MiB.
+        limit: returns only so many of the first ones, at most 10,000. Raises motet.Error with Code.TOO_LARGE if the
+        result would have more than 10,000 rows or 16 MiB.
         """
-        return await self._scan(after, before, limit, 1)
+        return await self._scan(after, before, _native.ROWS_ALL if limit is None else self._checked(limit))
 
     async def last(self, count: int, *, before: Id | None = None) -> list[Row[Id, T]]:
         """Returns the last rows, or the last ones before an id. Their order and limits are those of `range`."""
-        return await self._scan(None, before, count, -1)
+        return await self._scan(None, before, -self._checked(count))
 
-    async def _scan(self, after: Id | None, before: Id | None, count: int, direction: int) -> list[Row[Id, T]]:
+    def _checked(self, count: int) -> int:
         if not 0 <= count <= _native.ROWS_MAX_READ:
             raise make_error(Code.INVALID, f"{self!r}: cannot read {count} rows; use 0 to {_native.ROWS_MAX_READ}")
+        return count
+
+    async def _scan(self, after: Id | None, before: Id | None, limit: int) -> list[Row[Id, T]]:
         bounds = self._text_of(after) if after else "", "" if before is None else self._text_of(before)
-        return await self._read(_native.step_read_rows, *bounds, count * direction) if count else []
+        return await self._read(_native.step_read_rows, *bounds, limit) if limit else []
 
     async def _read(self, function: Any, *arguments: Any) -> list[Row[Id, T]]:
         step, collection = self._step, self._collection
