@@ -55,7 +55,7 @@ MOTET_API int64_t motet_config_duration(const motet_config_t *config, const char
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_load_file(motet_config_t *config, const char *path);
 
 /* Every system reads the environment variables whose names begin with MOTET_ when it starts, but lets the values of
- * motet_config_set() win, and only warns about an unknown name. This function reads them now, so that they replace the
+ * motet_config_set() win, and only warns about an unrelated name. This function reads them now, so they replace the
  * values that are set so far, and an unknown name is an error.
  *
  * The name of a variable is its key in upper case, with

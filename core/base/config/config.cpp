@@ -206,53 +206,69 @@ std::string variable_of(std::string_view key) {
     return variable;
 }
 
-}  // namespace
+struct Variable {
+    std::string name;
+    std::string key;
+    std::string_view value;
 
-// Calls use(key, status) for each variable of Motet, after it has been given to set().
-static void read_environment(Config &config, const auto &use) {
+    // For a service named motet-remote, Kubernetes and Docker set MOTET_REMOTE_PORT=tcp://10.0.0.1:80.
+    bool is_of_a_service() const { return key.ends_with("-port") && value.contains("://"); }
+};
+
+std::vector<Variable> variables_of_motet() {
+    std::vector<Variable> found;
     for (char **entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
         const std::string_view text(*entry);
-        if (!text.starts_with(kPrefix) || text.starts_with(kTestPrefix)) {
-            continue;
+        if (text.starts_with(kPrefix) && !text.starts_with(kTestPrefix)) {
+            const std::string_view name = text.substr(0, text.find('='));
+            found.push_back({std::string(name), key_of(name.substr(kPrefix.size())),
+                             text.substr(std::min(name.size() + 1, text.size()))});
         }
-        const size_t equals = std::min(text.find('='), text.size());
-        const std::string key = key_of(text.substr(kPrefix.size(), equals - kPrefix.size()));
-        const Status status = config.set(key, text.substr(std::min(equals + 1, text.size())));
-        std::string error = status.message();
-        if (status.code() == Code::UNKNOWN_SETTING) {
-            const std::optional<std::string_view> nearest = nearest_key(key);
-            error = "unknown key \"" + key + "\"; " +
-                    (nearest ? "did you mean " + variable_of(*nearest) + "?" : kWhereKeysAreListed);
-        }
-        use(key, status.ok() ? Status()
-                             : Status(status.code(),
-                                      "environment variable " + std::string(text.substr(0, equals)) + ": " + error));
     }
+    return found;
 }
+
+// An empty URL is what a missing secret leaves. Each replica would then start on a store of its own.
+Status set_variable(Config &config, const Variable &variable) {
+    const auto &[name, key, value] = variable;
+    const Status status = (key == "cluster.url" || key == "store.url") && trim(value).empty()
+                              ? Status(Code::BAD_VALUE, "it is empty; give it the URL of the database, or unset it")
+                              : config.set(key, value);
+    std::string error = status.message();
+    if (status.code() == Code::UNKNOWN_SETTING) {
+        const std::optional<std::string_view> meant = intended_key(key).or_else([&] { return nearest_key(key); });
+        error = "unknown key \"" + key + "\"; " +
+                (meant ? "did you mean " + variable_of(*meant) + "?" : kWhereKeysAreListed);
+    }
+    return status.ok() ? Status() : Status(status.code(), "environment variable " + name + ": " + error);
+}
+
+}  // namespace
 
 Status Config::load_environment() {
     Config changed = *this;
-    Status first;
-    read_environment(changed, [&first](const std::string &, Status status) {
-        if (first.ok()) {
-            first = std::move(status);
+    for (const Variable &variable : variables_of_motet()) {
+        if (Status status = set_variable(changed, variable); !status.ok()) {
+            return status;
         }
-    });
-    if (first.ok()) {
-        *this = std::move(changed);
     }
-    return first;
+    *this = std::move(changed);
+    return {};
 }
 
+// A typo is noted under the name of its variable, so no value of the program or of another variable replaces it.
 void Config::adopt_environment() {
     otel_defaults_ = otel_defaults();
-    read_environment(*this, [this](const std::string &key, const Status &status) {
-        if (status.code() == Code::UNKNOWN_SETTING) {
-            unknown_variables_.push_back(printable(status.message()));
+    for (const Variable &variable : variables_of_motet()) {
+        const Status status = set_variable(*this, variable);
+        if (status.code() != Code::UNKNOWN_SETTING) {
+            adopted_[find(variable.key).value().key].error = status.ok() ? "" : status.message();
+        } else if (intended_key(variable.key) && !variable.is_of_a_service()) {
+            adopted_[variable.name].error = printable(status.message());
         } else {
-            adopted_[find(key).value().key].error = status.ok() ? "" : status.message();
+            unknown_variables_.push_back(printable(status.message()));
         }
-    });
+    }
 }
 
 Config Config::without_environment() const {
@@ -270,7 +286,10 @@ Config Config::without_environment() const {
 
 Status Config::check_environment() const {
     const auto bad = std::ranges::find_if(adopted_, [](const auto &each) { return !each.second.error.empty(); });
-    return bad == adopted_.end() ? Status() : Status(Code::BAD_VALUE, bad->second.error);
+    if (bad == adopted_.end()) {
+        return {};
+    }
+    return {bad->first.starts_with(kPrefix) ? Code::UNKNOWN_SETTING : Code::BAD_VALUE, bad->second.error};
 }
 
 }  // namespace motet

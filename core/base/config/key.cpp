@@ -46,6 +46,26 @@ size_t distance(std::string_view left, std::string_view right) {
     return row.back();
 }
 
+std::string without_separators(std::string_view key) {
+    std::string letters(key);
+    std::erase_if(letters, [](char c) { return c == '.' || c == '-'; });
+    return letters;
+}
+
+// Returns the number of wrong letters. A part such as <name> stands for any, but the rest of such a key must be right.
+size_t count_typos(std::string_view letters, const Setting &setting) {
+    const std::string known = without_separators(setting.key);
+    const size_t open = known.find('<');
+    if (open == known.npos) {
+        return distance(known, letters);
+    }
+    const std::string_view before = std::string_view(known).substr(0, open);
+    const std::string_view after = std::string_view(known).substr(known.rfind('>') + 1);
+    return letters.size() > before.size() + after.size() && letters.starts_with(before) && letters.ends_with(after)
+               ? 0
+               : SIZE_MAX;
+}
+
 }  // namespace
 
 std::optional<std::vector<std::string>> split_key(std::string_view key) {
@@ -91,6 +111,13 @@ std::optional<std::string_view> nearest_key(std::string_view key) {
         });
     const bool is_similar = distance(nearest->key, key) <= std::max<size_t>(2, key.size() / 4);
     return is_similar ? std::optional(nearest->key) : std::nullopt;
+}
+
+std::optional<std::string_view> intended_key(std::string_view key) {
+    const std::string letters = without_separators(key.substr(0, 256));
+    const auto typos = [&letters](const Setting &setting) { return count_typos(letters, setting); };
+    const Setting &nearest = *std::ranges::min_element(kSettings, {}, typos);
+    return typos(nearest) <= (key.contains('.') ? 2u : 0u) ? std::optional(nearest.key) : std::nullopt;
 }
 
 }  // namespace motet

@@ -25,6 +25,10 @@ const Setting *find_setting(const std::vector<std::string> &parts);
 // Returns the most similar key of the table; nothing if none is similar.
 std::optional<std::string_view> nearest_key(std::string_view key);
 
+// Returns the setting that an unknown key evidently means: only its dots and dashes differ, or it has a dot and up to
+// two wrong letters.
+std::optional<std::string_view> intended_key(std::string_view key);
+
 // Ends the error for an unknown key without a similar one.
 constexpr const char *kWhereKeysAreListed = "docs/configuration.md lists all keys";
 

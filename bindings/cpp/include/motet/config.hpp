@@ -68,7 +68,7 @@ class Config {
     }
     Config load_file(const std::string &path) && { return std::move(load_file(path)); }
 
-    // Every system reads the variables MOTET_*, but lets set() win, and only warns about an unknown one. This reads
+    // Every system reads the variables MOTET_*, but lets set() win, and only warns about an unrelated one. This reads
     // them now, so that they replace what is set so far, and an unknown one is an error.
     Config &load_environment() & {
         detail::check(motet_config_load_environment(config_.get()));

@@ -29,8 +29,10 @@ later ones override earlier ones:
 - Durations and sizes have a unit: `500ms`, `1.5s`, `64KiB`, `10MB`. Lists are separated by commas.
 - `<name>` in a key stands for a name that you choose. Put it in double quotes if it has other characters than letters, digits, `-`
   and `_`.
-- An unknown key and an invalid value are errors. A variable `MOTET_*` that is not a setting only causes a warning, because other
-  software can set such names. `MOTET_TEST_*` is ignored.
+- An unknown key and an invalid value are errors. So is a variable with an evident typo, such as `MOTET_CLUSTER_URL` or
+  `MOTET_CLUSTER__ULR`, and an empty `MOTET_CLUSTER__URL` or `MOTET_STORE__URL`.
+- Any other variable `MOTET_*` that is not a setting only causes a warning, because other software can set such names, as Kubernetes does
+  with `MOTET_PORT`. `MOTET_TEST_*` is ignored.
 - `motet_config_load_environment()` reads the variables at once. They then replace what the code has set so far, and an unknown one is an
   error. Use it for defaults of your own that an operator may override.
 

@@ -157,14 +157,48 @@ TEST_F(LoadEnvironment, AdoptedVariablesWinOverAFileButNotOverTheProgram) {
 }
 
 TEST_F(LoadEnvironment, AdoptedVariableWithABadValueIsAnErrorUnlessTheProgramReplacesIt) {
-    set("MOTET_LOG_LEVEL", "info");
     set("MOTET_REMOTE__PORT", "x");
     config_.adopt_environment();
-    ASSERT_EQ(config_.unknown_variables().size(), 1u);
-    EXPECT_TRUE(config_.unknown_variables()[0].ends_with("did you mean MOTET_LOG__LEVEL?"));
     EXPECT_TRUE(config_.check_environment().message().starts_with("environment variable MOTET_REMOTE__PORT"));
     EXPECT_TRUE(config_.without_environment().check_environment().ok());
     ASSERT_TRUE(config_.set("remote.port", "0").ok());
+    EXPECT_TRUE(config_.check_environment().ok());
+}
+
+TEST_F(LoadEnvironment, AdoptedVariableWithAnEvidentTypoIsAnError) {
+    for (const auto &[name, meant] : {std::pair("MOTET_CLUSTER_URL", "MOTET_CLUSTER__URL"),
+                                      {"MOTET_CLUSTER__ULR", "MOTET_CLUSTER__URL"},
+                                      {"MOTET_CLUSTER__SEED__NODES", "MOTET_CLUSTER__SEED_NODES"},
+                                      {"MOTET_REMOTE_PORT", "MOTET_REMOTE__PORT"},
+                                      {"MOTET_LOG_CATEGORY_STORE", "MOTET_LOG__CATEGORY__<NAME>"}}) {
+        set(name, "7");
+        Config config;
+        config.adopt_environment();
+        unsetenv(name);
+        const Status status = config.check_environment();
+        EXPECT_EQ(status.code(), Code::UNKNOWN_SETTING) << name;
+        EXPECT_TRUE(status.message().ends_with("did you mean " + std::string(meant) + "?")) << status.message();
+        EXPECT_TRUE(config.without_environment().check_environment().ok());
+    }
+}
+
+TEST_F(LoadEnvironment, AdoptedVariablesOfOtherSoftwareAreOnlyNoted) {
+    set("MOTET_PORT", "tcp://10.0.0.1:80");
+    set("MOTET_REMOTE_PORT", "tcp://10.0.0.2:80");
+    set("MOTET_SERVICE_HOST", "10.0.0.1");
+    set("MOTET_CLUSTER__OF_A_LATER_RELEASE", "on");
+    config_.adopt_environment();
+    EXPECT_EQ(config_.unknown_variables().size(), 4u);
+    EXPECT_TRUE(config_.check_environment().ok());
+}
+
+TEST_F(LoadEnvironment, EmptyUrlIsAnErrorUnlessTheProgramReplacesIt) {
+    set("MOTET_CLUSTER__URL", "");
+    EXPECT_EQ(config_.load_environment().code(), Code::BAD_VALUE);
+    config_.adopt_environment();
+    EXPECT_TRUE(
+        config_.check_environment().message().starts_with("environment variable MOTET_CLUSTER__URL: it is empty"));
+    ASSERT_TRUE(config_.set("cluster.url", "").ok());
     EXPECT_TRUE(config_.check_environment().ok());
 }
 

@@ -46,7 +46,7 @@ public final class Config implements AutoCloseable {
     }
 
     /**
-     * Every system reads the variables {@code MOTET_*}, but lets {@code set} win, and only warns about an unknown one.
+     * Every system reads the variables {@code MOTET_*}, but lets {@code set} win, and only warns about an unrelated one.
      * This reads them now, so that they replace what is set so far, and an unknown one is an error.
      */
     public Config loadEnvironment() {
