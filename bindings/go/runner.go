@@ -68,7 +68,7 @@ func (s *System) startRunner() error {
 	}
 	s.dispatcher, s.recordsSpans = dispatcher, raw.Direct_records_spans(dispatcher) == 1
 	s.executors.meters.dispatcher, s.executors.meters.open = dispatcher, map[*meter]struct{}{}
-	if _, err := s.AddShutdownTask("before-actor-system-terminate", "cancel the contexts of actors", func(context.Context) error {
+	if _, err := s.AddShutdownTask("before-actor-system-terminate", "$cancel the contexts of actors", func(context.Context) error {
 		s.cancel()
 		return nil
 	}); err != nil {

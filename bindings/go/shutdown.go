@@ -58,7 +58,7 @@ func (t *ShutdownTask) Cancel() bool {
 // is for the log.
 //
 // The task has its own goroutine. The tasks of a phase run at the same time. The next phase begins when all of them
-// have ended, or when the time is over. Errors and panics are logged.
+// have ended, or when the time is over. Errors and panics are logged. Close fails with ErrTimeout if it had no time for a task.
 func (s *System) AddShutdownTask(phase, name string, task func(ctx context.Context) error) (*ShutdownTask, error) {
 	if task == nil {
 		return nil, errNilFunction("AddShutdownTask")

@@ -138,9 +138,8 @@ func TestWhatHangsIsLeftBehind(t *testing.T) {
 		ended <- ctx.Err()
 		return nil
 	})
-	if err := system.Close(within(t)); err != nil {
-		t.Fatal(err)
-	}
+	wantCode(t, system.Close(within(t)), ErrTimeout)
+	wantCode(t, system.WaitClosed(), ErrStopped)
 	if err := <-ended; err != context.Canceled {
 		t.Error(err)
 	}

@@ -40,7 +40,7 @@ Status add(Node &node, const char *phase, const char *name, motet::CoordinatedSh
     if (phase == nullptr || name == nullptr) {
         return null_argument(phase == nullptr ? "phase" : "name");
     }
-    Result<TaskNumber> task = node.shutdown().add(phase, name, std::move(begin));
+    Result<TaskNumber> task = node.shutdown().add(phase, name, std::move(begin), name[0] != '$');
     if (!task.ok()) {
         return std::move(task.status());
     }

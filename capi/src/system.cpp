@@ -91,7 +91,10 @@ Status why_ended(const Node &node) {
     case motet::ShutdownReason::incompatible_configuration_detected:
         return ended(Code::INCOMPATIBLE, why_refused(node));
     default:  // the codes of the close have other meanings in a wait
-        const Status lost = node.system().extensions().get<motet::Drain>().losses(node.system());
+        Status lost = node.shutdown().unfinished();
+        if (lost.ok()) {
+            lost = node.system().extensions().get<motet::Drain>().losses(node.system());
+        }
         return lost.ok() ? Status() : Status(Code::STOPPED, lost.message());
     }
 }

@@ -212,7 +212,8 @@ static void what_hangs_is_left_behind(void) {
     latch_t *latch = calloc(1, sizeof *latch);
     CHECK_OK(motet_shutdown_add(system, "service-stop/hang", wait_at_latch, latch, release_latch, NULL));
     add(system, "before-cluster-shutdown", notes, "a");
-    CHECK_OK(motet_system_close(system, PATIENCE_NS));
+    CHECK_ERROR(MOTET_E_TIMEOUT, "\"hang\" in service-stop", motet_system_close(system, PATIENCE_NS));
+    CHECK_ERROR(MOTET_E_STOPPED, "\"hang\" in service-stop", motet_system_wait(system, -1));
     CHECK_TEXT("a", notes->text);
     CHECK(atomic_load(&latch->released) == 0);
     CHECK_ERROR(MOTET_E_TIMEOUT, "a shutdown task still runs", motet_system_wait_threads(system, 0));

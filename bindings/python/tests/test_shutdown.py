@@ -87,10 +87,23 @@ def test_a_strict_phase_raises_what_its_task_did():
 
 
 @pytest.mark.settings({"shutdown.phase.service-stop.timeout": "20ms"})
-async def test_what_hangs_is_left_behind(system):
+async def test_a_task_that_hangs_is_left_behind_and_fails_the_close(system):
+    said = []
     system.shutdown.add("service-stop", "hang", lambda: asyncio.Event().wait())
-    await system.close()
-    assert system.closed
+    system.shutdown.add("before-cluster-shutdown", "later", lambda: said.append("later"))
+    with pytest.raises(motet.Error, match='no time for the tasks "hang" in service-stop;') as failure:
+        await system.close()
+    assert failure.value.code is motet.Code.TIMEOUT
+    assert system.closed and said == ["later"]
+    with pytest.raises(motet.Error, match='"hang"') as failure:
+        await system.wait_closed()
+    assert failure.value.code is motet.Code.STOPPED
+
+
+async def test_a_close_without_time_for_a_task_fails(system):
+    system.shutdown.add("service-stop", "flush", print)
+    with pytest.raises(motet.Error, match='no time for the tasks "flush"'):
+        await system.close(0)
 
 
 async def test_it_may_begin_with_a_phase_and_for_a_reason(system):

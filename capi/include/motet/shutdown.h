@@ -37,7 +37,7 @@
  * Settings can add phases (shutdown.phase.<name>.depends-on). The tasks of a phase run at the same time. The next phase
  * begins when all of them have ended, or when the time is over. A task that fails or takes too long is logged. If
  * shutdown.phase.<name>.recover is off, such a task also makes actor-system-terminate follow at once. Actors work until
- * that phase.
+ * that phase. The close fails with TIMEOUT if it has abandoned a task, or had no time left to begin one.
  *
  * SIGTERM: the library installs a signal handler only while a system with shutdown.on-sigterm = "on" exists. The
  * handler (SA_RESTART, SA_ONSTACK) begins the shutdown of all such systems with the reason MOTET_SHUTDOWN_PROCESS_EXIT,

@@ -4,9 +4,9 @@
 
 namespace motet {
 
-Result<TaskNumber> CoordinatedShutdown::add(std::string_view phase, std::string name, Begin begin) {
+Result<TaskNumber> CoordinatedShutdown::add(std::string_view phase, std::string name, Begin begin, bool is_required) {
     std::lock_guard lock(mutex_);
-    Result<TaskNumber> task = sequence_.add(phase, std::move(name));
+    Result<TaskNumber> task = sequence_.add(phase, std::move(name), is_required);
     if (task.ok()) {
         tasks_.emplace(task.value(), Task{std::move(begin)});
     }
@@ -33,6 +33,11 @@ Status CoordinatedShutdown::run(ShutdownReason reason, std::string_view from, Na
 std::optional<ShutdownReason> CoordinatedShutdown::reason() const {
     std::lock_guard lock(mutex_);
     return sequence_.reason();
+}
+
+Status CoordinatedShutdown::unfinished() const {
+    std::lock_guard lock(mutex_);
+    return sequence_.unfinished();
 }
 
 bool CoordinatedShutdown::complete(TaskNumber task, const Status &outcome) {

@@ -29,10 +29,11 @@ class CoordinatedShutdown final : public RefCounted {
         : timers_(timers), log_(log), finished_(std::move(finished)), sequence_(std::move(phases)) {}
 
     // See ShutdownSequence.
-    Result<TaskNumber> add(std::string_view phase, std::string name, Begin begin);
+    Result<TaskNumber> add(std::string_view phase, std::string name, Begin begin, bool is_required = false);
     bool cancel(TaskNumber task);
     Status run(ShutdownReason reason, std::string_view from = {}, Nanos within = -1);
     std::optional<ShutdownReason> reason() const;
+    Status unfinished() const;
 
     // Reports the end of a running task. Returns false if there is no such task, or if its end was reported before.
     bool complete(TaskNumber task, const Status &outcome);

@@ -1,6 +1,7 @@
 #include "core/local/shutdown/sequence.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace motet {
 
@@ -18,7 +19,7 @@ static Status no_such_phase(std::string_view name, const std::vector<Phase> &pha
     return Status(Code::NOT_FOUND, text);
 }
 
-Result<TaskNumber> ShutdownSequence::add(std::string_view phase, std::string name) {
+Result<TaskNumber> ShutdownSequence::add(std::string_view phase, std::string name, bool is_required) {
     const std::optional<size_t> place = find_phase(phase);
     if (!place) {
         return no_such_phase(phase, phases_);
@@ -30,7 +31,7 @@ Result<TaskNumber> ShutdownSequence::add(std::string_view phase, std::string nam
         return Status(Code::INVALID_STATE,
                       "task \"" + name + "\" is too late: phase " + std::string(phase) + " of the shutdown has begun");
     }
-    tasks_.emplace(++last_task_, Task{std::move(name), *place});
+    tasks_.emplace(++last_task_, Task{std::move(name), *place, is_required});
     return last_task_;
 }
 
@@ -83,9 +84,10 @@ void ShutdownSequence::on_timer(Nanos now) {
         return;
     }
     std::string names;
-    for (const TaskNumber task : std::exchange(running_, {})) {
-        names += (names.empty() ? "\"" : ", \"") + tasks_.extract(task).mapped().name + "\"";
+    for (const TaskNumber task : running_) {
+        names += (names.empty() ? "\"" : ", \"") + tasks_.at(task).name + "\"";
     }
+    abandon_tasks();
     fail(now, Code::TIMEOUT, "phase " + phase().name + " is over, but some tasks have not ended: " + names);
 }
 
@@ -105,14 +107,33 @@ void ShutdownSequence::fail(Nanos now, Code code, const std::string &text) {
 // These tasks can continue, but the shutdown does not wait for them.
 void ShutdownSequence::abandon_tasks() {
     for (const TaskNumber task : std::exchange(running_, {})) {
-        tasks_.erase(task);
+        note_unfinished(tasks_.extract(task).mapped());
     }
+}
+
+void ShutdownSequence::note_unfinished(const Task &task) {
+    constexpr size_t kReadable = 500;
+    if (task.is_required && unfinished_.size() < kReadable) {
+        unfinished_ += (unfinished_.empty() ? "\"" : ", \"") + task.name + "\" in " + phases_[task.phase].name;
+    }
+}
+
+Status ShutdownSequence::unfinished() const {
+    return unfinished_.empty() ? Status()
+                               : Status(Code::TIMEOUT, "the shutdown had no time for the tasks " + unfinished_ +
+                                                           "; give the close more time, or raise "
+                                                           "shutdown.phase.<name>.timeout");
 }
 
 void ShutdownSequence::leave(Nanos now) {
     if (in_last()) {
         state_ = State::finished;
         tasks_.clear();
+        if (const Status late = unfinished(); !late.ok() && outcome_ == Code::OK) {
+            log(LogLevel::warning, late.message());  // a destructor has no other way to report it
+            outcome_ = late.code();
+            outcome_text_ = late.message();
+        }
         effects_.emplace_back(Finish{outcome_, outcome_text_, std::min(end_, phase_end_ + kLeastEnd)});
     } else {
         enter(now, current_ + 1);
@@ -129,6 +150,9 @@ void ShutdownSequence::enter(Nanos now, size_t phase) {
             log(LogLevel::info, "shutdown phase " + this->phase().name + " is disabled");
         } else if (deadline_ <= now && this->phase().least == 0) {
             log(LogLevel::info, "shutdown phase " + this->phase().name + " is skipped: no time is left");
+            for (const auto &task : tasks_ | std::views::filter(mine)) {
+                note_unfinished(task.second);
+            }
         } else {
             break;
         }
@@ -158,7 +182,7 @@ void ShutdownSequence::begin_tasks(Nanos now) {
         }
     }
     if (phase_end_ <= now) {  // no time is left for them
-        running_.clear();
+        abandon_tasks();
     }
     if (running_.empty()) {
         leave(now);

@@ -53,8 +53,9 @@ class ShutdownSequence {
         MOTET_ASSERT(!phases_.empty());
     }
 
+    // is_required: the shutdown fails if it abandons this task, or has no time left to begin it.
     // Errors: INVALID (no name), NOT_FOUND (no such phase), INVALID_STATE (the phase has begun).
-    Result<TaskNumber> add(std::string_view phase, std::string name);
+    Result<TaskNumber> add(std::string_view phase, std::string name, bool is_required = false);
 
     // Returns false if it has begun, or if there is no such task.
     bool cancel(TaskNumber task);
@@ -79,12 +80,16 @@ class ShutdownSequence {
     // Returns the reason; nothing before the shutdown begins.
     std::optional<ShutdownReason> reason() const { return reason_; }
 
+    // Returns TIMEOUT if a required task was abandoned or skipped.
+    Status unfinished() const;
+
   private:
     enum class State { idle, running, finished };
 
     struct Task {
         std::string name;
         size_t phase;
+        bool is_required;
     };
 
     std::optional<size_t> find_phase(std::string_view name) const;
@@ -94,6 +99,7 @@ class ShutdownSequence {
     void begin_tasks(Nanos now);
     void leave(Nanos now);
     void abandon_tasks();
+    void note_unfinished(const Task &task);
     Nanos latest_end(Nanos now) const;
     void fail(Nanos now, Code code, const std::string &text);
     void log(LogLevel level, std::string text) { effects_.emplace_back(WriteLine{level, std::move(text)}); }
@@ -111,6 +117,7 @@ class ShutdownSequence {
     Nanos phase_end_ = INT64_MAX;
     Code outcome_ = Code::OK;
     std::string outcome_text_;
+    std::string unfinished_;  // the names of the required tasks that have not ended
     std::vector<Effect> effects_;
 };
 

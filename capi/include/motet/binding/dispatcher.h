@@ -115,7 +115,8 @@ motet_dispatcher_receive_timeout(motet_dispatcher_t *dispatcher, uint64_t actor,
 
 /* Adds a task as motet_shutdown_add() does. When the task should run, it is a delivery of the dispatcher:
  * MOTET_DELIVERY_TASK, with the number of the task as correlation. This can happen before the call returns. End the
- * task with motet_dispatcher_answer(). Errors: those of motet_shutdown_add(). Since 0.1. */
+ * task with motet_dispatcher_answer(). A name that begins with $ marks a task of the binding itself, which a close may
+ * skip without an error. Errors: those of motet_shutdown_add(). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const char *phase, const char *name, uint64_t *task);
 

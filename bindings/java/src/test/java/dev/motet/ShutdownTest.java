@@ -97,8 +97,11 @@ class ShutdownTest {
     void whatHangsIsLeftBehind() {
         ActorSystem system = ActorSystem.start(local().set("shutdown.phase.service-stop.timeout", "20ms"));
         system.shutdown().addAsync("service-stop", "hang", CompletableFuture::new);
-        system.shutdown().run(ShutdownReason.UNKNOWN);
-        system.waitClosed(Duration.ZERO);
+        MotetException late =
+                assertThrows(MotetException.class, () -> system.shutdown().run(ShutdownReason.UNKNOWN));
+        assertEquals(Code.TIMEOUT, late.code());
+        MotetException ended = assertThrows(MotetException.class, () -> system.waitClosed(Duration.ZERO));
+        assertEquals(Code.STOPPED, ended.code());
     }
 
     @Test
