@@ -144,7 +144,8 @@ func RetryAfter(delay time.Duration) error {
 //
 //	id, err := ctx.StartTask("charge", motet.TaskWith(Cards, (*Card).Charge, sum), motet.TaskOptions{Done: paid, Failed: unpaid})
 //
-// The name has 1 to 256 bytes. An earlier task of this entity with that name is canceled.
+// The name has 1 to 256 bytes. If an earlier task of this entity has it and has not ended or been canceled, the step is refused
+// with a ConstraintViolation.
 func (c *EntityContext) StartTask(name string, task TaskCall, options ...TaskOptions) (id string, err error) {
 	plan, m := sumOf(options), task.call.method
 	err = c.step.use("StartTask", func(actor uintptr, step int64) error {

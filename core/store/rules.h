@@ -54,6 +54,9 @@ inline int64_t line_of(const Message &message) {
     return message.line != 0 ? message.line : line_of(message.actor.key, {"#", public_id(message)});
 }
 
+// Returns the error of a commit that would replace an earlier task by this one. PostgreSQL raises the same text.
+inline Status name_is_taken(const Task &task) { return {Code::REFUSAL, "tasks: " + std::to_string(task.serial)}; }
+
 // Returns the number of the group of a task, which is not negative. Two groups with the same one would only share their
 // places.
 inline int64_t group_of(const Task &task) {

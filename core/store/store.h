@@ -235,6 +235,8 @@ struct Batch {
     int64_t nonce = 0;  // random, and new for each request
     LastCommit last = {};
     Nanos patience = 0;  // unless 0, the commit fails after this time without an answer, before the store's timeout
+    // Those of `tasks` whose names must be free before this batch: no task has one, and no outcome.
+    std::vector<TaskChange> new_tasks = {};
 };
 
 // For how long a commit waits for a lock on a table of rows. All other steps of the node wait meanwhile.
@@ -517,6 +519,7 @@ class StoreCommits {
     //   INVALID    the table is
     //   NOT_BEGUN  neither is: another session holds a lock, or the server lacks a resource
     //   FAILED     the error does not tell
+    // It also fails with the REFUSAL of name_is_taken() for one of Batch::new_tasks.
     virtual Result<bool> commit(const Batch &batch, bool *has_repeats = nullptr) = 0;
 
     // Gives a suspended claim its owner back, if that knows all edits. This counts as a commit, which fences each

@@ -408,9 +408,10 @@ static void follow(const char *word) {
 }
 
 static const char *name_of(motet_error_t *error) {
-    const char *name = error == NULL                           ? "ok"
-                       : motet_error_refusal(error, "NoFunds") ? "NoFunds"
-                                                               : motet_code_name(motet_error_code(error));
+    const char *name = error == NULL                                       ? "ok"
+                       : motet_error_refusal(error, "NoFunds")             ? "NoFunds"
+                       : motet_error_refusal(error, "ConstraintViolation") ? "ConstraintViolation"
+                                                                           : motet_code_name(motet_error_code(error));
     motet_error_free(error);
     return name;
 }

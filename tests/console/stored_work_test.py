@@ -73,6 +73,7 @@ class Shop(motet.Entity, name="shops", partitions=4):
 
     async def work(self, kind: str, seconds: float, delay: float = 0) -> None:
         task = motet.task({"mail": Mailer, "print": Printer, "fax": Fax}[kind])
+        self.context.cancel_task(kind)
         self.context.start_task(kind, task.send(seconds), delay=delay)
 
 

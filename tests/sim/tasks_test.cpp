@@ -108,6 +108,7 @@ class Tasks {
             start.name = name;
             start.retry_of = retry_of;
             const StepRef::Callbacks callbacks{{note_type(), done}, {note_type(), failed}};
+            EXPECT_TRUE(step.cancel_task(name).ok());
             EXPECT_TRUE(
                 step.start_task(start, note_type(), call, has_callbacks ? callbacks : StepRef::Callbacks(), {}).ok());
             last_id = step.task_id(name);

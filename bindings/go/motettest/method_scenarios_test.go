@@ -313,6 +313,8 @@ func (t *secondTill) Plan(ctx *motet.EntityContext, m money) error {
 func nameOfResult(err error) string {
 	if errors.Is(err, errNoFunds) {
 		return "NoFunds"
+	} else if errors.Is(err, motet.ErrConstraintViolation) {
+		return "ConstraintViolation"
 	} else if ours, ok := errors.AsType[*motet.Error](err); ok {
 		return ours.Code.String()
 	}

@@ -271,6 +271,58 @@ def test_groups_take_turns_within_the_quota_of_the_cluster(quota):
     TestKit(1).run(whole())
 
 
+async def test_a_second_task_of_one_name_refuses_only_its_own_step():
+    async with motet.System({"cluster.url": "memory", "log.level": "off"}) as system:
+        system.host(Order)
+        ada, bob = (system.entity(Order, key) for key in ("ada", "bob"))
+        calls = ada.begin("charge", ""), ada.begin("charge", ""), ada.begin("mail", ""), bob.begin("other", "")
+        results = await asyncio.gather(*(motet.call(each, timeout=PATIENCE) for each in calls), return_exceptions=True)
+        refusal = results.pop(1)
+        assert isinstance(refusal, motet.ConstraintViolation)
+        assert 'orders/ada already has a task "charge" that has not ended' in str(refusal)
+        system.serve(Provider, limit=1)
+        assert [(await outcome_of(name))[1] for name in ("charge", "mail", "other")] == results
+
+
+def test_a_task_keeps_its_name_until_its_outcome_is_handled():
+    async def story(order, log):
+        outcomes["bugs"] = {"charge"}
+        id = await order.begin("charge", "")
+        await asyncio.sleep(5)
+        with pytest.raises(motet.ConstraintViolation):
+            await order.begin("charge", "")
+        outcomes.clear()
+        assert await outcome_of("charge") == (id, id)
+        await order.begin("charge", "")
+
+    simulate(story)
+
+
+def test_a_name_is_free_after_its_task_and_in_its_outcome():
+    class Poller(motet.Entity, name="pollers", partitions=1):
+        async def poll(self, left: int) -> None:
+            if left:
+                self.context.start_task("poll", motet.task(Provider).work(""), done=self.poll(left - 1))
+
+        async def send(self) -> None:
+            self.context.start_task("silent", motet.task(Provider).work("slow"))
+
+    async def whole():
+        async with motet.System(MEMBER) as system:
+            system.host(Poller)
+            system.serve(motet.Props(Provider, log := []), limit=1)
+            poller = system.entity(Poller, "a")
+            await motet.call(poller.poll(3), timeout=60)
+            await await_until(lambda: len(log) == 3, 60)
+            await poller.send()
+            with pytest.raises(motet.ConstraintViolation):
+                await poller.send()
+            await asyncio.sleep(20)
+            await poller.send()
+
+    TestKit(1).run(whole())
+
+
 def test_a_bug_in_one_done_holds_up_no_other_outcome():
     async def story(order, log):
         outcomes["bugs"] = {"mended", "canceled"}

@@ -290,8 +290,9 @@ MOTET_API int32_t motet_request_next(motet_request_t *request, const char *loop,
  * NOT_FOUND (the target is not durable), UNTRUSTED (it is a class of tasks). Since 0.1. */
 MOTET_API int32_t motet_context_post(motet_context_t *context, MOTET_TAKES motet_request_t *request);
 
-/* Starts a task, in place of an earlier one with its name (docs/tasks.md). Any node runs it that has spawned the class
- * of its method under the name of that class, with the property "tasks". Since 0.1. */
+/* Starts a task (docs/tasks.md). Any node runs it that has spawned the class of its method under the name of that
+ * class, with the property "tasks". If an earlier task has this name and has not ended or been canceled, the step is
+ * refused with a ConstraintViolation. Since 0.1. */
 MOTET_API int32_t motet_context_start_task(motet_context_t *context, const char *name,
                                            MOTET_TAKES motet_request_t *request);
 

@@ -132,13 +132,15 @@ std::shared_ptr<Step> reject(Cell &actor, HeldStep &held, const Status &failure,
     return held.step;
 }
 
-// No step may follow a long clear before its rows are gone. And a unique index refuses steps in everyday use, which
-// must not take later ones with them: those have run already, and a plain call cannot run again.
-bool holds_next_step(const StepRows &rows, const Layout &layout) {
-    return rows.has_long_clear || std::ranges::any_of(rows.changes, [&layout](const auto &change) {
-               return change.second &&
-                      std::ranges::any_of(layout.tables[change.first.first]->indexes, &store::Index::is_unique);
-           });
+// No step may follow a long clear before its rows are gone. And a unique index or the name of a task refuses steps in
+// everyday use, which must not take later ones with them: those have run already, and a plain call cannot run again.
+bool holds_next_step(const Step &step, const Layout &layout) {
+    const auto is_unique = [&layout](const auto &change) {
+        return change.second &&
+               std::ranges::any_of(layout.tables[change.first.first]->indexes, &store::Index::is_unique);
+    };
+    return !step.new_tasks.empty() ||
+           (step.rows && (step.rows->has_long_clear || std::ranges::any_of(step.rows->changes, is_unique)));
 }
 
 CallRecord::Kind kind_of_call(const Envelope *message, const store::Message *stored) {
@@ -437,7 +439,7 @@ void DurableActor::conclude(HeldStep &held, const Status &failure) {
         }
     }
     held.bytes += step.bytes;
-    awaits_commit_ = step.rows && holds_next_step(*step.rows, *partition->layout);
+    awaits_commit_ = holds_next_step(step, *partition->layout);
     if (!step.changes_store()) {
         held.step = nullptr;
     }

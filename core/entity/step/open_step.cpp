@@ -160,6 +160,7 @@ OpenStep::Conclusion OpenStep::conclude() {
     step.posts.clear();
     step.reminders.clear();
     step.tasks.clear();
+    step.new_tasks.clear();
     step.reply.reset();
     return result;
 }

@@ -38,11 +38,35 @@ void BatchBuilder::add(const store::ActorId &actor, const Step &step, int64_t up
     for (const store::Reminder &change : step.reminders) {
         add_reminder(actor, change);
     }
-    batch_.tasks.insert(batch_.tasks.end(), step.tasks.begin(), step.tasks.end());
+    add_tasks(actor, step);
     batch_.posts.insert(batch_.posts.end(), step.posts.begin(), step.posts.end());
     if (step.handled) {
         add_handled(step);
     }
+}
+
+// The store checks the names before it writes the batch, so it must not check those that an earlier step has freed.
+// None has taken one, because a batch ends before such a step; see can_add().
+void BatchBuilder::add_tasks(const store::ActorId &actor, const Step &step) {
+    for (const store::TaskChange &task : step.new_tasks) {
+        if (!has_task_.contains({&actor, task->name}) && !has_task_.contains({&actor, ""})) {
+            batch_.new_tasks.push_back(task);
+        }
+    }
+    for (const store::TaskChange &task : step.tasks) {
+        batch_.tasks.push_back(task);
+        has_task_[{&actor, task->name}] = !task->kind.empty();
+    }
+    if (step.handled && step.handled->is_of_task && step.fate != Fate::is_parked && !step.comes_again()) {
+        has_task_.try_emplace({&actor, step.handled->name}, false);
+    }
+}
+
+bool BatchBuilder::can_add(const store::ActorId &actor, const Step &step) const {
+    return std::ranges::none_of(step.new_tasks, [&](const store::TaskChange &task) {
+        const auto earlier = has_task_.find({&actor, task->name});
+        return earlier != has_task_.end() && earlier->second;
+    });
 }
 
 void BatchBuilder::add_handled(const Step &step) {

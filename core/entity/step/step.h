@@ -29,6 +29,8 @@ struct Step {
     std::shared_ptr<UnknownRowFields> unknown_in_rows;  // nullptr: it has read none
     std::vector<store::Reminder> reminders;             // in their order
     std::vector<store::TaskChange> tasks;               // in their order; each comes with a change of a reminder
+    std::vector<store::TaskChange> new_tasks;           // those of `tasks` that must not replace a stored one
+    std::map<std::string, bool> has_task;               // by the names that it has changed; "": it has canceled all
     std::map<std::string, int32_t> task_starts;         // by name; only counted if it has a handled message
     std::forward_list<std::string> task_ids;            // for which its handler has asked
     std::unique_ptr<store::Message> handled;            // the stored message that caused it
@@ -66,6 +68,9 @@ class BatchBuilder {
 
     store::Batch &batch() { return batch_; }
 
+    // Returns false if the step needs the name of a task that this batch starts, which only a later batch can check.
+    bool can_add(const store::ActorId &actor, const Step &step) const;
+
     // REQUIRES: each actor has one ActorId, which outlives the builder.
     void add(const store::ActorId &actor, const Step &step, int64_t upload = 0);
     void add_rows(const store::ActorId &actor, const Layout &layout, const Step &step) {
@@ -76,12 +81,14 @@ class BatchBuilder {
 
   private:
     void add_handled(const Step &step);
+    void add_tasks(const store::ActorId &actor, const Step &step);
     void add_reminder(const store::ActorId &actor, const store::Reminder &change);
 
     store::Batch batch_;
     RowBatcher rows_;
     PooledMap<size_t> saves_;  // their positions in the batch, by the address of the ActorId
     std::map<std::tuple<const store::ActorId *, std::string, bool>, size_t> reminders_;
+    std::map<std::pair<const store::ActorId *, std::string>, bool> has_task_;  // as in Step
 };
 
 }  // namespace motet::durable

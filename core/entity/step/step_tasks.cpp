@@ -52,10 +52,16 @@ Status check_task(const StepRef::TaskStart &start, const store::Message &call) {
 
 // Without a kind, it cancels.
 void change_task(Step &step, store::Task task) {
+    const bool is_outcome = step.handled && step.handled->is_of_task && step.handled->name == task.name;
+    const bool is_first = step.has_task.insert_or_assign(task.name, !task.kind.empty()).second;
+    const bool is_new = !task.kind.empty() && is_first && !is_outcome && !step.has_task.contains("");
     step.reminders.push_back(
         {store::Reminder::Change::cancel,
          {.actor = {task.path, task.key}, .count = task.count, .name = task.name, .is_of_task = true}});
     step.tasks.push_back(std::make_shared<const store::Task>(std::move(task)));
+    if (is_new) {
+        step.new_tasks.push_back(step.tasks.back());
+    }
 }
 
 store::Task task_named(const DurableActor &actor, std::string_view name) {
@@ -102,7 +108,20 @@ Status task_timeout(const store::Task &task, const TaskTerms &terms) {
                                std::to_string(terms.timeout) + " ms"};
 }
 
+const store::Task *refused_task(const Step &step, const Status &why) {
+    const auto found = std::ranges::find_if(step.new_tasks, [&why](const store::TaskChange &task) {
+        return why.message() == store::name_is_taken(*task).message();
+    });
+    return found == step.new_tasks.end() ? nullptr : found->get();
+}
+
+std::string describe_second_task(const store::Task &task) {
+    return name_in_text({task.path, task.key}) + " already has a task " + excerpt(task.name) +
+           " that has not ended; give each task a name of its own, or cancel the earlier one first";
+}
+
 void cancel_all_tasks(Step &step, const store::ActorId &actor) {
+    step.has_task = {{"", false}};
     step.tasks.push_back(std::make_shared<const store::Task>(store::Task{actor.path, actor.key, 1, ""}));
 }
 
@@ -156,6 +175,10 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
     Result<Step *> step = open.writable(sizeof task + task.data.size() + task.terms.size() + task.on_failure.size() +
                                         task.late.size() + sizeof(store::Message));
     if (step.ok()) {
+        const std::map<std::string, bool> &has_task = step.value()->has_task;
+        if (const auto earlier = has_task.find(task.name); earlier != has_task.end() && earlier->second) {
+            return {Code::INVALID, describe_second_task(task)};
+        }
         task.trace = open.trace_of_send(trace, task.type, nullptr);
         change_task(*step.value(), std::move(task));
     }

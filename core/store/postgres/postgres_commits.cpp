@@ -128,22 +128,28 @@ struct PgBatch {
         for (const auto &[path, partition, form] : batch.rows.published) {
             marks.add_row(PgText{path}, partition, unless_empty(form));
         }
-        add_tasks(batch.tasks);
+        add_tasks(batch);
         add_changes_of_messages(batch, floors);
         add_new_messages(batch);
     }
 
     // It leaves out each change that a later one ends, so the server can first end all old tasks, and then add the new.
-    void add_tasks(const std::vector<TaskChange> &changes) {
+    void add_tasks(const Batch &batch) {
+        const auto add = [this](const Task &task) {
+            task_changes.add_row(PgText{task.path}, task.key, unless_empty(task.name), pg_hash_of(task.key), task.count,
+                                 PgText{null_if_empty(task.kind)}, task.serial, task.started, task.due, task.deadline,
+                                 unless_empty(task.group), group_of(task), task.type, task.trace, task.terms,
+                                 unless_empty(task.on_failure), task.late, task.data);
+        };
         std::set<std::tuple<std::string_view, std::string_view, std::string_view>> later;
-        for (auto each = changes.rbegin(); each != changes.rend(); ++each) {
+        for (auto each = batch.tasks.rbegin(); each != batch.tasks.rend(); ++each) {
             const Task &task = **each;
             if (!later.contains({task.path, task.key, ""}) && later.emplace(task.path, task.key, task.name).second) {
-                task_changes.add_row(PgText{task.path}, task.key, unless_empty(task.name), pg_hash_of(task.key),
-                                     task.count, PgText{null_if_empty(task.kind)}, task.serial, task.started, task.due,
-                                     task.deadline, unless_empty(task.group), group_of(task), task.type, task.trace,
-                                     task.terms, unless_empty(task.on_failure), task.late, task.data);
+                add(task);
             }
+        }
+        for (const TaskChange &task : batch.new_tasks) {
+            add({.path = task->path, .key = task->key, .name = task->name, .serial = task->serial});
         }
     }
 

@@ -68,6 +68,9 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
         if (Status rejection = rows_.write(batch.rows, batch.now); !rejection.ok()) {
             return file_.reject(std::move(rejection));
         }
+        if (Status taken = tasks_.check_names(batch); !taken.ok()) {
+            return file_.reject(std::move(taken));
+        }
         tasks_.write(batch.tasks, batch.now);
         Result<bool> repeats = messages_.write(batch);
         if (!repeats.ok()) {

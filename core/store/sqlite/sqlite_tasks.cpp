@@ -142,6 +142,16 @@ void SqliteTasks::cancel(const std::string &path, const std::string &key, const 
     }
 }
 
+Status SqliteTasks::check_names(const Batch &batch) {
+    for (const TaskChange &task : batch.new_tasks) {
+        if (file_.query(sqlite_sql::task_named, task->path, SqliteFile::Blob{task->key}, task->name).next() ||
+            messages_.find_named({.actor = {task->path, task->key}, .name = task->name, .is_of_task = true}).id != 0) {
+            return name_is_taken(*task);
+        }
+    }
+    return {};
+}
+
 void SqliteTasks::write(std::span<const TaskChange> changes, Millis now) {
     using Blob = SqliteFile::Blob;
     for (const TaskChange &task : changes) {

@@ -13,6 +13,9 @@ class SqliteTasks {
   public:
     SqliteTasks(SqliteFile &file, SqliteMessages &messages) : file_(file), messages_(messages) {}
 
+    // Checks Batch::new_tasks, before the batch is written.
+    Status check_names(const Batch &batch);
+
     void write(std::span<const TaskChange> changes, Millis now);
 
     // Without a name, it cancels all tasks of the actor.

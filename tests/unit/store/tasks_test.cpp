@@ -1,5 +1,6 @@
 // What each store does with tasks.
 #include "core/base/text.h"
+#include "core/store/rules.h"
 #include "tests/unit/store/fixture.h"
 
 namespace motet::store {
@@ -91,6 +92,24 @@ TEST_P(StoreTasks, HasOneOutcomeWhichACancelRemoves) {
     EXPECT_EQ(data_of(due()), "first") << "a reminder can have the name of a task";
     commit({.tasks = {task("a")}, .reminders = {{Reminder::Change::cancel, message}}});
     EXPECT_EQ(data_of(due()), "");
+}
+
+TEST_P(StoreTasks, NewOneIsRefusedWhileAnEarlierOneOrItsOutcomeHasItsName) {
+    const auto is_refused = [&](const TaskChange &start) {
+        const Result<bool> stored =
+            store->commits().commit({.claims = claims, .tasks = {start}, .last = last, .new_tasks = {start}});
+        last.number += stored.ok() ? 1 : 0;
+        return !stored.ok() && stored.status().message() == name_is_taken(*start).message();
+    };
+    EXPECT_FALSE(is_refused(task("a", 1)));
+    EXPECT_TRUE(is_refused(task("a", 2)));
+    EXPECT_FALSE(is_refused(task("a", 3, 20, "other")));
+    EXPECT_EQ(taken(request("x", 1)), "1");
+    EXPECT_TRUE(is_refused(task("a", 4)));
+    (void)taken(request("x", 0, {outcome(Then::succeeds, 1, 1, "sent")}));
+    EXPECT_TRUE(is_refused(task("a", 5)));
+    commit({.handled = {row_of(due().at(0))}});
+    EXPECT_FALSE(is_refused(task("a", 6)));
 }
 
 TEST_P(StoreTasks, SuccessWithoutAMessageIsNotFollowedByAFailure) {

@@ -203,6 +203,8 @@ class Release:
             context.remind(item.name, call_of(cell, item), **given(every=item.every) or {"after": item.delay})
         else:
             options = given(attempts=item.attempts, timeout=item.timeout, delay=item.delay, group=item.group)
+            if item.name != str(item.id):  # names that repeat replace each other
+                context.cancel_task(item.name)
             context.start_task(item.name, call_of(motet.task(self.worker), item), **outcomes, **options)
 
     @contextlib.asynccontextmanager

@@ -112,8 +112,9 @@ class EntityContext {
         detail::check(motet_step_cancel_reminder(ref(), MOTET_STEP_CURRENT, detail::to_text(name)));
     }
 
-    // Starts a task when this step is committed (motet/task_call.hpp), and returns its id. It replaces a task with the
-    // same name, of 1 to 256 bytes. Throws Code::invalid if done or failed is a call of another entity.
+    // Starts a task when this step is committed (motet/task_call.hpp), and returns its id. The name has 1 to 256
+    // bytes. If an earlier task has it and has not ended or been canceled, the step is refused with a
+    // ConstraintViolation. Throws Code::invalid if done or failed is a call of another entity.
     template <class = void>
     std::string start_task(const std::string &name, const TaskCall &task, const TaskOptions &options = {}) const {
         detail::or_drop_step(ref(), [&] {

@@ -212,9 +212,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_read_rows(const m
  * engine puts two entries before the arguments: "$task" with the id of the task, and "$attempt" with a number from 1.
  */
 
-/* Starts a task when this step is committed, and cancels an earlier one with its name. The task runs at least once.
- * Then the actor gets exactly one of the calls done and failed, as after motet_step_post_call(). The outcome of a
- * stream is the list of its items.
+/* Starts a task when this step is committed. The task runs at least once. Then the actor gets exactly one of the calls
+ * done and failed, as after motet_step_post_call(). The outcome of a stream is the list of its items.
+ *
+ * If an earlier task has this name and has not ended, the commit refuses the step with a ConstraintViolation. If that
+ * task is of the same step, this call fails with INVALID. To replace a task, cancel it first.
  *
  *   name       1 to 256 bytes
  *   kind       the name of its class

@@ -6,6 +6,7 @@
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
+#include "core/entity/step/step_tasks.h"
 #include "core/entity/step/stored_message.h"
 
 namespace motet::durable {
@@ -172,7 +173,8 @@ void Committer::build_batch(Nanos now) {
         const Request &next = steps_[steps];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
         MOTET_ASSERT(!next.step->handled || next.step->handled->actor == actor.id);  // invariant 3 of DurableActor
-        if (next.step->fate == Fate::is_withdrawn && repeats_id(builder.batch(), *next.step->handled)) {
+        if (!builder.can_add(actor.id, *next.step) ||
+            (next.step->fate == Fate::is_withdrawn && repeats_id(builder.batch(), *next.step->handled))) {
             break;
         }
         builder.add(actor.id, *next.step, next.upload);
@@ -254,7 +256,8 @@ void Committer::doubt_classes(size_t count, const Status &why) {
         const auto known = std::ranges::find(all, own, &Doubt::of_class);
         known == all.end() ? all.push_back({own}) : void(++known->steps);
         const auto is_named = [&why](const store::TableRef &table) { return names_table(why, *table); };
-        named = own && std::ranges::any_of(own->tables, is_named) ? own : named;
+        named =
+            own && (std::ranges::any_of(own->tables, is_named) || refused_task(*steps_[at].step, why)) ? own : named;
     }
     for (const auto &[of_class, steps] : all) {
         if (!named || of_class == named) {
@@ -282,7 +285,9 @@ void Committer::lose_message(const std::string &id, Nanos now) {
 void Committer::give_up(Request step, const Status &why) {
     const Nanos now = system_.clock().mono();
     PartitionWriter &hosted = parts_.partitions.change(*parts_.partitions.find(*step.cell));
-    if (std::shared_ptr<const Step> failed = hosted.reject(*step.cell, why, now)) {  // or the actor has ended meanwhile
+    const store::Task *task = refused_task(*step.step, why);
+    const Status reason(why.code(), task ? describe_second_task(*task) : why.message());
+    if (std::shared_ptr<const Step> failed = hosted.reject(*step.cell, reason, now)) {  // or its actor has ended
         steps_.push_front({Request::Kind::step, std::move(step.cell), std::move(failed)});
     }
 }

@@ -9,7 +9,8 @@ CREATE FUNCTION motet.most_sorted() RETURNS int IMMUTABLE RETURN 256;
 CREATE FUNCTION motet.rate_slack() RETURNS bigint IMMUTABLE RETURN 50000::bigint;
 CREATE FUNCTION motet.foresight(is_offered bool) RETURNS int IMMUTABLE RETURN CASE WHEN is_offered THEN 1000 ELSE 60000 END;
 
--- A change without a kind only cancels, and without a name it cancels all tasks of its actor.
+-- A change without a kind only cancels, and without a name it cancels all tasks of its actor. One that has a serial
+-- but no kind says that its name must be free; see Batch::new_tasks.
 CREATE TYPE motet.task_change AS (path text, key bytea, name bytea, hash bigint, count int, kind text, serial bigint,
     started bigint, due bigint, deadline bigint, group_name bytea, group_id bigint, type bytea, trace bytea, terms bytea,
     on_failure bytea, late bytea, data bytea);
@@ -66,9 +67,17 @@ DECLARE
     c motet.task_change;
     labels bytea[];
     ended bigint[];
+    wanted bytea;
 BEGIN
     FOREACH c IN ARRAY changes LOOP
-        labels := labels || motet.label_of(c.path, c.key, c.name, true);
+        wanted := motet.label_of(c.path, c.key, c.name, true);
+        labels := labels || wanted;
+        -- An exchange can turn the task into its outcome meanwhile, so one statement looks for both.
+        IF c.kind IS NULL AND c.serial <> 0 THEN
+            IF EXISTS (SELECT FROM motet.tasks WHERE label = wanted) OR EXISTS (SELECT FROM motet.messages WHERE label = wanted) THEN
+                RAISE 'tasks: %', c.serial USING ERRCODE = 'MT002';
+            END IF;
+        END IF;
         IF c.name IS NULL THEN
             ended := ended || ARRAY(SELECT motet.tasks_of(c.path, c.key));
         END IF;

@@ -229,6 +229,9 @@ func (c *Cell) issue(ctx *motet.EntityContext, item *Item) {
 	case item.Way == "post":
 		ctx.Post(motet.CallWith(entity(ctx, item.Key), step, work), motet.PostOptions{Done: done, Failed: failed})
 	case item.Way == "task":
+		if item.Name != strconv.FormatInt(item.ID, 10) { // names that repeat replace each other
+			ctx.CancelTask(item.Name)
+		}
 		ctx.StartTask(item.Name, motet.TaskWith(workers, task, work), motet.TaskOptions{Done: done, Failed: failed,
 			Attempts: item.Attempts, Timeout: seconds(item.Timeout), Delay: seconds(item.Delay), Group: item.Group})
 	case item.Every != 0:

@@ -238,7 +238,9 @@ public class Program {
                     if (item.has("attempts")) task = task.withAttempts((int) item.number("attempts"));
                     if (item.has("timeout")) task = task.withTimeout(Stage.seconds(item.number("timeout")));
                     if (item.has("group")) task = task.withGroup(item.text("group"));
-                    context().startTask(item.text("name"), task, done, failed);
+                    String name = item.text("name"); // Names that repeat replace each other.
+                    if (!name.equals(Long.toString(item.id()))) context().cancelTask(name);
+                    context().startTask(name, task, done, failed);
                 }
             }
         }

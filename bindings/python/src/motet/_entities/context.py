@@ -144,13 +144,14 @@ class EntityContext[Own: motet.Entity = motet.Entity]:
         retry_of: str | None = None,
         group: str | None = None,
     ) -> str:
-        """Starts a task when this step is committed, and returns its id. It replaces a task with the same name.
+        """Starts a task when this step is committed, and returns its id.
 
             self.context.start_task("charge", motet.task(Payments).charge(900), done=self.paid(), failed=self.cancel())
 
         The task runs at least once, on a node that serves its class, while this entity goes on answering.
 
-        name: 1 to 256 bytes.
+        name: 1 to 256 bytes. If an earlier task has it and has not ended or been canceled, the step is refused with a
+        ConstraintViolation.
         done, failed: calls of this entity's own methods. Exactly one of them runs, with its `outcome` as for `post`.
         That of a task that yields is the list of its items.
         timeout: the seconds from now until the task fails with Code.TIMEOUT, even if it has not begun. None: no limit.

@@ -73,9 +73,11 @@ public final class EntityContext<T> {
     }
 
     /**
-     * Starts a task when this step is committed, and cancels an earlier one with its name. The task runs at least once, while this
+     * Starts a task when this step is committed. The task runs at least once, while this
      * entity goes on answering. Then exactly one of the two calls runs as a later step, with its {@link Entity#outcome} and the
      * {@link #taskId}. An error here drops the step, even if the method catches it.
+     *
+     * <p>If an earlier task has this name and has not ended or been canceled, the step is refused with a {@link ConstraintViolation}.
      *
      * @param name 1 to 256 bytes
      * @param done follows a success: {@code self -> self.answered()}; null for none
