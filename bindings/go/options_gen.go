@@ -241,13 +241,17 @@ func (options ServeOptions) properties() property.Set {
 type SingletonOptions struct {
 	// Role: only members with this role run the singleton.
 	Role string
+	// Path: the path under which a durable singleton keeps its state, such as /user/billing/invoices. Its spawn fails
+	// under any other. Empty: /user and its name.
+	Path string
 }
 
 // Singleton describes a singleton: the cluster has one such actor, on its oldest member. Each node spawns it under the
 // same name, and forwards messages to it (docs/singleton.md).
 func Singleton(props Props, options SingletonOptions) Props {
 	return props.with(property.Set{"singleton": "on"}.
-		Put("singleton.role", options.Role))
+		Put("singleton.role", options.Role).
+		Put("singleton.path", options.Path))
 }
 
 // BackoffOptions are the options of WithBackoff. A field with the zero value leaves its property unchanged.

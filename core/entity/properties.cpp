@@ -42,6 +42,7 @@ class DistributionStrategy final : public SpawnStrategy {
 
     bool singleton = false;
     std::string singleton_role;
+    std::string singleton_path;
     PartitionSettings partitions;
     bool hosts = false;
     PartitionSettings entities{.count = 256, .entities = true, .passivate_after = kNotSet};
@@ -51,6 +52,7 @@ class DistributionStrategy final : public SpawnStrategy {
         return singleton ? PartitionSettings{.role = singleton_role} : hosts ? entities : partitions;
     }
     Status check_host(const Cell &parent, const Props &props, const ActorName &name) const;
+    Status check_stored_path(const Cell &parent, const ActorName &name) const;
     Status check(const System &system, const Props &props, const std::string &actor) const;
     bool has_role(const System &system) const;
     std::string describe() const {
@@ -110,6 +112,10 @@ Result<Ptr<Cell>> DistributionStrategy::spawn(Cell &parent, const Props &props, 
         if (Status prepared = durable::prepare_spawn(parent, props, name, settings.can_run, hosts); !prepared.ok()) {
             return prepared;
         }
+        if (Status moved = singleton && !settings.sends_only ? check_stored_path(parent, name) : Status();
+            !moved.ok()) {
+            return Status(moved.code(), actor + moved.message());
+        }
     }
     if (settings.can_run) {
         settings.release = durable::declare_host(parent.system(), props, name.text(), true, settings.open_to_clients);
@@ -133,6 +139,19 @@ Status DistributionStrategy::check_host(const Cell &parent, const Props &props, 
         return {Code::BAD_VALUE, "callers find a class by its name, so host it as " + std::string(of_class)};
     }
     return check_entities_name(name.text());
+}
+
+// The store knows a singleton by its path, which a new or renamed parent changes far away from its own code.
+Status DistributionStrategy::check_stored_path(const Cell &parent, const ActorName &name) const {
+    const std::string path = parent.tree().local_path() + "/" + name.text();
+    const std::string stored = singleton_path.empty() ? "/user/" + name.text() : singleton_path;
+    if (path == stored) {
+        return {};
+    }
+    return {Code::BAD_VALUE, "this durable singleton keeps its state under " + printable(stored) +
+                                 ", and would begin anew as " + path +
+                                 "; spawn it under the first path. If it is new, " +
+                                 "or has always had the second, give that as its option path"};
 }
 
 bool DistributionStrategy::has_role(const System &system) const {

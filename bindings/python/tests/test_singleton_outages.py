@@ -262,3 +262,45 @@ def test_messages_wait_again_if_the_actor_of_a_blocked_move_stops_itself():
 
     kit = TestKit()
     kit.run(story(kit))
+
+
+class Numbers(motet.Entity, name="outages-numbers"):
+    last: int = 0
+
+    async def take(self) -> int:
+        self.last += 1
+        return self.last
+
+
+async def spawn_below(system: motet.System, parent: str, props: motet.Props) -> object:
+    """Returns the reference of the child "invoices", or the error of its spawn."""
+    results = []
+
+    class Parent(motet.Actor):
+        def pre_start(self, context: motet.Context) -> None:
+            try:
+                results.append(context.spawn(props, "invoices"))
+            except motet.Error as error:
+                results.append(error)
+
+    system.spawn(Parent, parent)
+    return (await await_until(lambda: results, 60))[0]
+
+
+def test_a_durable_singleton_runs_only_under_the_path_of_its_state():
+    settings = {"log.level": "off", "cluster.url": "sqlite:numbers.db"}
+    nested = motet.singleton(Numbers, path="/user/shop/invoices")
+
+    async def story():
+        for number in 1, 2:
+            async with motet.System(settings) as system:
+                refusal = await spawn_below(system, "billing", motet.singleton(Numbers))
+                assert refusal.code is Code.BAD_VALUE
+                assert "under /user/invoices, and would begin anew as /user/billing/invoices" in str(refusal)
+                assert "under /user/shop/invoices" in str(await spawn_below(system, "store", nested))
+                with pytest.raises(motet.Error, match="would begin anew as /user/invoices"):
+                    system.spawn(nested, "invoices")
+                assert await system.spawn(motet.singleton(Numbers), "invoices").take() == number
+                assert await (await spawn_below(system, "shop", nested)).take() == number
+
+    TestKit(1).run(story())

@@ -160,6 +160,9 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   singleton (off)                 on: the cluster has one such actor, on the oldest member. The local actor forwards
  *                                   messages to it (docs/singleton.md). Accepted: on or off
  *   singleton.role                  only members with this role run the singleton. Needs singleton. Accepted: a role
+ *   singleton.path                  the path under which a durable singleton keeps its state, such as
+ *                                   /user/billing/invoices. Its spawn fails under any other. Empty: /user and its name.
+ *                                   Needs singleton. Accepted: any text
  *   partitions                      the cluster has this number of such actors, distributed over its members. The local
  *                                   actor forwards each message to the one that is responsible for its key
  *                                   (docs/partitions.md). Accepted: 1 to 10000

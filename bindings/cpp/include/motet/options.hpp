@@ -241,6 +241,9 @@ inline void set_options(Props &props, const ServeOptions &options) {
 struct SingletonOptions {
     // Only members with this role run the singleton.
     std::string role = {};
+    // The path under which a durable singleton keeps its state, such as /user/billing/invoices. Its spawn fails under
+    // any other. Empty: /user and its name.
+    std::string path = {};
 };
 
 // Describes a singleton: the cluster has one such actor, on its oldest member. Each node spawns it under the same name,
@@ -249,6 +252,7 @@ template <std::derived_from<Props> P>
 [[nodiscard]] P singleton(P props, const SingletonOptions &options = {}) {
     props.set("singleton", "on");
     detail::set_if_given(props, "singleton.role", options.role);
+    detail::set_if_given(props, "singleton.path", options.path);
     return props;
 }
 

@@ -87,6 +87,7 @@ def singleton[R: Referent = ActorRef](
     actor: Behavior[R] | None,
     *,
     role: str | None = None,
+    path: str | None = None,
 ) -> Props[R]:
     """Describes a singleton: the cluster has one such actor, on its oldest member.
 
@@ -94,9 +95,12 @@ def singleton[R: Referent = ActorRef](
 
     actor: its class, function or props. None: this node only sends messages.
     role: only members with this role run the singleton.
+    path: the path under which a durable singleton keeps its state, such as /user/billing/invoices. Its spawn fails
+        under any other. Empty: /user and its name.
     """
     properties = {
         "singleton": True,
         "singleton.role": role,
+        "singleton.path": path,
     }
     return props_of(actor)._with(properties)

@@ -24,4 +24,12 @@ public final class Singleton {
     public Singleton role(String role) {
         return new Singleton(PropertyText.added(settings, "singleton.role", role));
     }
+
+    /**
+     * Sets singleton.path: the path under which a durable singleton keeps its state, such as /user/billing/invoices.
+     * Its spawn fails under any other. Empty: /user and its name.
+     */
+    public Singleton path(String path) {
+        return new Singleton(PropertyText.added(settings, "singleton.path", path));
+    }
 }
