@@ -152,7 +152,7 @@ func TestReaderAndEngineAgreeOnChangedVectors(t *testing.T) {
 		for at, original := range payload {
 			for _, changed := range []byte{original ^ 0x20, original + 1, 0xc0, 0x80} {
 				payload[at] = changed
-				own := value.Decode(payload, reflect.New(entry.content).Elem(), (*resolver)(system))
+				own := system.decodeMessagePack(payload, reflect.New(entry.content), entry)
 				_, err := system.decodeUntyped(mustNumber(t, system, row[0]), payload)
 				if own == nil && err != nil && (strings.Contains(err.Error(), "UTF-8") || strings.Contains(err.Error(), "twice")) {
 					continue // The reader does not look into the fields that it skips.

@@ -64,7 +64,7 @@ type TypeOptions struct {
 // fields. The receiver compares their names without case, '_' and '-'. A field can have these tags:
 //
 //	json:"name"          its name, or "-" to leave it out. The options of this tag have no effect
-//	msgpack:"name"       the same, but it wins over json. Its options are nullable, omitempty, inline and noinline
+//	msgpack:"name"       the same, but it wins over json. Its options are nullable, inline and noinline; omitempty has no effect
 //	default:"3"          its value if it is missing, as JSON; text needs no quotes. Otherwise only a pointer may be missing
 //	was:"old,older"      its former names
 //	rank:"2"             the number of dimensions of an Array

@@ -128,12 +128,6 @@ func TestRegisterRejectsWithTheCure(t *testing.T) {
 			A int
 			B int `was:"a"`
 		}](),
-		"Weight: with omitempty": registering[struct {
-			Weight float64 `msgpack:",omitempty"`
-		}](),
-		"Count: with omitempty": registering[struct {
-			Count *int `msgpack:",omitempty" default:"1"`
-		}](),
 		"Count: its default does not fit: int8 is expected, not 300": registering[struct {
 			Count int8 `default:"300"`
 		}](),
@@ -182,8 +176,8 @@ func TestMissingFieldsHaveTheirDefaults(t *testing.T) {
 	}
 }
 
-func TestOnlyDeclaredZerosAreOmitted(t *testing.T) {
-	system, zero := local(t), 0
+func TestNoFieldIsOmitted(t *testing.T) {
+	system := local(t)
 	fieldsOf := func(message any) map[string]any {
 		number, data, err := system.encode(message)
 		if err != nil {
@@ -195,11 +189,9 @@ func TestOnlyDeclaredZerosAreOmitted(t *testing.T) {
 		}
 		return untyped.Value.(map[string]any)
 	}
-	want := map[string]any{"Name": "", "Color": "red", "Level": int64(5), "Tags": []any{}, "Since": time.Time{}, "Owner": nil, "remark": nil}
+	want := map[string]any{"Name": "", "Color": "red", "Level": int64(5), "Tags": []any{}, "Since": time.Time{}, "Owner": nil, "remark": nil,
+		"Weight": 0.0, "Labels": map[string]any{}, "Seal": []byte{}, "Limit": nil}
 	if got := fieldsOf(settings{Color: "red", Level: 5}); !reflect.DeepEqual(got, want) {
-		t.Error(got)
-	}
-	if got := fieldsOf(settings{Color: "red", Level: 5, Weight: math.Copysign(0, -1), Limit: &zero}); len(got) != len(want)+2 {
 		t.Error(got)
 	}
 	if got := fieldsOf(transfer{}); got["amount_cents"] != int64(0) {

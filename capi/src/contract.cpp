@@ -53,7 +53,7 @@ motet_error_t *motet_schema_verify(const char *schema) {
 motet_error_t *motet_schema_check(const char *schema, const uint8_t *data, size_t size) {
     return guard({{"data", data, size}}, [&]() -> Status {
         Result<Schema> parsed = to_schema(schema);
-        return parsed.ok() ? motet::contract::check_payload(parsed.value(), {data, size}) : std::move(parsed.status());
+        return parsed.ok() ? motet::contract::check_message(parsed.value(), {data, size}) : std::move(parsed.status());
     });
 }
 

@@ -27,7 +27,7 @@ static Status check_received(System &system, const Envelope &message, TypeId typ
     if (const Status valid = message.payload().empty() ? Status() : check_value(message.payload()); !valid.ok()) {
         return {Code::TYPE_MISMATCH, name_of(type) + ": " + valid.message()};
     }
-    return schema ? check_payload(*schema, message.payload()) : Status();
+    return schema ? check_message(*schema, message.payload()) : Status();
 }
 
 std::unique_ptr<PlainMessage> PlainMessage::make(System &system, const char *name, const Envelope *from) {

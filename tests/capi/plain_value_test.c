@@ -102,13 +102,14 @@ static void a_mistake_of_the_handler_fails_it_with_the_field(void) {
 }
 
 static void a_message_that_does_not_fit_is_declined(void) {
-    static const char *const payloads[] = {"\x81\xa5lines\x07", "\x81\xa5lin", ""};
+    static const char *const payloads[] = {"\x81\xa5lines\x07", "\x81\xa5lin", "", "\x82\xa5lines\x90\xa3nte\x07"};
+    static const char *const errors[] = {"shop.Order.lines", "shop.Order", "shop.Order", "\"nte\" is not known"};
     const int before = items_ordered;
-    for (size_t i = 0; i < 3; i++) {
+    for (size_t i = 0; i < 4; i++) {
         motet_future_t *future = NULL;
         CHECK_OK(motet_ref_ask(shop, motet_system_type(node, "shop.Order"), (const uint8_t *)payloads[i],
                                strlen(payloads[i]), PATIENCE_NS, &future));
-        CHECK_ERROR(MOTET_E_TYPE_MISMATCH, i == 0 ? "shop.Order.lines" : "shop.Order", motet_future_wait(future));
+        CHECK_ERROR(MOTET_E_TYPE_MISMATCH, errors[i], motet_future_wait(future));
         motet_future_free(future);
     }
     CHECK_CODE(before, items_ordered);

@@ -182,6 +182,14 @@ template <class Value> Value read(const std::string &digits) {
     return motet::detail::decode<Value>(nullptr, bytes_of(digits), "test");
 }
 
+// The reader only notices a field that may be misspelled, and leaves the verdict to the engine.
+template <class Value> bool has_doubt(const std::string &digits) {
+    Value value{};
+    bool found = false;
+    motet::detail::decode_into(value, nullptr, bytes_of(digits), "test", &found);
+    return found;
+}
+
 template <class T> bool check_row(const Row &row) {
     if (row[0] != motet::message_name<T>::value) {
         return false;
@@ -190,7 +198,9 @@ template <class T> bool check_row(const Row &row) {
     if (row[3] == "fits") {
         EXPECT_EQ(written(read<T>(row[2])), row[4]);
     } else {
-        EXPECT_TRUE(error_of([&] { return read<T>(row[2]); }).starts_with("TYPE_MISMATCH"));
+        EXPECT_TRUE(row[1].starts_with("misspelled") ? has_doubt<T>(row[2]) : error_of([&] {
+                                                                                  return read<T>(row[2]);
+                                                                              }).starts_with("TYPE_MISMATCH"));
         EXPECT_EQ(error_of([&] { return motet::detail::decode_message<T>(nullptr, bytes_of(row[2])); }),
                   "TYPE_MISMATCH: " + row[4]);
     }

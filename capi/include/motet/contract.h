@@ -27,7 +27,8 @@ extern "C" {
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schema_verify(const char *schema);
 
 /* Checks that a payload fits a schema. The payload is MessagePack; convert JSON with motet_json_to_msgpack() first.
- * Each call parses the schema, so a fast reader calls it only to explain a payload that it has rejected.
+ * Each call parses the schema, so a fast reader calls it only to explain a payload that it has rejected. It also calls
+ * it for a message with a record that has an unknown field and lacks a known one, which is mostly a misspelling.
  *
  * Errors: INVALID (the schema), TYPE_MISMATCH. The message of TYPE_MISMATCH is the same in all languages, such as
  * `shop.Order.item: text is expected, not nil`. Since 0.1.

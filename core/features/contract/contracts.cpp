@@ -145,7 +145,7 @@ contract::Catalog Contracts::catalog() const {
 Status Contracts::check(std::string_view type, Bytes payload) const {
     const std::lock_guard lock(mutex_);
     const contract::Schema *schema = type.find('+') == std::string_view::npos ? exchange_.own().find(type) : nullptr;
-    return schema ? contract::check_payload(*schema, payload) : Status();
+    return schema ? contract::check_message(*schema, payload) : Status();
 }
 
 const contract::Schema *Contracts::reader_of(std::string_view type) const {

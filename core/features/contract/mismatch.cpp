@@ -71,8 +71,17 @@ bool replies_match(const Schema &written, const Schema &read, const NameIndex &w
            (reply && reply->name == written.reply);
 }
 
+std::set<std::string> classes_in(const Catalog &catalog) {
+    std::set<std::string> classes;
+    for (const ClassSchema &each : class_schemas_of(catalog)) {
+        classes.emplace(each.schema->class_name());
+    }
+    return classes;
+}
+
 void compare_direction(const NameIndex &writer, const NameIndex &reader, bool first_writes,
                        std::vector<Mismatch> &out) {
+    const std::set<std::string> classes = classes_in(reader.catalog());
     for (const auto &written : writer.catalog().schemas()) {
         const Schema *by_name = reader.reader_of(written->name);
         const Schema *read = by_name ? by_name : counterpart_of(*written, writer, reader);
@@ -83,7 +92,7 @@ void compare_direction(const NameIndex &writer, const NameIndex &reader, bool fi
         if (!by_name) {
             differences = {{Verdict::incompatible, written->name + ": the reader has this type only as " + read->name}};
         } else {
-            differences = compare_payloads(*written, *read);
+            differences = compare_payloads(*written, *read, nullptr, classes.contains(read->name));
         }
         if (!replies_match(*written, *read, writer)) {
             differences.push_back({Verdict::incompatible, read->name + ": the writer expects the reply " +
@@ -176,14 +185,6 @@ class ClassComparison {
     const std::string name_;
     const Hosting *const host_;  // of the reader; nullptr if it only calls the class
 };
-
-std::set<std::string> classes_in(const Catalog &catalog) {
-    std::set<std::string> classes;
-    for (const ClassSchema &each : class_schemas_of(catalog)) {
-        classes.emplace(each.schema->class_name());
-    }
-    return classes;
-}
 
 bool stores(const Catalog &catalog, const std::string &of_class) {
     const Hosting *host = hosting_in(catalog, of_class);

@@ -679,6 +679,29 @@ static Status check_payload(const Schema &schema, Bytes payload, bool is_row) {
 
 Status check_payload(const Schema &schema, Bytes payload) { return check_payload(schema, payload, false); }
 
+// A reader also skips a former name that stands beside the present one.
+static bool is_former_name(const Schema &schema, std::string_view place) {
+    const std::string key = folded(place.substr(place.rfind('.') + 1));
+    const auto had_it = [&key](const Field &field) { return std::ranges::binary_search(field.was, key); };
+    return std::ranges::any_of(schema.records,
+                               [&](const Record &record) { return std::ranges::any_of(record.fields, had_it); });
+}
+
+Status check_message(const Schema &schema, Bytes payload) {
+    Status fits = check_payload(schema, payload);
+    if (!fits.ok() || schema.class_name() != schema.name || has_declared_form(schema, payload)) {
+        return fits;
+    }
+    visit_skipped(schema, payload, [&](const Skipped &field) {
+        if (fits.ok() && !field.missing.empty() && !field.is_nil() && !is_former_name(schema, field.place)) {
+            fits = {Code::TYPE_MISMATCH, schema.name + ": the field " + excerpt(field.place) +
+                                             " is not known, and its record lacks " + listed(field.missing) +
+                                             "; correct the name, or declare it as a former one"};
+        }
+    });
+    return fits;
+}
+
 Status check_defaults_of_row(const Schema &schema, Bytes row) {
     const auto has_any = [](const Record &record) { return std::ranges::any_of(record.fields, &Field::varies); };
     return std::ranges::any_of(schema.records, has_any) ? check_payload(schema, row, true) : Status();

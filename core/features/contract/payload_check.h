@@ -16,6 +16,10 @@ namespace motet::contract {
 // found.
 Status check_payload(const Schema &schema, Bytes payload);
 
+// Does the same for a payload that is sent. A plain message also fails if a record in it has a value in an unknown
+// field and lacks a known one. Calls, results and rows do not, because their class can have retired that field.
+Status check_message(const Schema &schema, Bytes payload);
+
 // A row is never written again by a read, so each read would make up another value for a missing field whose default
 // varies. Errors: TYPE_MISMATCH for such a row.
 Status check_defaults_of_row(const Schema &schema, Bytes row);

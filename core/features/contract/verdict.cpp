@@ -83,8 +83,9 @@ bool are_alike(const Type &a, const Type &b) {
 // Compares each pair of records once, from a queue. So recursive types end, and long chains do not fill the stack.
 class PayloadComparison {
   public:
-    PayloadComparison(const Schema &writer, const Schema &reader, const Hosting *host)
-        : writer_(writer), reader_(reader), host_(host) {}
+    PayloadComparison(const Schema &writer, const Schema &reader, const Hosting *host, bool is_of_class)
+        : writer_(writer), reader_(reader), host_(host),
+          is_plain_(!host && !is_of_class && reader.class_name() == reader.name) {}
 
     std::vector<Difference> run() {
         try {
@@ -348,6 +349,13 @@ class PayloadComparison {
 
     void add_missing(const Field &field, const std::map<std::string_view, const Field *> &unknown,
                      const std::string &place) {
+        if (is_plain_ && !field.required && !unknown.empty()) {
+            return add(Verdict::incompatible, place, [&] {
+                return "the writer lacks this field, and has " + unknown.begin()->second->name +
+                       ", which the reader takes for a misspelling; declare the former name, or remove one field and "
+                       "add the other in two releases";
+            });
+        }
         spend(unknown.size());
         const auto alike = std::find_if(unknown.begin(), unknown.end(),
                                         [&](const auto &entry) { return are_alike(entry.second->type, field.type); });
@@ -370,6 +378,7 @@ class PayloadComparison {
     const Schema &writer_;
     const Schema &reader_;
     const Hosting *const host_;
+    const bool is_plain_;
     Path around_;  // the present type
     std::set<std::pair<size_t, size_t>> seen_;
     std::deque<RecordPair> waiting_;
@@ -385,9 +394,10 @@ std::string_view name_of(Verdict verdict) {
     return kNames[static_cast<size_t>(verdict)];
 }
 
-std::vector<Difference> compare_payloads(const Schema &writer, const Schema &reader, const Hosting *host) {
+std::vector<Difference> compare_payloads(const Schema &writer, const Schema &reader, const Hosting *host,
+                                         bool is_of_class) {
     return writer.canonical == reader.canonical ? std::vector<Difference>()
-                                                : PayloadComparison(writer, reader, host).run();
+                                                : PayloadComparison(writer, reader, host, is_of_class).run();
 }
 
 }  // namespace motet::contract

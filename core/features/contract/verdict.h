@@ -34,6 +34,9 @@ inline bool is_worse(const Difference &a, const Difference &b) { return a.verdic
 // host: unless nullptr, the schemas are those of a class, and the reader has these options. Then all that it would not
 // understand is incompatible, by the rules with which it judges each payload when it runs. The result
 // then has every difference, because each names a field that its author must think about.
-std::vector<Difference> compare_payloads(const Schema &writer, const Schema &reader, const Hosting *host = nullptr);
+//
+// is_of_class: without a host, it says that check_message() does not judge them, because they belong to a class.
+std::vector<Difference> compare_payloads(const Schema &writer, const Schema &reader, const Hosting *host = nullptr,
+                                         bool is_of_class = false);
 
 }  // namespace motet::contract

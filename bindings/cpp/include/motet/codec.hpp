@@ -42,8 +42,9 @@ inline Bytes as_bytes(std::string_view text) {
 }
 
 // Decodes a payload, or throws Code::type_mismatch. name: the name of the message type. No length in the payload can be
-// larger than the payload itself, so a few bytes cannot cause a large allocation.
-template <class Value> void decode_into(Value &value, motet_system_t *system, Bytes payload, const char *name) {
+// larger than the payload itself, so a few bytes cannot cause a large allocation. has_doubt: see Reader.
+template <class Value>
+void decode_into(Value &value, motet_system_t *system, Bytes payload, const char *name, bool *has_doubt = nullptr) {
     static constexpr std::uint8_t empty_map[] = {0x80};
     static constexpr std::uint8_t nil[] = {0xc0};
     if (payload.empty() || (payload.size() == 1 && payload[0] == nil[0])) {
@@ -53,7 +54,7 @@ template <class Value> void decode_into(Value &value, motet_system_t *system, By
         return;
     }
     try {
-        Reader reader(system, payload);
+        Reader reader(system, payload, has_doubt);
         reader.read(value);
         if (!reader.at_end()) {
             refuse_payload(name, "the payload has bytes after its end");

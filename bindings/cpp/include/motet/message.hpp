@@ -128,7 +128,7 @@ template <Sendable T, class Use> auto encode_message(const T &message, Use &&use
     }
 }
 
-// Replaces the description of a type mismatch with that of the engine, which is the same in every language.
+// Throws the type mismatch that the engine finds in a payload, if any. Its text is the same in every language.
 inline void explain_mismatch(MakeSchema schema, Bytes payload) {
     motet_error_t *error = motet_schema_check(schema().c_str(), payload.data(), payload.size());
     if (motet_error_code(error) == MOTET_E_TYPE_MISMATCH) {
@@ -140,17 +140,23 @@ inline void explain_mismatch(MakeSchema schema, Bytes payload) {
 template <Sendable T> T decode_msgpack(motet_system_t *system, Bytes payload) {
     if constexpr (EngineMessage<T> && std::is_empty_v<T>) {
         return {};  // the payload of an Identify is any value
+    } else if constexpr (EngineMessage<T>) {
+        return decode<T>(system, payload, message_name<T>::value);
     } else {
+        T message{};
+        bool has_doubt = false;
         try {
-            return decode<T>(system, payload, message_name<T>::value);
+            decode_into(message, system, payload, message_name<T>::value, &has_doubt);
         } catch (const Error &error) {
-            if constexpr (!EngineMessage<T>) {
-                if (error.code() == Code::type_mismatch) {
-                    explain_mismatch(&schema_of<T>, payload);
-                }
+            if (error.code() == Code::type_mismatch) {
+                explain_mismatch(&schema_of<T>, payload);
             }
             throw;
         }
+        if (has_doubt) [[unlikely]] {
+            explain_mismatch(&schema_of<T>, payload);
+        }
+        return message;
     }
 }
 

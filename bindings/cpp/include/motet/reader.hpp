@@ -33,7 +33,9 @@ namespace detail {
 // Throws Malformed if the payload is not MessagePack, and a TypeMismatch if it does not match the type.
 class Reader : public Scanner {
   public:
-    Reader(motet_system_t *system, Bytes payload) : Scanner(payload), system_(system) {}
+    // has_doubt: unless nullptr, a struct sets it that has an unknown field and lacks a known one.
+    Reader(motet_system_t *system, Bytes payload, bool *has_doubt = nullptr)
+        : Scanner(payload), system_(system), has_doubt_(has_doubt) {}
 
     template <class Value> void read(Value &value) {
         constexpr Form form = form_of<Value>;
@@ -538,6 +540,7 @@ class Reader : public Scanner {
         const std::uint8_t *map = left_.data();
         bool seen[count + 1] = {};  // the last one is the tag
         std::size_t found = 0;
+        bool has_unknown = false;
         for (std::uint64_t left = expect(Kind::map, "a map").value; left > 0; --left) {
             const Head key = next();
             if (key.kind != Kind::text) {
@@ -555,12 +558,13 @@ class Reader : public Scanner {
                 mark(seen, count, tag_key);
                 skip_tag();
             } else {
+                has_unknown = true;
                 skip();
             }
         }
         for (std::size_t position = 0; found != count; ++position) {
             if (!seen[position]) {
-                read_missing(value, position, map);
+                read_missing(value, position, map, has_unknown);
                 ++found;
             }
         }
@@ -568,7 +572,8 @@ class Reader : public Scanner {
 
     // Fills a field whose present name is not in the map, which begins at this address.
     template <class Value>
-    [[gnu::noinline]] void read_missing(Value &value, std::size_t position, const std::uint8_t *map) const {
+    [[gnu::noinline]] void read_missing(Value &value, std::size_t position, const std::uint8_t *map,
+                                        bool has_unknown) const {
         static constexpr std::uint8_t nil[] = {0xc0};
         static constexpr auto optional = []<class... Type>(Types<Type...>) {
             return std::array<bool, sizeof...(Type)>{can_be_nil<Type>...};
@@ -577,6 +582,9 @@ class Reader : public Scanner {
         Reader other = *this;
         other.left_ = Bytes(map, left_.data() + left_.size());
         if (!other.find_former(field)) {
+            if (has_unknown && has_doubt_ != nullptr) {
+                *has_doubt_ = true;
+            }
             if (field.has_default) {
                 return;
             }
@@ -595,6 +603,7 @@ class Reader : public Scanner {
     }
 
     motet_system_t *system_;
+    bool *has_doubt_;
 };
 
 }  // namespace detail

@@ -18,11 +18,19 @@ type decoder func(r *reader, h head, into reflect.Value, depth int) error
 
 // Decode reads the one value that data is into another. Nothing of data is kept.
 func Decode(data []byte, into reflect.Value, refs Refs) error {
+	_, err := DecodeMessage(data, into, refs)
+	return err
+}
+
+// DecodeMessage does the same, and reports whether a struct in it has an unknown field and lacks a known one.
+func DecodeMessage(data []byte, into reflect.Value, refs Refs) (hasDoubt bool, err error) {
 	t, err := Of(into.Type())
 	if err != nil {
-		return err
+		return false, err
 	}
-	return (&reader{data: data, refs: refs}).readAll(t, into)
+	r := reader{data: data, refs: refs}
+	err = r.readAll(t, into)
+	return r.hasDoubt, err
 }
 
 func (r *reader) readAll(t *Form, into reflect.Value) error {

@@ -2,7 +2,6 @@ package value
 
 import (
 	"encoding/json"
-	"errors"
 	"reflect"
 	"slices"
 	"strconv"
@@ -37,8 +36,6 @@ type field struct {
 	// preset is the default, encoded; nil if there is none. presetJSON is "" if JSON cannot show it.
 	preset     []byte
 	presetJSON string
-	// omitted is the encoded value that is not sent; nil if all are sent.
-	omitted []byte
 	// stored is true for a field of a State, whose default is its initial value.
 	stored bool
 }
@@ -70,8 +67,8 @@ func lookUp[T any](byName map[string]T, name []byte) (T, bool) {
 
 // tags is what the tags msgpack and json say about a field.
 type tags struct {
-	name                               string
-	skipped, flat, omitEmpty, nullable bool
+	name                    string
+	skipped, flat, nullable bool
 }
 
 // tagsOf ignores the options of a json tag, because they are for the package encoding/json.
@@ -86,9 +83,7 @@ func tagsOf(member reflect.StructField) (tags, error) {
 	found := tags{name: name, skipped: tag == "-", flat: member.Anonymous && name == ""}
 	for option := range strings.SplitSeq(options, ",") {
 		switch option {
-		case "":
-		case "omitempty":
-			found.omitEmpty = true
+		case "", "omitempty": // Beside a new field, one that is left out would look misspelled.
 		case "nullable":
 			found.nullable = true
 		case "inline", "noinline":
@@ -189,7 +184,7 @@ func (b *builder) addField(to *record, made field, member reflect.StructField, t
 		}
 	}
 	b.checks = append(b.checks, func() error {
-		if err := to.fields[index].checkDefault(tags.omitEmpty); err != nil {
+		if err := to.fields[index].checkDefault(); err != nil {
 			return within("."+member.Name, err)
 		}
 		return nil
@@ -238,25 +233,15 @@ func (f *field) setDefault(text string) (err error) {
 	return err
 }
 
-var errOmitEmpty = errors.New("with omitempty, the receiver would use another value than the zero that was left out: " +
-	"remove the option, use a pointer, or declare the zero value in a tag, such as `default:\"0\"`")
-
 // checkDefault needs the finished type of the field.
-func (f *field) checkDefault(omitEmpty bool) (err error) {
+func (f *field) checkDefault() error {
 	value := reflect.New(f.goType).Elem()
 	if f.preset != nil {
 		if err := (&reader{data: f.preset, refs: noRefs{}}).read(f.Form, value, 0); err != nil {
 			return refuse("its default does not fit: %v", err)
 		}
 	}
-	if !omitEmpty {
-		return nil
-	}
-	if f.isRequired() || !value.IsZero() && !(f.class == classMap && value.Len() == 0) {
-		return errOmitEmpty
-	}
-	f.omitted, err = f.encode(nil, value, level{})
-	return err
+	return nil
 }
 
 func (f *field) isRequired() bool { return f.preset == nil && !f.isOptional() }

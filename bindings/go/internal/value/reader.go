@@ -53,6 +53,8 @@ type reader struct {
 	refs  Refs
 	// initial is the struct that has the values of the fields which a state lacks.
 	initial reflect.Value
+	// hasDoubt is set by a struct that has an unknown field and lacks a known one.
+	hasDoubt bool
 }
 
 func (r *reader) take(size uint64) ([]byte, error) {

@@ -1,24 +1,20 @@
 package value
 
-import (
-	"bytes"
-	"encoding/binary"
-	"reflect"
-)
+import "reflect"
 
 // encodeRecord appends a struct. tag is the encoded first entry of a member of a union, or nil.
 func (t *Form) encodeRecord(to []byte, value reflect.Value, at level, tag []byte) ([]byte, error) {
 	if at.depth == MaxDepth {
 		return nil, errTooDeep
 	}
-	fields, begin := t.record.fields, len(to)
+	fields := t.record.fields
 	if tag == nil {
 		to = appendLength(to, map16, len(fields))
 	} else {
 		to = append(appendLength(to, map16, len(fields)+1), tag...)
 	}
 	for i := range fields {
-		f, entry := &fields[i], len(to)
+		f := &fields[i]
 		of := value.Field(f.index[0])
 		if len(f.index) > 1 {
 			if of = f.find(value, false); !of.IsValid() {
@@ -29,21 +25,8 @@ func (t *Form) encodeRecord(to []byte, value reflect.Value, at level, tag []byte
 		if to, err = f.encode(append(to, f.key...), of, at.inner()); err != nil {
 			return nil, within("."+f.name, err)
 		}
-		if f.omitted != nil && bytes.Equal(to[entry+len(f.key):], f.omitted) {
-			to = to[:entry]
-			countOneLess(to[begin:])
-		}
 	}
 	return to, nil
-}
-
-// countOneLess changes the head of a map of less than 65,536 entries.
-func countOneLess(head []byte) {
-	if head[0] == map16 {
-		binary.BigEndian.PutUint16(head[1:], binary.BigEndian.Uint16(head[1:])-1)
-	} else {
-		head[0]--
-	}
 }
 
 func (t *Form) decodeRecord(r *reader, h head, into reflect.Value, depth int) error {
@@ -60,7 +43,7 @@ func (t *Form) decodeRecord(r *reader, h head, into reflect.Value, depth int) er
 		seen = make([]bool, len(fields))
 	}
 	var former map[int]int // where the values with former names begin, by the index of their field
-	count := 0
+	count, hasUnknown := 0, false
 	for range h.number {
 		begin := r.at
 		name, isText, err := r.key(depth + 1)
@@ -83,6 +66,7 @@ func (t *Form) decodeRecord(r *reader, h head, into reflect.Value, depth int) er
 			}
 		}
 		if !known || found.former { // A newer version has an unknown field, and the present name can follow a former one.
+			hasUnknown = hasUnknown || !known && string(name) != "$type"
 			if err := r.skipNext(depth + 1); err != nil {
 				return err
 			}
@@ -100,6 +84,7 @@ func (t *Form) decodeRecord(r *reader, h head, into reflect.Value, depth int) er
 	}
 	for i := 0; count < len(fields) && i < len(fields); i++ {
 		if !seen[i] {
+			r.hasDoubt = r.hasDoubt || hasUnknown && former[i] == 0
 			if err := fields[i].complete(r, former[i], into, depth+1); err != nil {
 				return within("."+fields[i].name, err)
 			}
@@ -113,7 +98,10 @@ func (f *field) complete(r *reader, former int, record reflect.Value, depth int)
 	into := f.find(record, true)
 	switch {
 	case former != 0:
-		return (&reader{data: r.data, at: former, refs: r.refs}).read(f.Form, into, depth)
+		again := reader{data: r.data, at: former, refs: r.refs}
+		err := again.read(f.Form, into, depth)
+		r.hasDoubt = r.hasDoubt || again.hasDoubt
+		return err
 	case f.stored:
 		into.Set(f.find(r.initial, true))
 		return nil

@@ -16,8 +16,7 @@ func StateOf(goType reflect.Type) (State, error) {
 		return variant(Form{goType: goType, class: classRecord, record: fields}), err
 	})
 	for i := 0; err == nil && i < len(t.record.fields); i++ {
-		f := &t.record.fields[i]
-		f.stored, f.omitted = true, nil // A field that is left out could look like one that was renamed.
+		t.record.fields[i].stored = true
 	}
 	return State{t}, err
 }

@@ -93,7 +93,7 @@ func TestEveryKindOfFieldSurvives(t *testing.T) {
 		t.Errorf("%+v, not %+v", got, sent)
 	}
 	var plain map[string]any
-	if err := read(data, &plain); err != nil || plain["id"] != int64(1) || plain["seldom"] != nil || len(plain) != 21 {
+	if err := read(data, &plain); err != nil || plain["id"] != int64(1) || plain["seldom"] != nil || len(plain) != 22 {
 		t.Errorf("%v, %v", plain, err)
 	}
 	if named, ok := plain["named"].(map[string]any); !ok || named["number"] != int64(2) {
@@ -206,16 +206,6 @@ func TestNilIsAMessageWithoutFields(t *testing.T) {
 	var number int
 	if err := read([]byte{0xc0}, &number); err == nil {
 		t.Error("nil was read as an integer")
-	}
-}
-
-func TestWideStructsOmitFields(t *testing.T) {
-	var sent, got struct {
-		A, B, C, D, E, F, G, H, I, J, K, L, M, N, O, P *int `msgpack:",omitempty"`
-	}
-	sent.P = new(int)
-	if data := mustAppend(t, sent); read(data, &got) != nil || len(data) != 6 || !reflect.DeepEqual(got, sent) {
-		t.Errorf("%x is read as %v", data, got)
 	}
 }
 

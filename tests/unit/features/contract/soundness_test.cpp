@@ -211,7 +211,7 @@ TEST(Verdict, CompatibleIsNeverRejected) {
                 encode_value([&](BodyPacker &out) { ValueMaker(writer, random, out).write(writer.type); });
             const Status own = check_payload(writer, payload);
             ASSERT_TRUE(own.ok()) << "seed " << seed << ": " << own.message() << "\n" << writer.json;
-            const Status read = check_payload(reader, payload);
+            const Status read = check_message(reader, payload);
             ASSERT_TRUE(read.ok() || verdict > Verdict::compatible) << "seed " << seed << ": " << read.message() << "\n"
                                                                     << writer.json << "\n"
                                                                     << reader.json;

@@ -32,6 +32,8 @@ class Record(Form):
     """A class. Its fields are set later, because they can contain the class itself."""
 
     encodings = frozenset({dict})
+    #: Becomes another object whenever a map that is read has an unknown key and lacks a field.
+    last_doubt = object()
 
     def __init__(self, cls: Any, key: str) -> None:
         self.cls, self.what = cls, cls.__name__
@@ -112,6 +114,7 @@ class Record(Form):
         """Returns the values of the known fields, by their own names."""
         found: dict[str, Any] = {}
         former: dict[str, Any] = {}
+        has_unknown = False
         for key, item in value.items():
             name = self._present.get(key)
             if name is None and type(key) is str:
@@ -125,8 +128,12 @@ class Record(Form):
                 former.setdefault(self._former[key], item)
             elif key == TAG and value.get(TAG) == ARRAY:
                 raise TypeMismatch("a map is expected, not an array")
+            elif key != TAG:
+                has_unknown = True
         if former:
             found = former | found
+        if has_unknown and len(found) < len(self.fields):
+            Record.last_doubt = object()
         for field in self._unset:
             if field.name not in found:
                 if not isinstance(field.form, Optional):

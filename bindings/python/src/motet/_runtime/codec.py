@@ -35,6 +35,7 @@ from motet._messages.messages import (
     type_named,
     type_of,
 )
+from motet._messages.records import Record
 from motet._messages.values import TypeMismatch, fold, plain, shown, within
 from motet._refs.invocations import Reference
 from motet._refs.refs import ActorRef
@@ -302,15 +303,19 @@ class Codec:
             key = known.record.fields[0].name
             return lambda data: read({key: data if known.codec == "raw" else data.decode()})
         layout, unpack_message, extension = known.layout, _native.unpack_message, self._extension
+        is_plain = is_registered(known.cls) and not known.of_class
 
         def decode_fields(data: bytes) -> Any:
-            if layout is not None and (message := unpack_message(data, layout, extension)) is not None:
-                return message
-            try:
-                value = parse(data)
-                return read({} if value is None else value)
-            except ValueError as error:
-                raise _explained(known, data, error) from None
+            doubt = Record.last_doubt  # a change by another thread only costs a check
+            if layout is None or (message := unpack_message(data, layout, extension)) is None:
+                try:
+                    value = parse(data)
+                    message = read({} if value is None else value)
+                except ValueError as error:
+                    raise _mismatch_in(known, data) or within(known.name, error) from None
+            if Record.last_doubt is not doubt and is_plain and (misspelling := _mismatch_in(known, data)):
+                raise misspelling
+            return message
 
         return decode_fields if known.codec == "msgpack" else lambda data: decode_fields(_from_json(data))
 
@@ -471,13 +476,13 @@ def _new_packer() -> tuple[Any, list[Any]]:
     return msgpack.Packer(default=convert), arrays
 
 
-def _explained(known: MessageType, data: bytes, error: ValueError) -> TypeMismatch:
-    """The error for a payload that the reader has rejected. The words of the engine are the same in all languages."""
+def _mismatch_in(known: MessageType, data: bytes) -> TypeMismatch | None:
+    """The verdict of the engine on a payload. Its words are the same in all languages."""
     try:
         _native.schema_check(known.schema, data)
     except Error as verdict:
         return TypeMismatch(verdict.message)
-    return within(known.name, error)
+    return None
 
 
 def _from_json(data: bytes) -> bytes:

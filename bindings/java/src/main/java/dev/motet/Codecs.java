@@ -99,7 +99,17 @@ final class Codecs {
     }
 
     private Object read(byte[] msgpack, Class<?> type) {
-        return new Decoder(msgpack, refs).readPayload(type == null ? ScalarForm.ANY : Forms.of(type));
+        Decoder in = new Decoder(msgpack, refs);
+        Object value = in.readPayload(type == null ? ScalarForm.ANY : Forms.of(type));
+        if (in.hasDoubt()) {
+            checkSpelling(msgpack, type);
+        }
+        return value;
+    }
+
+    /** The engine decides whether a field is misspelled. {@link Types} then asks for that verdict with the name of the message. */
+    private static void checkSpelling(byte[] msgpack, Class<?> type) {
+        Motet.schema_check(Declarations.schemaOf("message", Map.of(), Forms.ofMessage(type)::schema), msgpack);
     }
 
     static byte[] toJson(byte[] msgpack) {

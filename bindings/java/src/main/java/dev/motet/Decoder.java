@@ -21,6 +21,8 @@ final class Decoder {
     private int position;
     private final Function<String, ActorRef> refs;
     private boolean isSkipping;
+    private Decoder first = this; // The one that has begun to read this payload.
+    private boolean hasDoubt;
 
     Decoder(byte[] payload, Function<String, ActorRef> refs) {
         this.payload = payload;
@@ -64,7 +66,17 @@ final class Decoder {
     Decoder at(int earlier) {
         Decoder other = new Decoder(payload, refs);
         other.position = earlier;
+        other.first = first;
         return other;
+    }
+
+    /** Notes that a record has an unknown field and lacks a known one. */
+    void noteDoubt() {
+        first.hasDoubt = true;
+    }
+
+    boolean hasDoubt() {
+        return hasDoubt;
     }
 
     /** Reads nil if it comes next. */

@@ -86,10 +86,13 @@ final class RecordForm extends Form {
         Arrays.fill(values, MISSING);
         int[] former = null; // The position of the value with a former name, for each field; 0: none.
         int next = 0;
+        boolean hasUnknown = false;
         for (int left = size; left > 0; left--) {
             int index = next;
             if (next == forms.length || !in.readExactly(shape.encodedKeys[next])) {
-                Integer found = names.find(in.skip(inner));
+                Object key = in.skip(inner);
+                Integer found = names.find(key);
+                hasUnknown |= found == null && !UnionForm.KEY.equals(key);
                 if (found == null || found < 0) {
                     if (found != null) {
                         former = former != null ? former : new int[forms.length];
@@ -108,7 +111,11 @@ final class RecordForm extends Form {
         }
         for (int i = 0; i < values.length; i++) {
             if (values[i] == MISSING) {
-                values[i] = former == null || former[i] == 0 ? absent(i, inner) : readField(in.at(former[i]), i, inner);
+                boolean isAbsent = former == null || former[i] == 0;
+                values[i] = isAbsent ? absent(i, inner) : readField(in.at(former[i]), i, inner);
+                if (isAbsent && hasUnknown) {
+                    in.noteDoubt();
+                }
             }
         }
         return make(values);

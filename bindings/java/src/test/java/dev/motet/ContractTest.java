@@ -134,7 +134,13 @@ class ContractTest {
                 } else {
                     String place = row[4].substring(row[0].length(), row[4].indexOf(':'))
                             .replaceFirst("^\\.", "");
-                    assertTells(() -> CodecTest.decode(payload, TYPES.get(row[0])), Code.TYPE_MISMATCH, place);
+                    if (row[1].startsWith("misspelled")) { // The reader leaves this verdict to the engine.
+                        Decoder in = new Decoder(payload, null);
+                        in.readPayload(Forms.of(TYPES.get(row[0])));
+                        assertTrue(in.hasDoubt(), row[1]);
+                    } else {
+                        assertTells(() -> CodecTest.decode(payload, TYPES.get(row[0])), Code.TYPE_MISMATCH, place);
+                    }
                     MotetException mismatch =
                             assertThrows(MotetException.class, () -> types.incoming(type, payload, null), row[1]);
                     assertEquals(List.of(Code.TYPE_MISMATCH, row[4]), List.of(mismatch.code(), mismatch.getMessage()));
