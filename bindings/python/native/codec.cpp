@@ -81,7 +81,7 @@ class Writer {
         if (PyList_CheckExact(parts) && PyList_GetItem(parts, 0) == class_of(value)) {
             return write_fields(value, parts, depth);
         }
-        if (PyTuple_CheckExact(parts) && is_sequence(value)) {
+        if (PyTuple_CheckExact(parts) && PyTuple_GetItem(parts, 0) == class_of(value)) {
             return write_items(value, PyTuple_GetItem(parts, 1), depth);
         }
         const Object plain = convert(Object::share(value), layout, kWrittenAsItIs);

@@ -42,7 +42,7 @@ class Account(Teller):
     balance: int = 0
     notes: list[str] = []
     friend: Account | None = None
-    _seen: list[str] = []
+    _seen: motet.Transient[list[str]] = []
 
     async def deposit(self, amount: int, *, note: str = "") -> int:
         self.balance += amount

@@ -50,7 +50,7 @@ class Instance(Actor):
         self._computed = frozenset[str]()
         self._has_computed_parts = context._step is not None and self._codec.has_computed_parts
         if context._step is not None:
-            self._computed = self._codec.computed_fields(self.entity, self._initial)
+            self._computed = self._codec.computed_fields(self.entity, self._initial) | description.constructed
         #: Whether the stored state lacks one of them.
         self._lacks_default = False
         if context._step is None and (number := _native.step_state_type(context._cell, _native.STEP_CURRENT)) > 0:
@@ -213,7 +213,7 @@ class Instance(Actor):
             result.is_used, self.activity.forgotten = True, result.method.title
         if self.activity.forgotten is not None:
             self.activity.check_calls()
-        data, step = self._codec.encode(self.entity), context._step
+        data, step = self._codec.settle(self.entity, self._saved), context._step
         has_changed = data != self._saved or (self._lacks_default and not _native.call_is_stream(context._call))
         if step is not None and (has_changed or _native.step_must_save(step._cell, step._number)):
             try:

@@ -18,13 +18,14 @@ from motet._base import properties
 from motet._base.codes import Code
 from motet._base.errors import make_error
 from motet._entities.context import EntityContext
+from motet._entities.members import check_private, named_by_constructor
 from motet._entities.options import EntityOptions
 from motet._entities.rows import Collection
 from motet._handlers import calls
 from motet._handlers.results import UNHANDLED
 from motet._messages import methods
 from motet._messages.classes import own_annotations
-from motet._messages.fields import names_of
+from motet._messages.fields import is_transient, names_of
 from motet._messages.forms import TypedReference
 from motet._messages.messages import add_class, check_names
 from motet._messages.methods import Method
@@ -57,7 +58,9 @@ class Entity(EntityOptions):
 
     The attributes with hints are the state, and need defaults. After each method they are saved if they have changed,
     and only then does the caller get the result. If the method raises a `motet.Refusal`, they are restored. Any other
-    exception restarts the instance. An attribute whose name begins with `_` is neither saved nor restored.
+    exception restarts the instance. After a method, they have the values that a load would give: a time is in UTC.
+    A cache has the hint `motet.Transient[...]`, and is neither saved nor restored. An attribute whose name begins with
+    `_` needs that hint only if the class declares it with a type that could be stored.
     A default that a `default_factory` or the constructor computes is saved when the instance starts.
     A task that sets a field after its method has ended gets a motet.Error with Code.INVALID_STATE.
     What keeps growing belongs in a `motet.RowList` or `motet.RowMap`, which has no default and is stored row by row.
@@ -176,9 +179,14 @@ class Description:
         members |= rows
         fields = self._fields(members, {key: hint for key, hint in hints.items() if key not in rows})
         self.defaults = [(each.name, each.declared) for each in fields]
-        stored = [each for each in fields if each.name[0] != "_"]
+        stored = [each for each in fields if each.name[0] != "_" and not is_transient(each.hint)]
         self.stored = {each.name for each in stored}
+        #: The stored fields that a constructor may compute.
+        self.constructed = self.stored & named_by_constructor(classes)
         self.settable = self.stored | {key for key, value in members.items() if inspect.isdatadescriptor(value)}
+        self.settable |= {key for key, (hint, _) in hints.items() if is_transient(hint)}
+        self._declared = members, hints
+        self._check_members()
         self.state = methods.state_type(cls, self.name, stored)
         self.methods: dict[str, Method] = {}
         #: For the class of each call: its method, the function, and whether that can wait.
@@ -192,6 +200,7 @@ class Description:
 
     def settings(self) -> dict[str, str]:
         """Returns the properties of its actors, however they are started. Only `System.host` adds `hosting`."""
+        self._check_members()  # again, because a hint can name a class that was not defined yet
         derived = {
             "durable.row-lists": ",".join(each.name for each in self.collections if each.is_list),
             "durable.row-maps": ",".join(each.name for each in self.collections if not each.is_list),
@@ -204,6 +213,9 @@ class Description:
     def hosting(self) -> dict[str, str]:
         """The options that the engine takes only for hosted entities."""
         return {key: text for key, text in self.options.items() if text and key.startswith("entities.")}
+
+    def _check_members(self) -> None:
+        check_private(self.cls, *self._declared)
 
     def _collections(self, members: dict[str, Any], hints: dict[str, Any]) -> list[Collection]:
         collections = []
@@ -227,7 +239,7 @@ class Description:
             default, place = members.get(key, dataclasses.MISSING), f"{self.cls.__name__}.{key}"
             if "ClassVar" in str(hint):
                 continue
-            if key[0] == "_":
+            if key[0] == "_" or (is_transient(hint) and key not in vars(Entity)):
                 if not methods.is_mutable(default) and not isinstance(default, dataclasses.Field):
                     continue
             elif inspect.isfunction(default) or key in vars(Entity):

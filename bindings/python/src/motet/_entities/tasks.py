@@ -65,6 +65,9 @@ class _Signatures(Description):
     def settings(self) -> dict[str, str]:
         return {"class": self.name, **self.options}
 
+    def _check_members(self) -> None:
+        """It has no state, so no member can be mistaken for that."""
+
     def _collections(self, members: dict[str, Any], hints: dict[str, Any]) -> list[Collection]:
         return []
 

@@ -227,6 +227,16 @@ def _of_pydantic(cls: Any) -> Iterator[Declared]:
         yield Declared(attribute, field.serialization_alias or attribute, parameter, default, hint, tuple(aliases))
 
 
+def hidden_members(cls: Any) -> dict[str, Any]:
+    """Returns the hints of the members that a class of pydantic has besides its declared fields."""
+    names = [name for name, field in getattr(cls, "__pydantic_fields__", {}).items() if field.exclude]
+    names += getattr(cls, "__private_attributes__", ())
+    hints = (
+        {key: hint for base in reversed(cls.__mro__) for key, hint in own_annotations(base).items()} if names else {}
+    )
+    return {name: hints.get(name) for name in names}
+
+
 def is_computed(field: dataclasses.Field[Any]) -> bool:
     """Whether a function makes its default, which can differ each time."""
     return _made_by(field.default_factory) is VARYING

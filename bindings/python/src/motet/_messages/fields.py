@@ -2,8 +2,20 @@
 
 import dataclasses
 import datetime
+import re
 from collections.abc import Iterable
 from typing import Annotated
+
+#: Marks a member of an entity that is neither stored nor rolled back: `_prices: motet.Transient[dict[str, int]] = {}`.
+#: In a model of pydantic, it allows an excluded field or a private attribute to be lost when the model is stored.
+type Transient[T] = T
+
+#: The hint can be a text that names a later class, so it is recognized before it can be evaluated.
+_TRANSIENT = re.compile(r"""(?:[\w.]*Annotated\[|ForwardRef\(|['"])*[\w.]*\bTransient\b""")
+
+
+def is_transient(hint: object) -> bool:
+    return not isinstance(hint, type) and _TRANSIENT.match(str(hint)) is not None
 
 
 @dataclasses.dataclass(frozen=True, slots=True)

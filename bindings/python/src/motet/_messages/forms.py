@@ -33,16 +33,18 @@ import enum
 import re
 import struct
 import uuid
-from collections import abc
-from collections.abc import Callable, Iterable, Sequence
+from collections import abc, deque
+from collections.abc import Callable, Sequence
 from types import NoneType
-from typing import Any
+from typing import Any, ClassVar
 
 from msgpack import Timestamp
 
 from motet._base.codes import Code
 from motet._messages.arrays import DTYPES, Array, borrow, is_packed_array, number_of, read_array, untyped, write_array
 from motet._messages.values import (
+    Moment,
+    Span,
     TypeMismatch,
     expected,
     fold,
@@ -64,6 +66,7 @@ Layout = tuple[Any, ...]
 Records = dict[str, Any]
 
 _KEYS = (str, int)
+_TIMES, _DURATIONS = (datetime.datetime, Moment), (datetime.timedelta, Span)
 _DATE = r"\d{4}-\d\d-\d\d"
 _TIME = r"\d\d:\d\d(:\d\d(\.\d{1,6}0{0,3})?)?"  # Python would drop more digits
 _FLOAT32 = struct.Struct("<f")
@@ -77,6 +80,20 @@ class Unreadable:
     """
 
     why: str
+
+
+class Conversions:
+    """Tells whether a form has written a value that a reader gets as another one, such as a time with a zone.
+
+    A form meets such a value only off its usual path, so the other values pay nothing. All threads share the mark, so
+    a change of it says only that there may have been one.
+    """
+
+    mark: ClassVar[list[object]] = [object()]
+
+    @classmethod
+    def note(cls) -> None:
+        cls.mark[0] = object()
 
 
 class Form:
@@ -109,6 +126,9 @@ class Form:
 
     def write_all(self, items: list[Any]) -> list[Any]:
         return items if have_types(items, self.as_it_is) else _convert_all(items, self.as_it_is, self.write)
+
+    def inner_forms(self) -> list[Form]:
+        return []
 
     def schema(self, records: Records) -> Any:
         return self.word
@@ -156,7 +176,10 @@ class Simple(Form):
         return value
 
     def write(self, value: Any) -> Any:
-        return value if isinstance(value, self._classes) else self.read(number_of(value))
+        written = value if isinstance(value, self._classes) else self.read(number_of(value))
+        if type(value) not in self.as_it_is:
+            Conversions.note()
+        return written
 
 
 class _Ref(Simple):
@@ -198,7 +221,8 @@ class Integer(Form):
 
     def write(self, value: Any) -> Any:
         if type(value) is not int:
-            value = int(value) if isinstance(value, int) and type(value) is not bool else number_of(value)
+            value = self.read(int(value) if isinstance(value, int) and type(value) is not bool else number_of(value))
+            Conversions.note()
         return self.read(value)
 
     def _are_in_range(self, items: list[Any]) -> bool:
@@ -244,7 +268,10 @@ class Float(Form):
         return float(value)
 
     def write(self, value: Any) -> Any:
-        return self.read(float(value) if isinstance(value, float) else number_of(value))
+        written = self.read(float(value) if isinstance(value, float) else number_of(value))
+        if type(value) is not float or written != value:
+            Conversions.note()
+        return written
 
 
 class _Float32(Float):
@@ -279,10 +306,12 @@ class _Time(Form):
     def write(self, value: Any) -> Any:
         if not isinstance(value, datetime.datetime):
             raise expected("a datetime", value)
-        if value.utcoffset() is None:
-            raise TypeMismatch(
-                "a datetime with a time zone is expected; the hint for one without is motet.LocalDateTime"
-            )
+        if value.tzinfo is not datetime.UTC or type(value) not in _TIMES:
+            if value.utcoffset() is None:
+                raise TypeMismatch(
+                    "a datetime with a time zone is expected; the hint for one without is motet.LocalDateTime"
+                )
+            Conversions.note()
         return plain_moment(value)
 
 
@@ -296,8 +325,10 @@ class _Duration(Form):
         return span(value)
 
     def write(self, value: Any) -> Any:
-        if not isinstance(value, datetime.timedelta):
-            raise expected("a timedelta", value)
+        if type(value) not in _DURATIONS:
+            if not isinstance(value, datetime.timedelta):
+                raise expected("a timedelta", value)
+            Conversions.note()
         return plain_span(value)
 
 
@@ -320,8 +351,10 @@ class AsText(Form):
         raise expected(self.what, value)
 
     def write(self, value: Any) -> Any:
-        if not isinstance(value, self._class) or (self.word == "date" and isinstance(value, datetime.datetime)):
-            raise expected(self.what, value)
+        if type(value) is not self._class:
+            if not isinstance(value, self._class) or (self.word == "date" and isinstance(value, datetime.datetime)):
+                raise expected(self.what, value)
+            Conversions.note()
         if not self._matches(text := self._show(value)):
             raise expected(self.what, text)
         return text
@@ -398,7 +431,7 @@ class Choice(Form):
         self.what = f"one of {', '.join(map(str, self._members))}"
         self._folded = {fold(sent): member for sent, member in self._members.items() if type(sent) is str}
         # A model of pydantic can hold the values instead of the members.
-        self._sent |= {
+        self._by_value = {
             (type(m.value), m.value): plain_member(m) for m in members if type(getattr(m, "value", None)) in _KEYS
         }
 
@@ -415,8 +448,13 @@ class Choice(Form):
     def write(self, value: Any) -> Any:
         try:
             return self._sent[type(value), value]
-        except KeyError, TypeError:
-            raise expected(self.what, value) from None
+        except KeyError:
+            if (type(value), value) in self._by_value:
+                Conversions.note()
+                return self._by_value[type(value), value]
+        except TypeError:
+            pass
+        raise expected(self.what, value)
 
     def schema(self, records: Records) -> Any:
         return {"enum": list(self._members)} | (
@@ -453,11 +491,15 @@ class Items(Form):
         return made
 
     def write(self, value: Any) -> Any:
-        if type(value) is not list:
+        if type(value) is not self._class:
             if not isinstance(value, abc.Collection) or isinstance(
                 value, (str, bytes, bytearray, memoryview, abc.Mapping)
             ):
                 raise expected(self.what, value)
+            Conversions.note()
+        elif self._class is deque and value.maxlen is not None:
+            Conversions.note()
+        if type(value) is not list:
             value = list(value)
         items = self._each.write_all(value)
         if self._is_set and len(set(items if self._each.word else value)) != len(items):
@@ -466,6 +508,9 @@ class Items(Form):
 
     def written_as_it_is(self) -> frozenset[type]:
         return frozenset({list, tuple} if self._each is ANY and not self._is_set else ())
+
+    def inner_forms(self) -> list[Form]:
+        return [self._each]
 
     def schema(self, records: Records) -> Any:
         return {"set" if self._is_set else "list": self._each.schema(records)}
@@ -483,8 +528,9 @@ class Fixed(Form):
 
     encodings = frozenset({list})
 
-    def __init__(self, forms: list[Form], make: Callable[[Iterable[Any]], Any]) -> None:
-        self._forms, self._make, self.what = forms, make, f"a list of {len(forms)} items"
+    def __init__(self, forms: list[Form], cls: type) -> None:
+        self._forms, self._class, self.what = forms, cls, f"a list of {len(forms)} items"
+        self._make = getattr(cls, "_make", cls)
 
     def _convert(self, value: Any, convert: Callable[[Form, Any], Any]) -> list[Any]:
         if not isinstance(value, (list, tuple)):
@@ -503,7 +549,13 @@ class Fixed(Form):
         return self._make(self._convert(value, lambda form, item: form.read(item)))
 
     def write(self, value: Any) -> Any:
-        return self._convert(value, lambda form, item: form.write(item))
+        items = self._convert(value, lambda form, item: form.write(item))
+        if type(value) is not self._class:
+            Conversions.note()
+        return items
+
+    def inner_forms(self) -> list[Form]:
+        return self._forms
 
     def schema(self, records: Records) -> Any:
         return {"tuple": [form.schema(records) for form in self._forms]}
@@ -537,9 +589,13 @@ class Entries(Form):
             if not isinstance(value, abc.Mapping):
                 raise expected(self.what, value)
             value = dict(value)
+            Conversions.note()
         if is_packed_array(value):
             raise TypeMismatch("a map is expected, not one with the tag of an array")
         return _convert_entries(value, self._key.write_all, self._item.write_all)
+
+    def inner_forms(self) -> list[Form]:
+        return [self._key, self._item]
 
     def schema(self, records: Records) -> Any:
         return {"map": [self._key.schema(records), self._item.schema(records)]}
@@ -607,6 +663,9 @@ class Optional(Form):
     def written_as_it_is(self) -> frozenset[type]:
         return self.inner.written_as_it_is() | {NoneType}
 
+    def inner_forms(self) -> list[Form]:
+        return [self.inner]
+
     def schema(self, records: Records) -> Any:
         return {"optional": self.inner.schema(records)}
 
@@ -647,6 +706,9 @@ class Either(Form):
             except TypeMismatch as error:
                 mismatch = error if error.place else mismatch
         raise mismatch or expected(self.what, value)
+
+    def inner_forms(self) -> list[Form]:
+        return self.forms
 
     def schema(self, records: Records) -> Any:
         return {"either": [form.schema(records) for form in self.forms]}

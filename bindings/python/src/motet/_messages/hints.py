@@ -26,13 +26,14 @@ from motet._messages.classes import (
     VARYING,
     Declared,
     declared_fields,
+    hidden_members,
     is_alias,
     is_hint,
     is_record,
     is_typed_dict,
     own_annotations,
 )
-from motet._messages.fields import ArrayOf, Exactly, Fallback, Names, Tag
+from motet._messages.fields import ArrayOf, Exactly, Fallback, Names, Tag, is_transient
 from motet._messages.forms import (
     ANY,
     WORDS,
@@ -124,6 +125,16 @@ class Hints:
                         field.form.write(field.default)
         return root
 
+    def check_stored(self) -> None:
+        """Raises TypeError if a class that `record` has met has a member that the store would lose."""
+        for record, _ in self._records:
+            for name, hint in hidden_members(record.cls).items():
+                if not is_transient(hint):
+                    raise TypeError(
+                        f"{record.what}.{name} would never be stored, because pydantic hides it: make it an ordinary "
+                        "field, or give it the hint motet.Transient[...] if it may be lost"
+                    )
+
     def resolve(self, hint: Any, owner: type) -> Any:
         """Replaces the forward references in a hint that stands in a class."""
         names = {
@@ -175,6 +186,8 @@ class Hints:
     def _field(self, declared: Declared, hint: Any) -> Field:
         if isinstance(declared.default, Names):
             raise TypeError("motet.field() belongs into the hint: Annotated[int, motet.field(...)]")
+        if is_transient(hint):
+            raise TypeError("motet.Transient is only for a member of an entity, or one that pydantic hides: remove it")
         hint, marks = unwrap(hint)
         if Part.ITEM in marks:
             hint, marks = unwrap((*typing.get_args(hint), Any)[0])
@@ -278,7 +291,7 @@ class Hints:
                 self._form(substitute(self.resolve(hints.get(name, Any), owner), bound), depth)
                 for name in owner._fields
             ]
-            return Fixed(forms, cls._make)
+            return Fixed(forms, cls)
         if is_record(cls):
             return self._record(cls, arguments)
         raise _unknown(cls)

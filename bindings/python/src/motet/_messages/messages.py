@@ -57,6 +57,8 @@ class MessageType:
     has_rival = False
     #: Whether only the engine may hand it to an actor, because that checks where it comes from.
     is_guarded = False
+    #: Whether it is the type of a state or of rows.
+    is_stored = False
     #: Whether it has raised an error. Like one at the registration, that stops only one start of a system.
     has_failed = False
 
@@ -76,6 +78,8 @@ class MessageType:
         described: dict[str, Any] = {"name": self.name, "language": "python", "type": PLAIN.get(self.codec, "opaque")}
         if self.codec in BUILT_IN:
             self.record = record = hints.record(self.cls)
+            if self.is_stored:
+                hints.check_stored()
             self.most_levels = hints.most_levels
             if self.codec not in PLAIN:
                 described |= {"type": record.schema(records), "records": records}

@@ -152,14 +152,27 @@ def _can_change(value: object) -> bool:
 def state_type(owner: type, name: str, fields: list[Field]) -> MessageType:
     """Returns the type of the stored fields of a class. It is not registered, because only a host declares it."""
     known = MessageType(_record(owner, "", fields), name)
+    known.is_stored = True
     _verify(known, owner.__name__)
     return known
+
+
+def is_storable(owner: type, source: type, hint: Any) -> bool:
+    """Whether a state can have a field with this hint. False while it names a class that is not defined."""
+    try:
+        MessageType(
+            _record(owner, "", [Field("value", hint, source, declaration(dataclasses.MISSING))]), "x"
+        ).complete()
+    except NameError, TypeError:
+        return False
+    return True
 
 
 def row_type(owner: type, source: type, name: str, attribute: str, hint: Any) -> MessageType:
     """Returns the type of the rows of a field such as RowList[Line]. As that of a state, it is not registered."""
     value = Field("value", Annotated[hint, Part.ITEM], source, declaration(dataclasses.MISSING))
     known = MessageType(_record(owner, attribute, [value]), name)
+    known.is_stored = True
     _verify(known, f"{owner.__name__}.{attribute}")
     return known
 

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from motet._base.errors import describe
 from motet._messages.arrays import ARRAY
 from motet._messages.classes import COMPUTED, REQUIRED, VARYING, is_typed_dict, only_stores_fields
-from motet._messages.forms import Form, Optional, Records, Shape
+from motet._messages.forms import Conversions, Form, Optional, Records, Shape
 from motet._messages.values import TAG, TypeMismatch, expected, fold, within
 
 _MUTABLE = frozenset({list, dict, set})
@@ -41,6 +41,7 @@ class Record(Form):
         self._parts: list[Any] | None = None
         #: An object of a generic model of pydantic need not have the class with the arguments.
         self._origin = getattr(cls, "__pydantic_generic_metadata__", {}).get("origin") or cls
+        self.classes = self._origin, cls
         self._allows_extras = getattr(cls, "model_config", {}).get("extra") == "allow"
 
     def set_fields(self, fields: list[Field]) -> None:
@@ -54,7 +55,8 @@ class Record(Form):
         self._writers = [
             (field.attribute, field.name, field.form.written_as_it_is(), field.form.write) for field in fields
         ]
-        self._can_change = not is_typed_dict(self.cls) and not only_stores_fields(self.cls)
+        #: Whether its constructor can change or refuse a value.
+        self.can_change = not is_typed_dict(self.cls) and not only_stores_fields(self.cls)
 
     def read(self, value: Any) -> Any:
         if type(value) is not dict:
@@ -70,7 +72,7 @@ class Record(Form):
         except (TypeError, ValueError) as error:
             raise within(f".{name}", error) from None
         try:
-            if not self._can_change:
+            if not self.can_change:
                 return self._make(value) if self._renamed else self.cls(**value)
             made, changed = self._make_and_compare(value)
         except Exception as error:  # what the class itself checks
@@ -160,6 +162,9 @@ class Record(Form):
             raise within(f".{name}", error) from None
         return written
 
+    def inner_forms(self) -> list[Form]:
+        return [field.form for field in self.fields]
+
     def schema(self, records: Records) -> Any:
         if self._key not in records:
             described = records[self._key] = []
@@ -188,6 +193,8 @@ class _TypedDict(Record):
     def write(self, value: Any) -> dict[str, Any]:
         if not isinstance(value, dict):
             raise expected("a dict", value)
+        if type(value) is not dict:
+            Conversions.note()
         written = {}
         for field in self.fields:
             try:
@@ -255,7 +262,7 @@ class Tagged(Form):
     def __init__(self, members: dict[str, Record], fallback: str | None = None) -> None:
         self.members, self.fallback = members, fallback
         self.what = f"one of {', '.join(members)}"
-        self._tags = {cls: tag for tag, record in members.items() for cls in (record._origin, record.cls)}
+        self._tags = {cls: tag for tag, record in members.items() for cls in record.classes}
 
     def read(self, value: Any) -> Any:
         if type(value) is not dict:
@@ -275,6 +282,9 @@ class Tagged(Form):
         if tag is None:
             raise expected(self.what, value)
         return {TAG: tag, **self.members[tag].write(value)}
+
+    def inner_forms(self) -> list[Form]:
+        return list(self.members.values())
 
     def schema(self, records: Records) -> Any:
         members = {tag: record.schema(records) for tag, record in self.members.items()}

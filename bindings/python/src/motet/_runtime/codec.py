@@ -21,9 +21,9 @@ from motet._base.codes import Code
 from motet._base.errors import ClosedError, Error, InvalidError, make_error
 from motet._messages import payloads
 from motet._messages.arrays import borrow, is_array, is_packed_array, number_of, write_array
-from motet._messages.classes import is_computed, is_record
+from motet._messages.classes import is_computed, is_record, only_stores_fields
 from motet._messages.codecs import BUILT_IN, codec_of, registered
-from motet._messages.forms import ANY, Unreadable
+from motet._messages.forms import ANY, Conversions, Unreadable
 from motet._messages.messages import (
     PLAIN,
     Message,
@@ -35,6 +35,7 @@ from motet._messages.messages import (
     type_named,
     type_of,
 )
+from motet._messages.settle import Settler, has_checked_part, has_untyped_part
 from motet._messages.values import TypeMismatch, fold, plain, shown, within
 from motet._refs.invocations import Reference
 from motet._refs.refs import ActorRef
@@ -47,6 +48,9 @@ if TYPE_CHECKING:
 _FIRST_USER = _native.TYPE_FIRST_USER
 _REF = _native.EXTENSION_REF
 _TIMESTAMP = -1
+_CONVERSIONS: list[object] = Conversions.mark
+#: The modules whose classes give the same value each time they are called without arguments.
+_CONSTANT_CLASSES = ("builtins", "collections", "datetime", "decimal")
 _UNPACKABLE = (TypeError, ValueError, OverflowError, RecursionError, BufferError)
 
 #: How deep lists, maps and dataclasses can be nested, in every language.
@@ -398,7 +402,10 @@ class StateCodec:
         self._layout = known.layout and ([cls, *known.layout[0][1:]], *known.layout[1:])
         self._record_fields = known.record.fields  # type: ignore[union-attr]
         self._sample = known.cls()
-        self._made_by_function = frozenset(each.name for each in dataclasses.fields(known.cls) if is_computed(each))
+        self._settler = Settler(known.record)  # type: ignore[arg-type]
+        #: The fields that can change on the way without a note in `Conversions`, unless their values are plain.
+        self._untyped = [field.attribute for field in self._record_fields if has_untyped_part(field.form)]
+        self._checked = [field.attribute for field in self._record_fields if has_checked_part(field.form)]
         records = json.loads(known.schema)
         root = records["type"]["record"]
         #: Whether a record inside the state has a computed default, which a state of an earlier release can lack.
@@ -408,6 +415,16 @@ class StateCodec:
             if name != root
             for field in fields
         )
+        self._computed = frozenset(
+            each.name for each in dataclasses.fields(known.cls) if is_computed(each) or self._may_vary(each)
+        )
+
+    def _may_vary(self, field: dataclasses.Field[Any]) -> bool:
+        """Whether a class makes the default, and could make another one next time."""
+        cls = field.default_factory
+        if not isinstance(cls, type) or cls.__module__ in _CONSTANT_CLASSES:
+            return False
+        return self.has_computed_parts or not only_stores_fields(cls)
 
     @functools.cached_property
     def _usual(self) -> bytes | None:
@@ -418,11 +435,9 @@ class StateCodec:
 
     def computed_fields(self, entity: object, initial: bytes) -> frozenset[str]:
         """Returns the fields in which the next new object could differ from this one, whose encoding is `initial`."""
-        if initial == self._usual:
-            return self._made_by_function
-        return self._made_by_function | {
-            name for name in self._fields if not self._has_same(name, entity, self._sample)
-        }
+        if initial != self._usual:  # a field that has differed once can also have its declared default by chance
+            self._computed |= {name for name in self._fields if not self._has_same(name, entity, self._sample)}
+        return self._computed
 
     def lacks_any(self, data: bytes, names: frozenset[str]) -> bool:
         """Whether a stored state lacks one of these fields."""
@@ -435,6 +450,27 @@ class StateCodec:
             return packed
         return bytes(self._encode(self._type.cls(**{name: getattr(entity, name) for name in self._fields})))
 
+    def settle(self, entity: object, saved: bytes) -> bytes:
+        """Encodes the fields, and gives them the values that a load would. saved: their previous encoding.
+
+        Raises ValueError for a value that can be written, but not read.
+        """
+        mark = _CONVERSIONS[0]
+        data = (self._layout and _native.pack_message(entity, self._layout, _as_extension)) or self.encode(entity)
+        if (
+            _CONVERSIONS[0] is mark
+            and (not self._untyped or _are_plain(entity, self._untyped))
+            and (not self._checked or data == saved or _are_plain(entity, self._checked))
+        ):
+            return data
+        loaded = self._decode(data)
+        try:
+            for name, value in self._settler.changes(entity, loaded):
+                object.__setattr__(entity, name, value)
+        except TypeMismatch as error:
+            raise within(self._type.name, error) from None
+        return self.encode(entity)
+
     def restore(self, entity: object, data: bytes, number: int = 0, *, only_changed: bool = False) -> None:
         """number: the type of a stored state. Raises ValueError if that does not fit.
 
@@ -443,12 +479,14 @@ class StateCodec:
         if number not in (0, self.number):
             raise ValueError(f"it is not a state of {self._type.name}; a class must keep its stored name")
         with contextlib.suppress(Exception):  # a method can leave any value in a field
-            if only_changed and self.encode(entity) == data:
+            if only_changed and self.settle(entity, data) == data:
                 return
         state = self._decode(data)
         for name in self._fields:
             if not (only_changed and self._has_same(name, entity, state)):
                 object.__setattr__(entity, name, getattr(state, name))
+        if only_changed:  # a field with the right encoding can still have another zone
+            self.settle(entity, data)
 
     def _has_same(self, name: str, entity: object, state: object) -> bool:
         write, pack = self._writers[name], self._codec.pack
@@ -456,6 +494,10 @@ class StateCodec:
             return bytes(pack(write(getattr(entity, name)))) == bytes(pack(write(getattr(state, name))))
         except Exception:
             return False
+
+
+def _are_plain(entity: object, names: list[str]) -> bool:
+    return all(_native.is_plain(getattr(entity, name)) for name in names)
 
 
 def _new_packer() -> tuple[Any, list[Any]]:

@@ -1,0 +1,298 @@
+"""A method sees what the store has: each member is stored or marked, and a load changes no value."""
+
+import collections
+import contextlib
+import dataclasses
+import enum
+import socket
+from collections.abc import Callable
+from datetime import UTC, datetime, timedelta, timezone
+from typing import Any, NamedTuple
+
+import pydantic
+import pytest
+from test_methods import MEMBER, simulate
+
+import motet
+from motet._runtime.codec import StateCodec
+from motet.testkit import TestKit
+
+SYDNEY = datetime(2030, 6, 12, 9, tzinfo=timezone(timedelta(hours=10)))
+
+
+class Color(enum.StrEnum):
+    RED = "red"
+
+
+class Point(NamedTuple):
+    x: int
+    y: int
+
+
+@dataclasses.dataclass
+class Visit:
+    at: datetime
+
+
+@dataclasses.dataclass(frozen=True)
+class Price:
+    amount: float
+
+
+class Mail(pydantic.BaseModel):
+    address: str = pydantic.Field(min_length=1)
+
+    @pydantic.field_validator("address")
+    @classmethod
+    def lower(cls, address: str) -> str:
+        return address.lower()
+
+
+def changed_mail(address: str) -> Mail:
+    mail = Mail(address="a")
+    mail.address = address
+    return mail
+
+
+def box_class(hint: Any, make: Callable[[], Any]) -> Any:
+    class Box(motet.Entity, name="boxes", partitions=1):
+        value: hint | None = None
+
+        async def fill(self) -> None:
+            self.value = make()
+
+        async def show(self) -> str:
+            return f"{type(self.value).__name__} {self.value!r}"
+
+    return Box
+
+
+def test_a_private_member_that_could_be_stored_is_refused():
+    with pytest.raises(TypeError, match=r"Hinted._balance would never be stored.*name it balance.*motet.Transient"):
+
+        class Hinted(motet.Entity, name="hinted"):
+            _balance: int = 0
+
+    with pytest.raises(TypeError, match="Bare._balance would never be stored"):
+
+        class Bare(motet.Entity, name="bare"):
+            _balance = 0
+
+            async def deposit(self) -> None:
+                self._balance += 1
+
+
+class Early(motet.Entity, name="early"):
+    _last: Late | None = None
+
+
+@dataclasses.dataclass
+class Late:
+    number: int
+
+
+def test_a_private_member_whose_class_comes_later_is_refused_by_the_host():
+    async def story(kit, system):
+        with pytest.raises(TypeError, match="Early._last would never be stored"):
+            system.host(Early)
+
+    simulate(story)
+
+
+def test_a_cache_is_neither_stored_nor_shared():
+    class Cached(motet.Entity, name="cached"):
+        _limit = 5
+        _connection: socket.socket | None = None
+        _seen: motet.Transient[list[int]] = []
+        reads: motet.Transient[int] = 0
+
+        async def read(self) -> list[int]:
+            self.reads += 1
+            self._seen.append(self.reads)
+            self._only_assigned = True
+            return self._seen
+
+    async def story(kit, system):
+        system.host(Cached)
+        assert [await system.entity(Cached, key).read() for key in "aab"] == [[1], [1, 2], [1]]
+        assert not (await system.stored_keys("cached")).keys
+
+    simulate(story)
+
+
+def test_a_member_that_pydantic_hides_needs_the_mark():
+    class Excluded(pydantic.BaseModel):
+        hash: str = pydantic.Field("", exclude=True)
+
+    class Private(pydantic.BaseModel):
+        _hash: str = ""
+
+    class Marked(pydantic.BaseModel):
+        name: str = ""
+        total: motet.Transient[int] = pydantic.Field(0, exclude=True)
+        _index: motet.Transient[int] = 0
+
+    for model in Excluded, Private:
+        with pytest.raises(TypeError, match="hash would never be stored, because pydantic hides it"):
+            box_class(list[model], list)
+    with pytest.raises(TypeError, match="Excluded.hash would never be stored"):
+
+        class Users(motet.Entity, name="users"):
+            rows: motet.RowMap[Excluded]
+
+    box_class(Marked, Marked)
+    with pytest.raises(TypeError, match="motet.Transient is only for a member of an entity"):
+        box_class(dataclasses.make_dataclass("Line", [("total", motet.Transient[int])]), list)
+
+
+@pytest.mark.parametrize(
+    ("hint", "make"),
+    [
+        (datetime, lambda: SYDNEY),
+        (list[Visit], lambda: [Visit(SYDNEY)]),
+        (list[Visit], lambda: (Visit(SYDNEY.astimezone(UTC)),)),
+        (dict[datetime, Price], lambda: {SYDNEY: Price(3)}),
+        (set[datetime], lambda: {SYDNEY}),
+        (tuple[int, datetime], lambda: (1, SYDNEY)),
+        (float, lambda: 3),
+        (motet.Float32, lambda: 0.1),
+        (str, lambda: Color.RED),
+        (Color, lambda: "red"),
+        (bytes, lambda: bytearray(b"a")),
+        (list[int], lambda: (1, 2)),
+        (set[int], lambda: [1]),
+        (Point, lambda: (1, 2)),
+        (dict[str, int], lambda: collections.Counter("ab")),
+        (dict[str, Any], lambda: {"pair": (1, 2), "price": Price(1.0)}),
+        (Mail, lambda: changed_mail("ADA")),
+    ],
+)
+def test_a_value_is_the_same_before_and_after_a_load(hint, make):
+    async def whole():
+        box, seen = box_class(hint, make), []
+        for is_first in True, False:
+            async with motet.System(MEMBER) as system:
+                system.host(box)
+                if is_first:
+                    await system.entity(box, "a").fill()
+                seen.append(await system.entity(box, "a").show())
+        assert seen[0] == seen[1] != "NoneType None"
+
+    TestKit(1).run(whole())
+
+
+@pytest.mark.parametrize(
+    ("hint", "make"),
+    [
+        (dict, lambda: {(3, 4): "X"}),
+        (datetime, lambda: datetime.max.replace(tzinfo=timezone(timedelta(hours=-5)))),
+        (Mail, lambda: changed_mail("")),
+        (collections.deque[int], lambda: collections.deque([1], maxlen=3)),
+    ],
+)
+def test_a_step_fails_if_its_state_could_not_be_loaded(hint, make):
+    async def story(kit, system):
+        system.host(box := box_class(hint, make))
+        with pytest.raises(motet.Error, match=r"boxes\.value"):
+            await system.entity(box, "a").fill()
+        assert await system.entity(box, "a").show() == "NoneType None"
+
+    simulate(story)
+
+
+def test_a_cache_still_refers_to_a_record_whose_time_has_lost_its_zone():
+    class Diary(motet.Entity, name="diaries"):
+        visits: list[Visit] = []
+
+        async def add(self) -> None:
+            self._last = Visit(SYDNEY)
+            self.visits.append(self._last)
+
+        async def is_connected(self) -> bool:
+            return self._last is self.visits[-1] and self._last.at.tzinfo is UTC
+
+    async def story(kit, system):
+        system.host(Diary)
+        await system.entity(Diary, "a").add()
+        assert await system.entity(Diary, "a").is_connected()
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("refuses", [False, True])
+def test_another_value_with_the_same_encoding_does_not_stay(refuses):
+    class Busy(motet.Refusal): ...
+
+    class Same(motet.Entity, name="same"):
+        at: datetime = SYDNEY.astimezone(UTC)
+        extra: Any = [1]
+
+        async def change(self, name: str) -> None:
+            setattr(self, name, {"at": SYDNEY, "extra": (1,)}[name])
+            if refuses:
+                raise Busy
+
+        async def show(self) -> str:
+            return f"{self.at:%H} {self.extra}"
+
+    async def story(kit, system):
+        system.host(Same)
+        for name in "at", "extra":
+            with contextlib.suppress(motet.Refusal):
+                await system.entity(Same, "a").change(name)
+            assert await system.entity(Same, "a").show() == "23 [1]"
+
+    simulate(story)
+
+
+def test_values_that_a_load_cannot_change_are_not_decoded(monkeypatch):
+    class Plain(motet.Entity, name="plain"):
+        visits: list[Visit] = []
+        prices: dict[str, Price] = {}
+        colors: set[Color] = set()
+        point: Point | str = ""
+        extras: dict[str, Any] = {}
+
+        async def change(self) -> None:
+            self.visits.append(Visit(self.context.now))
+            self.prices["tea"], self.point, self.extras["sizes"] = Price(1.5), Point(1, 2), [1, 2]
+            self.colors.add(Color.RED)
+
+    async def story(kit, system):
+        system.host(Plain)
+        await system.entity(Plain, "a").change()
+        codec: StateCodec = system._node.codec.for_state(Plain._motet_interface().state, Plain)
+        monkeypatch.setattr(codec, "_decode", None)
+        await system.entity(Plain, "a").change()
+
+    simulate(story)
+
+
+def test_a_default_that_may_be_random_is_stored_although_it_equals_the_declared_one():
+    @dataclasses.dataclass
+    class Coin:
+        side: bool = dataclasses.field(default_factory=lambda: bool(0))
+
+    class Constructed(motet.Entity, name="constructed"):
+        is_treated: bool = False
+
+        def __init__(self) -> None:
+            self._draw()
+
+        def _draw(self) -> None:
+            self.is_treated = False
+
+        async def look(self) -> None: ...
+
+    class Nested(motet.Entity, name="nested"):
+        coin: Coin = dataclasses.field(default_factory=Coin)
+
+        async def look(self) -> None: ...
+
+    async def story(kit, system):
+        for cls, name in (Constructed, "constructed"), (Nested, "nested"):
+            system.host(cls)
+            await system.entity(cls, "a").look()
+            assert list((await system.stored_keys(name)).keys) == ["a"]
+
+    simulate(story)
