@@ -350,6 +350,9 @@ func (c *class) addState(to *layout, goType reflect.Type) (err error) {
 	if to.fields, err = value.StateOf(goType.Elem()); err != nil {
 		return c.invalid(goType, fmt.Errorf("its exported fields are its state: %v", err))
 	}
+	if err = to.fields.CheckStored(); err != nil {
+		return c.invalid(goType, err)
+	}
 	for _, field := range to.fields.Collections() {
 		t, err := c.tableOf(field)
 		if err != nil {
@@ -386,7 +389,10 @@ func (c *class) tableOf(field reflect.StructField) (t *table, err error) {
 	isList, content := reflect.New(field.Type).Interface().(rowField).describe()
 	prefix := c.name + "." + value.Fold(field.Name)
 	row := &messageType{registration: wrapper(prefix+".row", content, "value"), record: field.Name + "Row"}
-	if row.form, err = value.Of(row.goType); err != nil {
+	if row.form, err = value.Of(row.goType); err == nil {
+		err = row.form.CheckStored()
+	}
+	if err != nil {
 		return nil, err
 	}
 	return &table{name: field.Name, page: prefix + ".page", index: field.Index, isList: isList, row: row}, row.makeSchema()

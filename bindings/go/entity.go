@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"motet.dev/motet/internal/property"
+	"motet.dev/motet/internal/value"
 )
 
 // Entity is a class of entities. NewEntity returns it.
@@ -29,9 +30,11 @@ type Entity[T any] struct{ class *class }
 //	func (a *Account) Since(ctx *motet.EntityContext, p P, send func(Item) error) error // CallStreamWith
 //
 // The exported fields of the struct are the state, and have the tags of a message (see Register). They are saved if a method has
-// changed them, and restored if it returns an error. Unexported fields are neither stored nor restored. A field of the type RowList
-// or RowMap is a collection that is stored beside the state. The struct can also have the hooks of an Actor, and Receive for other
-// messages. These take an *EntityContext too, and their changes are saved in the same way.
+// changed them, and restored if it returns an error. After a method, they have the values that a load would give: a time is in UTC.
+// A cache has the tag `msgpack:"-"`, and is neither stored nor restored. An unexported field needs no tag if its type is more than
+// data, as a connection, a function or a mutex is. A field of the type RowList or RowMap is a collection that is stored beside
+// the state. The struct can also have the hooks of an Actor, and Receive for other messages. These take an *EntityContext too, and
+// their changes are saved in the same way.
 //
 // Several types can have one name, as two releases in a test do. Each system then uses the one that it hosts or calls.
 //
@@ -52,11 +55,11 @@ func (e *Entity[T]) Host(system *System, create func() T, options ...HostOptions
 //
 // create makes each instance, with its connections and the initial values of its fields. A field keeps that value if the stored
 // state lacks it. If T is a pointer, create can be nil, which stands for the zero struct. If T is an interface, Props calls it
-// once, to learn the fields. For a durable class it makes one more sample: an initial value that differs from that of the sample,
-// as a random code does, is saved when the instance starts.
+// once, to learn the fields. For a durable class it makes one more sample: once the initial value of a field has differed from that of
+// the sample, as a random code does, it is saved whenever an instance starts.
 //
-// Starting it returns ErrInvalid if a state cannot contain an exported field, if OpenToClients names an unknown method, or if a
-// class with rows is not durable.
+// Starting it returns ErrInvalid if a state cannot contain an exported field, if it would lose a field that is unexported or hidden
+// from JSON, if OpenToClients names an unknown method, or if a class with rows is not durable.
 func (e *Entity[T]) Props(create func() T) Props {
 	c := e.class
 	create, err := orZero(create)
@@ -75,19 +78,19 @@ func (e *Entity[T]) Props(create func() T) Props {
 		return Props{Settings: map[string]string{}, invalid: err}
 	}
 	var once sync.Once
-	var initial []byte
-	usual := func() []byte {
+	var sampled *value.Defaults
+	defaults := func() *value.Defaults {
 		once.Do(func() {
 			if sample := (object{class: c, instance: create()}); sample.noteInitial() == nil {
-				initial = sample.initial
+				sampled = sample.layout.fields.DefaultsOf(sample.fields, sample.initial)
 			}
 		})
-		return initial
+		return sampled
 	}
-	props := Props{New: func() Actor { return &object{class: c, instance: create(), usual: usual} }, class: c}
+	props := Props{New: func() Actor { return &object{class: c, instance: create(), defaults: defaults} }, class: c}
 	if c.isDurable() {
 		props.declare = func(s *System) error {
-			usual() // now, so that even a coarse time of creation differs from it
+			defaults() // now, so that even a coarse time of creation differs from it
 			_, err := s.declareState(l)
 			return err
 		}

@@ -25,8 +25,8 @@ type object struct {
 	initial, saved []byte
 	// isLoaded is false until the stored state has been read, and after a read has failed.
 	isLoaded bool
-	// usual returns the initial fields of a sample. It is nil once it is known that no default of this instance must be stored.
-	usual func() []byte
+	// defaults tells which initial values are computed. It is nil once it is known that none of this instance must be stored.
+	defaults func() *value.Defaults
 	// lacksDefault is true while the state lacks a default that the next instance could compute differently.
 	lacksDefault bool
 	// dirty is true from the start of a method until its changes are saved.
@@ -159,14 +159,14 @@ func (o *object) PostRestart(ctx *Context, reason *Error) error {
 		return o.runHook(ctx, "PostRestart", reflect.ValueOf(reason))
 	case o.has("PreStart"):
 		return o.runHook(ctx, "PreStart")
-	case o.usual != nil: // to store its computed defaults
+	case o.defaults != nil: // to store its computed defaults
 		return o.run(ctx, func() error { return nil }, nil)
 	}
 	return nil
 }
 
 func (o *object) PreRestart(ctx *Context, reason *Error) error {
-	o.usual, o.lacksDefault = nil, false
+	o.defaults, o.lacksDefault = nil, false
 	o.leaveFields(ctx)
 	if o.has("PreRestart") {
 		return o.runHook(ctx, "PreRestart", reflect.ValueOf(reason))
@@ -175,7 +175,7 @@ func (o *object) PreRestart(ctx *Context, reason *Error) error {
 }
 
 func (o *object) PostStop(ctx *Context) error {
-	o.usual, o.lacksDefault = nil, false              // A stop must not bring a deleted state back.
+	o.defaults, o.lacksDefault = nil, false           // A stop must not bring a deleted state back.
 	if int(ctx.record.number) == raw.TYPE_POST_STOP { // and not in place of PreRestart, whose changes do not count
 		defer o.leaveFields(ctx)
 	}
@@ -231,8 +231,8 @@ func (o *object) start(ctx *Context) (err error) {
 	}
 	if err != nil {
 		o.layout = nil
-	} else if ctx.step == nil || o.usual() == nil || bytes.Equal(o.usual(), o.initial) {
-		o.usual = nil
+	} else if ctx.step == nil || o.defaults() == nil || !o.defaults().Compare(o.fields, o.initial) {
+		o.defaults = nil
 	}
 	return err
 }
@@ -300,7 +300,7 @@ func (o *object) load(ctx *Context) error {
 		return nil
 	}
 	// Most refusals come before any change, and then nothing needs to be decoded.
-	if data, err := o.encode(); err == nil {
+	if data, err := o.settle(ctx); err == nil {
 		defer data.free()
 		if bytes.Equal(data.Bytes(), o.saved) {
 			return nil
@@ -311,7 +311,7 @@ func (o *object) load(ctx *Context) error {
 
 func (o *object) loadStored(ctx *Context) (err error) {
 	actor, step := ctx.step.actor.handle, ctx.step.number
-	o.lacksDefault = o.usual != nil
+	o.lacksDefault = o.defaults != nil
 	defer func() { o.isLoaded = err == nil }()
 	if number := raw.Step_state_type(actor, step); number == 0 {
 		err = o.decode(ctx, o.initial)
@@ -321,8 +321,8 @@ func (o *object) loadStored(ctx *Context) (err error) {
 			return err
 		}
 		takeBytes(stored, func(data []byte) {
-			if err = o.decodeStored(ctx, number, data); err == nil && o.usual != nil {
-				o.lacksDefault = o.lacksComputed(ctx, data)
+			if err = o.decodeStored(ctx, number, data); err == nil && o.defaults != nil {
+				o.lacksDefault = o.defaults().LacksComputed(data)
 			}
 		})
 	}
@@ -330,17 +330,6 @@ func (o *object) loadStored(ctx *Context) (err error) {
 		o.saved, err = o.layout.fields.Append(o.saved[:0], o.fields)
 	}
 	return err
-}
-
-// lacksComputed returns whether the fields, which were just loaded from this state, would differ with the defaults of the sample.
-func (o *object) lacksComputed(ctx *Context, stored []byte) bool {
-	sample := object{layout: o.layout, fields: reflect.New(o.fields.Type()).Elem(), initial: o.usual()}
-	if sample.decode(ctx, stored) != nil {
-		return false
-	}
-	own, _ := o.layout.fields.Append(nil, o.fields)
-	other, _ := o.layout.fields.Append(nil, sample.fields)
-	return !bytes.Equal(own, other)
 }
 
 func (o *object) decodeStored(ctx *Context, number int, data []byte) error {
@@ -357,7 +346,7 @@ func (o *object) decodeStored(ctx *Context, number int, data []byte) error {
 
 // save stores the fields if they have changed, and answers the caller.
 func (o *object) save(ctx *Context, answer func() error) error {
-	data, err := o.encode()
+	data, err := o.settle(ctx)
 	if err != nil {
 		return err // a bug of the method, so the object is created again
 	}
@@ -378,6 +367,22 @@ func (o *object) save(ctx *Context, answer func() error) error {
 	}
 	o.dirty = false
 	return nil
+}
+
+// settle encodes the fields, and gives them the values that a load would.
+func (o *object) settle(ctx *Context) (*payload, error) {
+	data, err := o.encode()
+	if err != nil || !o.layout.fields.CanDrift() {
+		return data, err
+	}
+	replaced, err := o.layout.fields.Settle(o.fields, !bytes.Equal(data.Bytes(), o.saved), (*resolver)(ctx.System()))
+	if err == nil && !replaced {
+		return data, nil
+	}
+	if data.free(); err != nil {
+		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf("the fields of %T could not be loaded again: %v", o.instance, err)}
+	}
+	return o.encode()
 }
 
 // reset gives the fields their initial values, after the state was deleted.
@@ -407,6 +412,10 @@ func (o *object) decode(ctx *Context, data []byte) error {
 		set = value.State.Restore
 	}
 	return o.layout.state.read(data, func(data []byte) error {
-		return set(o.layout.fields, data, o.initial, o.fields, (*resolver)(ctx.System()))
+		err := set(o.layout.fields, data, o.initial, o.fields, (*resolver)(ctx.System()))
+		if err == nil && o.isSeen { // A field with the right encoding can still have another zone.
+			_, err = o.layout.fields.Settle(o.fields, false, (*resolver)(ctx.System()))
+		}
+		return err
 	})
 }

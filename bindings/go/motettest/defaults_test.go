@@ -19,7 +19,7 @@ type (
 	// plainCustomer is the first release, and codedCustomer gains a field with a computed default.
 	plainCustomer struct {
 		Visits int
-		code   *int
+		code   *int `msgpack:"-"`
 	}
 	codedCustomer struct {
 		plainCustomer

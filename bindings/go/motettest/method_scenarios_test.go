@@ -55,22 +55,22 @@ type (
 	ledger struct {
 		Lines motet.RowList[int64]
 		Marks motet.RowMap[int64]
-		j     *journal
+		j     *journal `msgpack:"-"`
 	}
 	player struct {
 		Total int
-		j     *journal
+		j     *journal `msgpack:"-"`
 	}
 	firstCard  struct{ j *journal }
 	secondCard struct{ j *journal }
 	firstTill  struct {
 		Paid int
-		j    *journal
+		j    *journal `msgpack:"-"`
 	}
 	secondTill struct {
 		Paid     int
 		Currency string
-		j        *journal
+		j        *journal `msgpack:"-"`
 	}
 )
 
@@ -285,7 +285,7 @@ func (c *secondCard) Charge(_ *motet.Attempt, m money) error { return c.j.note("
 type gauge[T any] struct {
 	Count int
 	Level T
-	j     *journal
+	j     *journal `msgpack:"-"`
 }
 
 func (g *gauge[T]) Read(*motet.EntityContext) error {

@@ -26,7 +26,7 @@ type (
 		Notes   []string
 		Tags    map[string]int
 		// calls is not stored. custom is the body of Do and Count.
-		calls  int
+		calls  int `msgpack:"-"`
 		custom script
 	}
 	script = func(w *wallet, ctx *motet.EntityContext, name string) error
@@ -495,7 +495,7 @@ func TestProducerOfReceiveReadsTheFieldsAndKeepsItsRefusal(t *testing.T) {
 // former is an earlier release of wallet, whose fields are those of a struct.
 type former[Fields any] struct {
 	Fields Fields `msgpack:",inline"`
-	next   Fields
+	next   Fields `msgpack:"-"`
 }
 
 func (f *former[Fields]) Receive(ctx *motet.EntityContext, message any) error {

@@ -16,6 +16,8 @@ type record struct {
 	byName map[string]fieldName
 	// partial is true if a copy of the struct could have more than its fields in a message.
 	partial bool
+	// hidden are the members with data that are left out without Motet's own tag. A state or a row would lose them.
+	hidden []reflect.StructField
 	// collections are the fields with rows, which only a state can have. Each has the name from its tag, and its whole index.
 	collections []reflect.StructField
 }
@@ -137,6 +139,9 @@ func (b *builder) addFields(to *record, goType reflect.Type, path []int, offset 
 		switch flat := tags.flat && classOf(inner) == classRecord; {
 		case tags.skipped || !flat && !member.IsExported():
 			to.partial = to.partial || member.Type.Size() > 0
+			if member.Tag.Get("msgpack") != "-" && member.Name != "_" && holdsData(member.Type, map[reflect.Type]bool{}) {
+				to.hidden = append(to.hidden, member)
+			}
 		case isMarked(member.Type, "rows"):
 			to.collections = append(to.collections, reflect.StructField{Name: tags.name, Type: member.Type, Index: index})
 		case flat && inner != member.Type && !member.IsExported():

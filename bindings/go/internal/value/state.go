@@ -6,7 +6,11 @@ import (
 )
 
 // State converts the exported fields of a struct that is an entity. It leaves the other fields as they are.
-type State struct{ *Form }
+type State struct {
+	*Form
+	// drifts has the forms inside it whose values a load can change.
+	drifts map[*Form]drift
+}
 
 // StateOf returns the state of a struct. Unlike a message, it can have no exported field, and all of them have a default.
 func StateOf(goType reflect.Type) (State, error) {
@@ -15,11 +19,14 @@ func StateOf(goType reflect.Type) (State, error) {
 		err := b.addFields(fields, goType, nil, 0)
 		return variant(Form{goType: goType, class: classRecord, record: fields}), err
 	})
-	for i := 0; err == nil && i < len(t.record.fields); i++ {
+	if err != nil {
+		return State{}, err
+	}
+	for i := range t.record.fields {
 		f := &t.record.fields[i]
 		f.stored, f.omitted = true, nil // A field that is left out could look like one that was renamed.
 	}
-	return State{t}, err
+	return State{t, driftsIn(t)}, nil
 }
 
 // Collections returns the fields of the types RowList and RowMap, which are not a part of the state.

@@ -33,7 +33,7 @@ type (
 		Tags          motet.RowMap[string]
 		Seats, Prices motet.RowList[Seat]
 
-		class string
+		class string `msgpack:"-"`
 	}
 	Worker struct{}
 
