@@ -50,7 +50,7 @@ final class ClassFile {
                 .anyMatch(each -> each.className().stringValue().matches("(L|.*[/$])Nullable;"));
     }
 
-    private static ClassModel parse(Class<?> type) throws IOException {
+    static ClassModel parse(Class<?> type) throws IOException {
         try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
             if (file == null) {
                 throw new IOException("its class loader does not offer the class file");

@@ -12,8 +12,11 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
 
 /**
  * Writes values of Java as MessagePack. Records become maps, and refs become extension type 1 with their full path. For
@@ -36,13 +39,31 @@ final class Encoder {
 
     private static final int USUAL_BYTES = 256;
 
+    /** Whether a state has a value without a declared type that is read as another one. */
+    boolean hasConverted;
+
     private final boolean isForJson;
     private boolean checksEachPart; // With the engine, for JSON.
+    private boolean isForState;
     private byte[] out = new byte[USUAL_BYTES];
     private int end;
 
     Encoder(boolean isForJson) {
         this.isForJson = isForJson;
+    }
+
+    /** Returns an encoder that refuses a collection which would behave in another way once it is loaded. */
+    static Encoder forState() {
+        Encoder made = new Encoder(false);
+        made.isForState = true;
+        return made;
+    }
+
+    private static void checkUnsorted(boolean isSorted) {
+        if (isSorted) {
+            throw new TypeMismatch("this is a sorted collection, but a loaded one keeps the order of insertion; use a"
+                    + " LinkedHashMap or a LinkedHashSet");
+        }
     }
 
     /** Returns the bytes of a value, or fails with INVALID. */
@@ -82,6 +103,18 @@ final class Encoder {
     byte[] writePayload(Form form, Object value) {
         form.write(this, value, 0);
         return Arrays.copyOf(out, end);
+    }
+
+    /** Writes a value whose declared type is Object. */
+    void writeUntyped(Object value, int depth) {
+        if (isForState) {
+            hasConverted |= switch (value) {
+                case null -> false;
+                case String _, Long _, Double _, Boolean _, byte[] _, Instant _, ActorRef _, NdArray _ -> false;
+                default -> !(value instanceof List || value instanceof Map);
+            };
+        }
+        write(value, depth);
     }
 
     /** Writes a value without a declared type. depth: the number of lists, maps and records around it. */
@@ -126,7 +159,9 @@ final class Encoder {
             if (isForJson) {
                 throw new TypeMismatch("JSON has no arrays with a shape; use a message type without +json, or a list");
             }
+            boolean hadConverted = hasConverted; // The parts of an array are read as they were.
             write(ArrayForm.toMap(array), depth);
+            hasConverted = hadConverted;
         } else if (ScalarForm.of(value.getClass()) != null
                 && value.getClass() != Object.class) { // All others are sent as text.
             writeText(value.toString());
@@ -203,6 +238,7 @@ final class Encoder {
     /** depth: that of the list. */
     void writeList(Collection<?> elements, Form item, int depth) {
         int inner = within(depth);
+        checkUnsorted(isForState && elements instanceof SortedSet);
         int size = elements.size();
         writeSize(0x90, 0xdc, size);
         int index = 0;
@@ -220,6 +256,7 @@ final class Encoder {
     /** depth: that of the map. */
     void writeMap(Map<?, ?> map, Form keys, Form values, int depth) {
         int inner = within(depth);
+        checkUnsorted(isForState && map instanceof SortedMap);
         int size = map.size();
         writeMapSize(size);
         int written = 0;

@@ -10,9 +10,9 @@ package dev.motet;
  * throws, its changes are undone. After a {@link Refusal} the instance stays, and after any other exception it restarts.
  *
  * <p>The fields can have the types of the components of a message, and {@link Field} gives them former names. They cannot be
- * final, because Motet sets them. A field that a stored state lacks keeps its initial value. If that differs between two instances, as a
- * random code does, it is saved when the instance starts. A {@code transient} field is neither
- * stored nor undone, so it suits caches, connections and injected values. An entity cannot be a proxy.
+ * final, because Motet sets them. A field that a stored state lacks keeps its initial value. Unless that is a constant, it is
+ * saved when the instance starts, so a random code never changes. A {@code transient} field is neither stored nor undone, so it
+ * suits caches, connections and injected values. An entity cannot be a proxy.
  *
  * <p>A field that is a {@link RowList} or {@link RowMap} is not a part of the state, so it can grow without limit.
  *

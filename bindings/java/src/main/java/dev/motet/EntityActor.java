@@ -197,7 +197,7 @@ final class EntityActor implements Actor {
     private boolean load(boolean isHook) {
         long self = context.self().handle();
         int stored = Motet.step_state_type(self, step.number());
-        boolean hasComputed = initial != type.fields().usualInitial;
+        boolean hasComputed = type.fields().hasComputed();
         if (stored == 0) {
             lacksDefault = hasComputed;
             if (hasStarted) {
@@ -223,7 +223,7 @@ final class EntityActor implements Actor {
             return false;
         }
         saved = type.fields().encode(entity);
-        lacksDefault = hasComputed && type.fields().lacksComputed(payload, initial, context.system()::ref);
+        lacksDefault = hasComputed && type.fields().lacksComputed(payload, context.system()::ref);
         return true;
     }
 
@@ -235,7 +235,7 @@ final class EntityActor implements Actor {
 
     private boolean hasFields(byte[] payload) {
         try {
-            return Arrays.equals(type.fields().encode(entity), payload);
+            return Arrays.equals(type.fields().settle(entity, context.system()::ref), payload);
         } catch (MotetException unfit) {
             return false; // A field has a value that cannot be encoded, so it differs.
         }
@@ -243,7 +243,7 @@ final class EntityActor implements Actor {
 
     /** Ends the code of the entity that has succeeded. */
     private void save() {
-        byte[] present = type.fields().encode(entity);
+        byte[] present = type.fields().settle(entity, context.system()::ref);
         if (step != null) {
             step.releasePosts().forEach(PostedCall::send);
         }

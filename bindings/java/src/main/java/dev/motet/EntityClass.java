@@ -1,7 +1,6 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -103,8 +102,6 @@ final class EntityClass implements Supplier<Actor> {
         if (entity.getClass() != stored.type || entity.context != null) {
             throw invalid("needs a factory that returns a new instance of the same class each time");
         }
-        byte[] initial = stored.encode(entity);
-        return new EntityActor(
-                this, entity, Arrays.equals(initial, stored.usualInitial) ? stored.usualInitial : initial);
+        return new EntityActor(this, entity, stored.initialOf(entity));
     }
 }

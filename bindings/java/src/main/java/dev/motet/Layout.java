@@ -77,8 +77,12 @@ final class Layout extends Shape {
 
     /** Fails with INVALID if a value does not fit. what: the start of that error. */
     byte[] encode(Message message, String what) {
+        return encode(new Encoder(false), message, what);
+    }
+
+    byte[] encode(Encoder out, Message message, String what) {
         try {
-            return new Encoder(false).writePayload(form, message);
+            return out.writePayload(form, message);
         } catch (TypeMismatch mismatch) {
             throw mismatch.within(name).as(Code.INVALID, what);
         }

@@ -30,7 +30,7 @@ class ScalarForm extends Form {
 
         @Override
         void write(Encoder out, Object value, int depth) {
-            out.write(value, depth);
+            out.writeUntyped(value, depth);
         }
 
         @Override

@@ -1,27 +1,27 @@
 package dev.motet;
 
-import static java.time.temporal.ChronoUnit.DAYS;
-
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** The fields of a subclass of {@link Entity}: those that are its state, and its collections of rows. */
 final class StoredFields {
     final Layout state;
     final List<RowField> collections = new ArrayList<>();
-    final byte[] usualInitial; // Most instances share it. One that differs from it has a computed default.
     final Class<?> type;
     private final String name;
     private final java.lang.reflect.Field[] fields;
+    private final Object[] usualValues; // Those of a sample.
+    private final byte[] usualInitial; // Their payload, which most instances share.
+    private final Set<Integer> computed = ConcurrentHashMap.newKeySet(); // The fields whose defaults must be stored.
 
     /** Fails with INVALID if the class does not follow the rules. */
     StoredFields(Methods methods, Entity<?> sample) {
@@ -36,20 +36,13 @@ final class StoredFields {
         addFields(type, stored, parts);
         fields = stored.toArray(java.lang.reflect.Field[]::new);
         state = new Layout(methods.name, type.getName(), parts, Map.of(), true);
-        Object[] values = read(sample);
-        for (int i = 0; i < values.length; i++) {
-            if (values[i] instanceof SortedMap || values[i] instanceof SortedSet) {
-                throw invalid("has a sorted collection in the field " + fields[i].getName()
-                        + ", but a loaded one keeps the order of insertion; use a LinkedHashMap or a LinkedHashSet");
-            }
-        }
         collections.forEach(collection -> collection.in(sample));
-        for (int i = 0; i < values.length; i++) {
-            if (values[i] instanceof LocalDate day && Math.abs(DAYS.between(day, LocalDate.now())) <= 1) {
-                values[i] = LocalDate.EPOCH; // Today's date is computed, although two instances agree on it.
-            }
-        }
-        usualInitial = encodeValues(values);
+        usualValues = read(sample);
+        usualInitial = encodeValues(Encoder.forState(), usualValues);
+        Predicate<String> mayCompute = Constructors.mayCompute(type);
+        IntStream.range(0, fields.length)
+                .filter(i -> mayCompute.test(fields[i].getName()))
+                .forEach(computed::add);
     }
 
     private void addFields(Class<?> owner, List<java.lang.reflect.Field> stored, List<Shape.Part> parts) {
@@ -93,22 +86,65 @@ final class StoredFields {
 
     /** Returns the stored fields of an instance as a payload. Fails with INVALID if one does not fit its type. */
     byte[] encode(Entity<?> entity) {
-        return encodeValues(read(entity));
+        return encodeValues(Encoder.forState(), read(entity));
     }
 
-    private byte[] encodeValues(Object[] values) {
-        return state.encode(state.make(values), "the fields cannot be stored: ");
+    private byte[] encodeValues(Encoder out, Object[] values) {
+        return state.encode(out, state.make(values), "the fields cannot be stored: ");
     }
 
-    /** Returns whether a payload lacks a field for which an instance with these initial values has a computed default. */
-    boolean lacksComputed(byte[] payload, byte[] initial, Function<String, ActorRef> refs) {
-        Object[] stored = decode(payload, refs);
-        Object[] own = decode(initial, refs);
-        Object[] usual = decode(usualInitial, refs);
-        for (int i = 0; i < stored.length; i++) {
-            usual[i] = stored[i] == RecordForm.MISSING ? usual[i] : own[i];
+    /**
+     * Returns the fields of a new instance as a payload. A factory can set them too, so one that differs from the sample counts as
+     * computed from now on.
+     */
+    byte[] initialOf(Entity<?> entity) {
+        byte[] initial = encode(entity);
+        if (Arrays.equals(initial, usualInitial)) {
+            return usualInitial;
         }
-        return !Arrays.equals(encodeValues(own), encodeValues(usual));
+        Object[] values = read(entity);
+        IntStream.range(0, fields.length)
+                .filter(i -> !computed.contains(i) && !isEqual(state.form.formOf(i), values[i], usualValues[i]))
+                .forEach(computed::add);
+        return initial;
+    }
+
+    /** Returns whether the next instance could begin with other values. */
+    boolean hasComputed() {
+        return !computed.isEmpty();
+    }
+
+    /** Returns whether a payload lacks a field that has a computed default. */
+    boolean lacksComputed(byte[] payload, Function<String, ActorRef> refs) {
+        Object[] stored = decode(payload, refs);
+        return computed.stream().anyMatch(i -> stored[i] == RecordForm.MISSING);
+    }
+
+    /**
+     * Encodes the fields, and gives them the values that a load would. Only an Object can change on the way, as an Integer becomes
+     * a Long. A field without such a value keeps its object.
+     */
+    byte[] settle(Entity<?> entity, Function<String, ActorRef> refs) {
+        Object[] own = read(entity);
+        Encoder out = Encoder.forState();
+        byte[] payload = encodeValues(out, own);
+        if (!out.hasConverted) {
+            return payload;
+        }
+        Object[] loaded;
+        try {
+            loaded = decode(payload, refs);
+        } catch (TypeMismatch unreadable) {
+            throw unreadable.within(name).as(Code.INVALID, "the fields could not be loaded again: ");
+        }
+        for (int i = 0; i < fields.length; i++) {
+            Encoder field = Encoder.forState();
+            field.writePayload(state.form.formOf(i), own[i]);
+            if (field.hasConverted) {
+                write(entity, i, loaded[i]);
+            }
+        }
+        return encode(entity);
     }
 
     /**

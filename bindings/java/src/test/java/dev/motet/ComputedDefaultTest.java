@@ -1,12 +1,20 @@
 package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.store.ListKeys;
 import dev.motet.testkit.TestKit;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -60,6 +68,83 @@ class ComputedDefaultTest {
         LocalDate since = LocalDate.now();
     }
 
+    /** Two new instances nearly always agree on it. */
+    static class WithRareDraw extends Plain {
+        boolean hasWon = Math.random() < 1e-12;
+    }
+
+    enum Tier {
+        BASIC
+    }
+
+    record Address(String city, List<String> lines) {}
+
+    record Ticket(double code) {
+        Ticket() {
+            this(Math.random());
+        }
+    }
+
+    static class Mixed extends Plain {
+        static final long STARTED = System.nanoTime();
+
+        long limit = 3 * 1024;
+        String name = "";
+        Tier tier = Tier.BASIC;
+        BigDecimal balance = BigDecimal.ZERO;
+        Optional<Duration> pause = Optional.of(Duration.ofSeconds(5));
+        Map<String, Long> counts = new HashMap<>(Map.of("a", 1L));
+        Address address = new Address("Bonn", List.of());
+        int[] sizes = {1, 2};
+        transient Object lock = new Object();
+        int unset;
+        long started = STARTED;
+        Ticket ticket = new Ticket();
+        List<Double> draws = new ArrayList<>();
+        int given;
+        int first;
+        int second;
+        boolean isChosen;
+
+        Mixed(int given) {
+            this.given = given;
+            first = second = given;
+            draws.add(Math.random());
+            if (Math.random() < 0.5) {
+                isChosen = true;
+            }
+        }
+    }
+
+    static class WithHelper extends Plain {
+        WithHelper() {
+            draw();
+        }
+
+        private void draw() {
+            visits = (int) (2 * Math.random());
+        }
+    }
+
+    static class WithObject extends Plain {
+        Map<String, Object> extras = new HashMap<>();
+
+        @Override
+        public void visit() {
+            extras.put("visits", 2);
+        }
+
+        @Override
+        public void leave() {
+            extras = new TreeMap<>(extras);
+        }
+
+        @Override
+        public String look() {
+            return extras.get("visits").getClass().getSimpleName();
+        }
+    }
+
     private ActorSystem system;
 
     private void deploy(Supplier<Plain> release) {
@@ -96,6 +181,42 @@ class ComputedDefaultTest {
             assertEquals(List.of("back", "new", "old", "stream"), storedKeys());
             assertEquals(seen, keys.stream().map(key -> customer(key).look()).toList());
             assertEquals(shown.get(0), customer("stream").look());
+        });
+    }
+
+    @Test
+    void aRandomDefaultIsStoredAlthoughInstancesAgreeOnIt() throws Exception {
+        TestKit.run(1, kit -> {
+            deploy(WithRareDraw::new);
+            customer("reader").look();
+            assertEquals(List.of("reader"), storedKeys());
+        });
+    }
+
+    @Test
+    void onlyLiteralsAndWhatIsMadeOfThemAreConstants() {
+        assertEquals(
+                List.of("lock", "started", "ticket", "draws", "given", "first", "second", "isChosen"),
+                Stream.of(Mixed.class.getDeclaredFields())
+                        .map(java.lang.reflect.Field::getName)
+                        .filter(Constructors.mayCompute(Mixed.class))
+                        .toList());
+        assertTrue(Constructors.mayCompute(WithHelper.class).test("visits"));
+    }
+
+    @Test
+    void aMethodSeesTheValuesThatALoadGives() throws Exception {
+        TestKit.run(1, kit -> {
+            deploy(WithObject::new);
+            for (int round = 0; round < 2; round++) { // The second one does not change the encoding.
+                customer("ada").visit();
+                assertEquals("Long", customer("ada").look());
+            }
+            String error =
+                    assertThrows(MotetException.class, customer("ada")::leave).getMessage();
+            assertTrue(error.contains("extras: this is a sorted collection"), error);
+            deploy(WithObject::new);
+            assertEquals("Long", customer("ada").look());
         });
     }
 

@@ -212,7 +212,7 @@ class SignatureTest {
                 "the final field secret", WithFinal::new,
                 "make it transient", WithConnection::new,
                 "shops.owner: null is not allowed", WithNull::new,
-                "sorted collection in the field prices", WithSorted::new,
+                "prices: this is a sorted collection", WithSorted::new,
                 "would never be called", WithWrongHook::new,
                 "needs the initial value new RowList<>()", WithNullRows::new,
                 "has rows in its field sales, so it must be durable", WithRows::new,
