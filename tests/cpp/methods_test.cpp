@@ -232,6 +232,29 @@ TEST_F(CppMethods, ComputedDefaultIsStoredBeforeACallerSeesIt) {
               (std::vector{look("back"), look("new"), look("old"), look("stream"), look("newer"), look("older")}));
 }
 
+struct WithCoin : Customer {
+    static inline int tosses = 0;
+    int side = ++tosses % 2;
+    MOTET_FIELDS(visits, side)
+
+    int look() const { return side; }
+};
+
+TEST_F(CppMethods, DefaultThatHasDifferedOnceIsStoredEvenIfItEqualsTheSample) {
+    const auto sides = [&](int tosses) {
+        start();
+        WithCoin::tosses = tosses;
+        system->host(motet::actor<WithCoin>());
+        std::vector<int> seen;
+        for (const char *key : {"a", "b", "c", "d"}) {
+            seen.push_back(system->entity<Customer>(key).call<&Customer::look>().ask(patience).get());
+        }
+        return seen;
+    };
+    const std::vector<int> before = sides(0);
+    EXPECT_EQ(sides(1), before);
+}
+
 struct PlainItem {
     int count = 1;
     MOTET_FIELDS(count)

@@ -245,6 +245,20 @@ struct Constructed {
     int count = 0, size = 0;
     MOTET_FIELDS(count)
 };
+class Private {
+  public:
+    MOTET_FIELDS(cents_, paid_)
+
+  private:
+    std::int64_t cents_ = 0;
+    bool paid_ = false, taxed_ = false;
+};
+class Polymorphic {
+  public:
+    virtual ~Polymorphic() = default;
+    int count = 0, size = 0;
+    MOTET_FIELDS(count)
+};
 struct Complete : Teller, Has<int> {
     int count = 0;
     char cache[3] = {};
@@ -256,6 +270,8 @@ MOTET_MESSAGE(InPadding, "check.InPadding");      // error: or to MOTET_NOT_SENT
 MOTET_MESSAGE(Tagged, "check.Tagged");            // error: or to MOTET_NOT_SENT
 MOTET_MESSAGE(Extended, "check.Extended");        // error: or to MOTET_NOT_SENT
 MOTET_MESSAGE(Constructed, "check.Constructed");  // error: or to MOTET_NOT_SENT
+MOTET_MESSAGE(Private, "check.Private");          // error: or to MOTET_NOT_SENT
+MOTET_MESSAGE(Polymorphic, "check.Polymorphic");  // error: or to MOTET_NOT_SENT
 
 // A type that cannot be sent fails with its declaration, before any use.
 MOTET_MESSAGE(Has<Plain>, "check.A");                                  // error: declare them with MOTET_ENUM

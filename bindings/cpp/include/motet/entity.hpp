@@ -133,8 +133,8 @@ inline const motet_ref_t *running_method(const char *what) {
 // What keeps growing goes into MOTET_ROWS (motet/rows.hpp).
 //
 // An initial value such as a random code is stored when the instance starts, so that it does not change later. To tell
-// it from a constant, the props construct one more object. If the constructor takes a Context or a value that cannot be
-// copied, they cannot, and so all initial values are stored.
+// it from a constant, the props construct one more object. Once an instance has differed from that, all later ones
+// store their initial values. So do all instances if the constructor takes a Context or a value that cannot be copied.
 class Entity {
   public:
     // A class lists other messages as an actor class does (motet/behavior.hpp), such as those of a timer or the hooks

@@ -35,6 +35,12 @@
     static constexpr std::string_view motet_defaults(...) { return {}; }                                               \
     static constexpr ::motet::detail::Names motet_names(...) { return {}; }                                            \
     void motet_declares_fields() const {}                                                                              \
+    template <class MotetSelf> static constexpr std::size_t motet_count_members() {                                    \
+        if constexpr (requires { __builtin_structured_binding_size(MotetSelf); }) {                                    \
+            return __builtin_structured_binding_size(MotetSelf);                                                       \
+        }                                                                                                              \
+        return 0;                                                                                                      \
+    }                                                                                                                  \
     template <class MotetUse> auto motet_use_fields(MotetUse &&motet_use) { return motet_use(__VA_ARGS__); }           \
     template <class MotetUse> auto motet_use_fields(MotetUse &&motet_use) const { return motet_use(__VA_ARGS__); }
 
@@ -178,13 +184,24 @@ template <class Value, std::size_t... at> constexpr bool has_members(std::index_
            requires { Value{AnyEmptyBase<Value>{}, AnyMember<Value, at>{}...}; };
 }
 
+// Returns the number of members that a structured binding would have, which only the class itself may ask if some are
+// private. Returns 0 if there is no such binding, because both the class and a base have members.
+template <class Value> constexpr std::size_t count_members() {
+    if constexpr (HasFields<Value>) {
+        return Value::template motet_count_members<Value>();
+    }
+    return 0;
+}
+
 // Whether a struct certainly has more members than these. The members of an aggregate can be counted by initializing
-// them. For other classes, only a size that no padding can explain gives them away.
+// them. If those of another class cannot be counted, only a size that no padding can explain gives them away.
 template <class Value, class... Field, class... Other>
 constexpr bool has_further_members(Types<Field...>, Types<Other...>) {
     if constexpr (std::is_aggregate_v<Value>) {
         constexpr std::size_t others = (0 + ... + (sizeof(Other) / sizeof(std::remove_all_extents_t<Other>)));
         return has_members<Value>(std::make_index_sequence<sizeof...(Field) + others + 1>());
+    } else if constexpr (count_members<Value>() != 0) {
+        return count_members<Value>() > sizeof...(Field) + sizeof...(Other);
     } else {
         constexpr std::size_t unit = alignof(Value);
         constexpr std::size_t units =

@@ -6,6 +6,7 @@
 #include <motet/exception.hpp>
 #include <motet/scanner.hpp>
 
+#include <atomic>
 #include <cstdint>
 #include <new>
 #include <string>
@@ -148,11 +149,21 @@ class StoredFields {
           type_(is_durable_ ? check_number(type_of_state(motet_context_system(context)), name) : 0) {}
     ~StoredFields() = default;
 
-    void keep_initial_values(const std::string &usual, bool (*has_varying_parts)()) {
+    // has_differed: whether an object of the class has ever differed from its sample. A later one can equal that by
+    // chance, so the sample then proves nothing.
+    void keep_initial_values(const std::string &usual, std::atomic<bool> &has_differed, bool (*has_varying_parts)()) {
+        static const std::string no_sample;
         has_varying_parts_ = is_durable_ && has_varying_parts();
         encode(initial_);
         kept_ = initial_;
-        usual_ = is_durable_ && usual != initial_ ? &usual : nullptr;
+        if (is_durable_ && usual != initial_) {
+            usual_ = &usual;
+            if (!usual.empty()) {
+                has_differed = true;
+            }
+        } else if (is_durable_ && has_differed) {
+            usual_ = &no_sample;
+        }
     }
 
   private:
@@ -239,7 +250,7 @@ class StoredFields {
     std::string kept_;                    // the fields as the last finished handler has left them
     std::string replaced_;                // kept_ before its last change, if the class is not durable
     const void *paused_ = nullptr;        // the coroutine that has run last, if it waits
-    const std::string *usual_ = nullptr;  // see sample_fields(); nullptr if this object has the same values
+    const std::string *usual_ = nullptr;  // see sample_fields(); nullptr if no default is known to be computed
     bool is_durable_;
     motet_type_t type_;
     bool is_open_ = false;            // the fields may differ from kept_
@@ -268,7 +279,8 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
     StoredFieldsOf(Class &object, motet_context_t *context, const std::string &usual)
         : StoredFields(context, &type_of<State<Class>>, name) {
         state_.object = &object;
-        keep_initial_values(usual, [] {
+        static std::atomic<bool> has_differed = false;
+        keep_initial_values(usual, has_differed, [] {
             static const bool varies = schema_of<State<Class>>().find(R"("varies":true)") != std::string::npos;
             return varies;
         });
