@@ -83,6 +83,7 @@ class Entry:
     bytes: int
     outcome: str
     tags: dict[str, str] | None = None
+    drifts: bool = False  # the step has found a value in a field that a load would have changed
 
 
 @dataclass

@@ -22,6 +22,8 @@ def journals_are_whole(facts: Facts):
                 yield "a method has read other rows than were written", entry
             if entry.bytes != facts.items[entry.item].bytes:
                 yield "an argument has changed on its way", entry
+            if entry.drifts:
+                yield "a method has seen a value that the store does not have", entry
 
 
 def indexed_rows_match_the_journal(facts: Facts):

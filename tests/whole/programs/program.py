@@ -15,6 +15,8 @@ from plan import ATTEMPT_TIMEOUT, Item, Plan
 
 import motet
 
+ZONE = datetime.timezone(datetime.timedelta(hours=10))
+
 
 class No(motet.Refusal): ...
 
@@ -30,6 +32,7 @@ class Step:
     bytes: int
     outcome: str
     tags: dict[str, str] | None
+    drifts: bool
 
 
 @dataclasses.dataclass
@@ -106,6 +109,7 @@ class Release:
         ):
             count: int = 0
             stops: int = 0
+            last: datetime.datetime | None = None  # each step gives it a zone, which the store drops
             journal: motet.RowList[Step]
             tags: motet.RowMap[str]
             seats: motet.RowList[Seat]
@@ -180,7 +184,8 @@ class Release:
             for child in item.then:
                 self._issue(cell, child)
             cell.count += 1
-            cell.journal.append(Step(cell.count, id, self.stage.time_of(context.now), len(load), outcome, tags))
+            drifts, cell.last = bool(cell.last and cell.last.utcoffset()), context.now.astimezone(ZONE)
+            cell.journal.append(Step(cell.count, id, self.stage.time_of(context.now), len(load), outcome, tags, drifts))
         return cell.count
 
     async def work(self, id: int) -> int:

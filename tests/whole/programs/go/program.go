@@ -29,6 +29,7 @@ var (
 type (
 	Cell struct {
 		Count, Stops  int64
+		Last          *time.Time // Each step gives it a zone, which the store drops.
 		Journal       motet.RowList[Step]
 		Tags          motet.RowMap[string]
 		Seats, Prices motet.RowList[Seat]
@@ -43,6 +44,7 @@ type (
 		Bytes        int64
 		Outcome      string
 		Tags         *map[string]string
+		Drifts       bool
 	}
 	Seat    struct{ Name string }
 	Summary struct {
@@ -206,7 +208,8 @@ func (c *Cell) perform(ctx *motet.EntityContext, item *Item, load, outcome strin
 			c.issue(ctx, child)
 		}
 		c.Count++
-		step.Number = c.Count
+		step.Number, step.Drifts = c.Count, c.Last != nil && c.Last.Location() != time.UTC
+		c.Last = new(ctx.Now().In(time.FixedZone("", 10*60*60)))
 		c.Journal.Append(ctx, step)
 		return end(ctx, item, run)
 	})

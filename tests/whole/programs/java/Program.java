@@ -2,6 +2,7 @@ import dev.motet.*;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -27,7 +28,8 @@ public class Program {
             double at,
             long bytes,
             String outcome,
-            @Nullable Map<String, String> tags) {}
+            @Nullable Map<String, String> tags,
+            boolean drifts) {}
 
     record Seat(String name) {}
 
@@ -137,6 +139,10 @@ public class Program {
     abstract static class CellEntity<T extends Cell> extends Entity<T> implements Cell {
         long count;
         long stops;
+
+        @Nullable
+        Instant last; // The other languages give it a zone. An Instant has none, so it cannot drift.
+
         final RowList<Step> journal = new RowList<>();
         final RowMap<String> tags = new RowMap<>();
         final RowList<Seat> seats = new RowList<>();
@@ -204,7 +210,8 @@ public class Program {
                 }
                 if (item.has("peeks")) peek();
                 item.items("then").forEach(this::issue);
-                journal.append(new Step(++count, item.id(), Stage.timeOf(context.now()), load.length(), outcome, seen));
+                last = context.now();
+                journal.append(new Step(++count, item.id(), Stage.timeOf(last), load.length(), outcome, seen, false));
                 end(item, run);
                 return count;
             }
