@@ -9,7 +9,7 @@
 namespace motet {
 
 Result<std::unique_ptr<SpanFile>> SpanFile::open(const std::string &path) {
-    const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+    const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (file < 0) {
         return Status(Code::IO, "trace.file: cannot open \"" + path + "\": " + std::strerror(errno));
     }
