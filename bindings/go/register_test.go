@@ -134,7 +134,7 @@ func TestRegisterRejectsWithTheCure(t *testing.T) {
 		"Count: with omitempty": registering[struct {
 			Count *int `msgpack:",omitempty" default:"1"`
 		}](),
-		"Count: its default does not fit: int8 is expected, not 300": registering[struct {
+		"Count: its default does not fit: int8 is expected, not the given integer": registering[struct {
 			Count int8 `default:"300"`
 		}](),
 		`Pause: its default "5s" is not JSON`: registering[struct {
@@ -150,7 +150,7 @@ func TestRegisterRejectsWithTheCure(t *testing.T) {
 		"string is not a type of":       func() { RegisterEnum("red") },
 		"motet.color is an enum":        func() { RegisterEnum[color]("blue") },
 		`"a_b" and "AB" are one name`:   func() { RegisterEnum[spelled]("a_b", "AB") },
-		`not "blue"`:                    func() { Enum[color]{}.Fallback("blue") },
+		`not the given text`:            func() { Enum[color]{}.Fallback("blue") },
 		"motet.Deposit is not an inter": func() { RegisterUnion(Deposit{}) },
 		"a member must be a struct":     func() { RegisterUnion[holding](5) },
 		"motet.other is not a member":   func() { Union[event]{}.Fallback(other{}) },
@@ -242,8 +242,8 @@ func TestEveryPathRejectsTheSameValue(t *testing.T) {
 	system := local(t)
 	target, _ := probe(t, system)
 	for reason, message := range map[string]any{
-		`color: one of red, green is expected, not "RED"`:                                paint{"RED", matte},
-		"finish: one of matte, high_gloss, other is expected, not 7":                     paint{"red", 7},
+		`color: one of red, green is expected, not the given text`:                       paint{"RED", matte},
+		"finish: one of matte, high_gloss, other is expected, not the given integer":     paint{"red", 7},
 		"step: a motet.movement is expected, not nil":                                    booking{},
 		"step: one of motet.Deposit, *motet.Withdraw is expected, not *motet.Deposit":    booking{&Deposit{}},
 		"step: the *motet.Withdraw is nil":                                               booking{(*Withdraw)(nil)},
@@ -278,7 +278,7 @@ func inHandler(t *testing.T, system *System, run func(*Context) []error) []error
 
 func TestTypeMismatchesOfRequestsAndRepliesHaveOneSentence(t *testing.T) {
 	system, wrong := local(t), Message{"contract.Paint", map[string]any{"color": "blue", "finish": "matte"}}
-	const sentence = `contract.Paint.color: one of red, green is expected, not "blue"`
+	const sentence = `contract.Paint.color: one of red, green is expected, not the given text`
 	_, err := Ask[paint](within(t), echoOf(t, system), wrong)
 	wantError(t, err, ErrTypeMismatch, sentence)
 	_, err = Ask[paint](within(t), mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Reply(wrong) }), text{})

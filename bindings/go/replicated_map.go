@@ -59,7 +59,7 @@ func (m ReplicatedMap) Remove(ctx context.Context, key string) error {
 func (m ReplicatedMap) Get(ctx context.Context, key string, into any) (bool, error) {
 	pointer := reflect.ValueOf(into)
 	if pointer.Kind() != reflect.Pointer || pointer.IsNil() {
-		return false, &Error{Code: CodeInvalid, Message: fmt.Sprintf("Get needs a pointer to a variable, not %#v", into)}
+		return false, &Error{Code: CodeInvalid, Message: fmt.Sprintf("Get needs a pointer to a variable, not a %T", into)}
 	}
 	entry, err := requestOf[Entry](ctx, m.ref, GetEntry{key})
 	if err != nil || entry.Value == nil {

@@ -148,9 +148,10 @@ bool Value::is_untyped() const {
 }
 
 std::string Value::place() const {
-    return !parent_                           ? document_.schema_.name
-           : parent_->shape_ == Shape::record ? parent_->place() + '.' + name_
-                                              : parent_->place() + '[' + printable(name_) + ']';
+    return !parent_                                             ? document_.schema_.name
+           : parent_->shape_ == Shape::record                   ? parent_->place() + '.' + name_
+           : parent_->shape_ == Shape::map || parent_->is_set() ? parent_->place() + "[...]"
+                                                                : parent_->place() + '[' + name_ + ']';
 }
 
 Code Value::note(Status status) const { return document_.errors_.note(std::move(status)); }
@@ -307,7 +308,7 @@ Value *Value::find(std::string_view name) {
 Value *Value::part(std::string_view name) {
     Value *found = find(name);
     if (!found && (shape_ == Shape::map || is_set())) {
-        fail(Code::NOT_FOUND, "it has no key " + excerpt(name) + "; test for it first, or add it");
+        fail(Code::NOT_FOUND, "it has no such key; test for it first, or add it");
     }
     return found;
 }
@@ -348,7 +349,7 @@ Value *Value::add(std::optional<std::string_view> key) {
     const bool is_integer = key && !is_untyped() && encoding_of(own_type().parts[0].kind) == Encoding::integer;
     std::string packed_key = !key ? "" : is_integer ? packed_digits(*key) : packed_value(*key);
     if (key && packed_key.empty()) {
-        unfit("given the key " + excerpt(*key) + "; write an integer in decimal digits");
+        unfit("given this key; write an integer in decimal digits");
         return nullptr;
     }
     std::string name = key_as_text(head_of(packed_key));
@@ -415,7 +416,7 @@ int64_t Value::integer() {
         return static_cast<int64_t>(nanoseconds);
     }
     if (!found.negative && found.integer > INT64_MAX) {
-        fail(Code::TYPE_MISMATCH, std::to_string(found.integer) + " does not fit an int64_t; use motet_value_uint()");
+        fail(Code::TYPE_MISMATCH, "it does not fit an int64_t; use motet_value_uint()");
         return 0;
     }
     return static_cast<int64_t>(found.integer);
@@ -424,7 +425,7 @@ int64_t Value::integer() {
 uint64_t Value::natural() {
     const Field found = read({Form::integer}, "an unsigned integer");
     if (found.negative) {
-        fail(Code::TYPE_MISMATCH, key_as_text(found) + " does not fit a uint64_t; use motet_value_int()");
+        fail(Code::TYPE_MISMATCH, "it does not fit a uint64_t; use motet_value_int()");
     }
     return found.negative ? 0 : found.integer;
 }
@@ -531,15 +532,14 @@ Code Value::set_integer(int64_t number) {
     }
     const bool fits = range ? number >= range->least && (number < 0 || static_cast<uint64_t>(number) <= range->most)
                             : is_untyped() || encoding_of(kind) == Encoding::integer;
-    return fits ? assign(packed_value(number)) : unfit("set to the integer " + std::to_string(number));
+    return fits ? assign(packed_value(number)) : unfit("set to the given integer");
 }
 
 Code Value::set_natural(uint64_t number) {
     const TypeKind kind = own_type().kind;
     return number <= INT64_MAX ? set_integer(static_cast<int64_t>(number))
-           : is_untyped() || kind == TypeKind::u64 || kind == TypeKind::integer
-               ? assign(packed_value(number))
-               : unfit("set to the integer " + std::to_string(number));
+           : is_untyped() || kind == TypeKind::u64 || kind == TypeKind::integer ? assign(packed_value(number))
+                                                                                : unfit("set to the given integer");
 }
 
 // The library would pack a whole number as an integer.
@@ -557,14 +557,14 @@ Code Value::set_real(double number) {
 Code Value::set_text(std::string_view text) {
     const Type &type = own_type();
     if (!is_utf8(text)) {
-        return fail(Code::TYPE_MISMATCH, excerpt(text) + " is not UTF-8; declare such data as bytes");
+        return fail(Code::TYPE_MISMATCH, "the text is not UTF-8; declare such data as bytes");
     }
     if (type.kind == TypeKind::ref) {
         return assign(packed_extension(kRefExtension, text));
     }
     const bool fits = type.kind == TypeKind::named_enum ? find_member(type, text).has_value()
                                                         : is_untyped() || encoding_of(type.kind) == Encoding::text;
-    return fits ? assign(packed_value(text)) : unfit("set to the text " + excerpt(text));
+    return fits ? assign(packed_value(text)) : unfit("set to the given text");
 }
 
 Code Value::set_bytes(std::string_view bytes) {

@@ -187,7 +187,7 @@ static void the_first_mistake_fails_the_request(void) {
     CHECK_CODE(MOTET_E_TYPE_MISMATCH, motet_value_set_int(all, "small", 256));
     CHECK_REPORTED(MOTET_E_NOT_FOUND, "shapes.take.point: it has no field \"z\", only x, y");
     motet_value_set_int(fresh(), "small", 256);
-    CHECK_REPORTED(MOTET_E_TYPE_MISMATCH, "small: its type is u8, which cannot be set to the integer 256");
+    CHECK_REPORTED(MOTET_E_TYPE_MISMATCH, "small: its type is u8, which cannot be set to the given integer");
     motet_value_set_text(fresh(), "color", "blue");
     CHECK_REPORTED(MOTET_E_TYPE_MISMATCH, "enum (dark_red, green)");
     motet_value_set_text(fresh(), "name", "\xff");
@@ -201,7 +201,7 @@ static void the_first_mistake_fails_the_request(void) {
     CHECK(motet_value_at(motet_value_part(fresh(), "points"), 0) == NULL);
     CHECK_REPORTED(MOTET_E_NOT_FOUND, "none has the index 0");
     CHECK(motet_value_part(motet_value_part(fresh(), "counts"), "a") == NULL);
-    CHECK_REPORTED(MOTET_E_NOT_FOUND, "it has no key \"a\"");
+    CHECK_REPORTED(MOTET_E_NOT_FOUND, "it has no such key");
     for (const motet_value_t *tree = motet_value_part(fresh(), "tree"); tree != NULL;) {
         tree = motet_value_part(tree, "below");
     }

@@ -143,8 +143,8 @@ class Ask(Scratch):
             "{}": "shop.Order.items: the field is missing",
             '{"items": [], "prize": 1}': "shop.Order.prize: there is no such field; the fields are items, by_number",
             '{"items": [{"$type": "Item", "name": "a", "cont": 1}]}': "shop.Order.items[0].cont: there is no such",
-            '{"items": [{"$type": "Item", "name": 5}]}': "shop.Order.items[0].name: text is expected, not 5",
-            '{"items": [{"$type": "Box"}]}': 'shop.Order.items[0].$type: one of Gift, Item is expected, not "Box"',
+            '{"items": [{"$type": "Item", "name": 5}]}': "shop.Order.items[0].name: text is expected",
+            '{"items": [{"$type": "Box"}]}': "shop.Order.items[0].$type: one of Gift, Item is expected",
             '{"items": [{"$type": "Gift", "seal": "a"}]}': "shop.Order.items[0].seal: bytes in base64 are expected",
             '{"items": [], "by_number": {"x": ""}}': "shop.Order.by_number[key]: an integer is expected",
             '{"items": [], "at": "noon"}': "shop.Order.at: ",
@@ -195,7 +195,9 @@ class Ask(Scratch):
         )
         self.assertIn("the methods are clear(),", self.refusal(1, *ada, "accounts.status"))
         self.assertIn("amout: there is no such field", self.refusal(1, *ada, "deposit", "amout=1"))
-        self.assertIn('amount: an integer is expected, not "ten"', self.refusal(1, *ada, "deposit", "amount=ten"))
+        self.assertIn(
+            "amount: an integer is expected, not the given text", self.refusal(1, *ada, "deposit", "amount=ten")
+        )
         self.assertIn("expected NAME=VALUE", self.refusal(2, *ada, "deposit", "amount", "1"))
         self.assertIn("Amount is given twice", self.refusal(2, *ada, "deposit", "amount=1", "Amount=2"))
 

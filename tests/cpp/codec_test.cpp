@@ -130,7 +130,7 @@ TEST(CppCodec, EnumsAreNumbers) {
     const Staff staff{Clef::bass, {{Key::minor, {Key::major, Key::minor}}}};
     EXPECT_EQ(decoded<Staff>(encoded(staff)), staff);
     EXPECT_EQ(encoded(Key::major), Payload{2});
-    EXPECT_EQ(refusal<Key>({3}), "test.Value: a declared number of the enum is expected, not 3");
+    EXPECT_EQ(refusal<Key>({3}), "test.Value: a declared number of the enum is expected, not the given integer");
     EXPECT_EQ(decoded<Clef>({3}), Clef::unknown);
     EXPECT_EQ(encoded(Clef::unknown), Payload{0xff});
     EXPECT_NE(refusal<Clef>({0xc3}), "accepted");
@@ -148,16 +148,17 @@ TEST(CppCodec, NumbersMayBeLongerThanTheyMust) {
 
 TEST(CppCodec, WhatDoesNotFitIsNamed) {
     const std::string small = kDoesNotFit + "small: an integer from -128 to 127 is expected, not ";
-    EXPECT_EQ(refusal<Forms>(field("small", {0xcc, 0x80})), small + "128");
-    EXPECT_EQ(refusal<Forms>(field("small", {0xd1, 0xff, 0x7f})), small + "-129");
+    EXPECT_EQ(refusal<Forms>(field("small", {0xcc, 0x80})), small + "the given integer");
+    EXPECT_EQ(refusal<Forms>(field("small", {0xd1, 0xff, 0x7f})), small + "the given integer");
     EXPECT_EQ(refusal<Forms>(field("small", {0xc0})), small + "nil");
     EXPECT_EQ(refusal<Forms>(field("natural", {0xff})),
-              kDoesNotFit + "natural: an integer from 0 to 18446744073709551615 is expected, not -1");
-    EXPECT_EQ(refusal<Forms>(field("loud", {0x01})), kDoesNotFit + "loud: a boolean is expected, not 1");
+              kDoesNotFit + "natural: an integer from 0 to 18446744073709551615 is expected, not the given integer");
+    EXPECT_EQ(refusal<Forms>(field("loud", {0x01})),
+              kDoesNotFit + "loud: a boolean is expected, not the given integer");
     EXPECT_EQ(refusal<Forms>(field("bars", {0x92, 0x90, 0x91, 0x80})),
               kDoesNotFit + "bars[1][0]: an integer from -2147483648 to 2147483647 is expected, not a map");
     EXPECT_EQ(refusal<Forms>(field("pages", {0x81, 0xa1, 'a', 0xa0})),
-              kDoesNotFit + "pages[\"a\"]: an integer from -2147483648 to 2147483647 is expected, not text");
+              kDoesNotFit + "pages[...]: an integer from -2147483648 to 2147483647 is expected, not the given text");
     EXPECT_EQ(refusal<Forms>({0x81, 0xc1}), "test.Value: the payload is not MessagePack: parse error");
 }
 
@@ -190,12 +191,12 @@ TEST(CppCodec, TimesContainersAndNamesSurvive) {
     EXPECT_EQ(decoded<Kinds>(encoded(kinds)), kinds);
     EXPECT_EQ(encoded(Mode::fast), (Payload{0xa4, 'f', 'a', 's', 't'}));
     EXPECT_EQ(refusal<Kinds>(field("when", {0xd7, 0xff, 0, 0, 0, 4, 0, 0, 0, 0})),
-              kDoesNotFit + "when: the time has 1 ns after the second, more than the unit of the field can tell");
+              kDoesNotFit + "when: the time is more exact than the unit of the field");
     EXPECT_EQ(refusal<Kinds>(field("tags", {0x92, 0xa1, 'a', 0xa1, 'a'})),
               kDoesNotFit + "tags: an item of a set comes twice");
     EXPECT_EQ(refusal<Kinds>(field("two", {0x91, 0x01})), kDoesNotFit + "two: 2 items are expected, not 1");
     EXPECT_EQ(refusal<Kinds>(field("mode", {0xa1, 'x'})),
-              kDoesNotFit + "mode: one of slow, fast is expected, not \"x\"");
+              kDoesNotFit + "mode: one of slow, fast is expected, not the given text");
 }
 
 template <class Value> std::string unsent(const Value &value) {
@@ -224,7 +225,7 @@ TEST(CppCodec, WhatCannotBeSentIsNamed) {
     EXPECT_EQ(unsent(Doubt{{std::nullopt, motet::Ref()}, {}}),
               refused + "values[1]: the reference is empty; a std::optional<motet::Ref> can have no actor");
     EXPECT_EQ(unsent(Staff{static_cast<Clef>(9), {}}),
-              refused + "use: the enum has no declared member with the number 9");
+              refused + "use: the enum has no declared member with the given number");
     EXPECT_EQ(unsent(Doubt{{}, std::chrono::hours::max()}),
               refused + "within: a duration has 64 bits of nanoseconds, at most 292 years");
     Tree tree;

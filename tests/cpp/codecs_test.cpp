@@ -100,10 +100,7 @@ template <class T> std::string refusal(std::string_view payload) {
 }
 
 TEST(CppCodecs, WhatTheyDoNotReadOrWriteIsRefused) {
-    EXPECT_EQ(refusal<Job>("[1,"),
-              "test.Job+json: the text is not JSON: [json.exception.parse_error.101] parse error at line 1, column 4: "
-              "syntax error while parsing value - unexpected end of input; expected '[', '{', or a "
-              "literal");
+    EXPECT_EQ(refusal<Job>("[1,"), "test.Job+json: the text is not JSON: parse error at line 1, column 4");
     EXPECT_EQ(refusal<Job>("[1]"), "test.Job+json: a map is expected, not a list");
     EXPECT_EQ(refusal<Line>("\xff"), "test.Line+utf8: the payload is not UTF-8");
     EXPECT_EQ(refusal<Backwards>("\xff"), "test.Backwards+reverse: this cannot be turned");

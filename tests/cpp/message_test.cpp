@@ -78,8 +78,9 @@ TEST(CppMessage, MalformedPayloadsAreNamed) {
     EXPECT_EQ(refusal({0x81}), "test.Text: the payload is not MessagePack: insufficient bytes");
     EXPECT_EQ(refusal({0xc1}), "test.Text: the payload is not MessagePack: parse error");
     EXPECT_EQ(refusal({0x81, 0xa4, 't', 'e', 'x', 't', 0xa0, 0x80}), "test.Text: the payload has bytes after its end");
-    EXPECT_EQ(refusal({0x81, 0xa4, 't', 'e', 'x', 't', 0x07}), "test.Text.text: text is expected, not 7");
-    EXPECT_EQ(refusal({0x07}), "test.Text: a map is expected, not 7");
+    EXPECT_EQ(refusal({0x81, 0xa4, 't', 'e', 'x', 't', 0x07}),
+              "test.Text.text: text is expected, not the given integer");
+    EXPECT_EQ(refusal({0x07}), "test.Text: a map is expected, not the given integer");
 }
 
 TEST(CppMessage, DeclaredLengthsBeyondThePayloadAllocateNothing) {

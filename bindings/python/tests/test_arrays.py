@@ -196,7 +196,7 @@ def test_a_scalar_is_a_number(wire, hint, sent, received):
         ),
         (Any, numpy.zeros([1] * 33), ".value: an array of rank 32 or less is expected, not one of rank 33"),
         (int, numpy.timedelta64(5, "ns"), ".value: an integer is expected, not an object of timedelta64"),
-        (motet.Int8, numpy.int64(128), ".value: an integer from -128 to 127 is expected, not 128"),
+        (motet.Int8, numpy.int64(128), ".value: an integer from -128 to 127 is expected, not the given integer"),
     ],
 )
 def test_what_cannot_be_sent_is_refused(wire, hint, value, error):

@@ -216,7 +216,7 @@ def fits(check, *arguments):
 
 def test_a_mismatch_has_one_code_and_one_sentence_for_tells_asks_and_replies():
     wrong = motet.Message("contract.Paint", {"color": "blue", "finish": "matte"})
-    sentence = 'contract.Paint.color: one of red, green is expected, not "blue"'
+    sentence = "contract.Paint.color: one of red, green is expected, not the given text"
 
     async def main(system):
         letters = Probe(system)
@@ -253,7 +253,7 @@ def test_each_way_to_send_refuses_a_wrong_field():
 
     run_local(main)
     assert errors == 4 * [
-        f"contract.Transfer.amount_cents: an integer from {-(2**63)} to {2**63 - 1} is expected, not {2**63}"
+        f"contract.Transfer.amount_cents: an integer from {-(2**63)} to {2**63 - 1} is expected, not the given integer"
     ]
 
 

@@ -161,7 +161,7 @@ async def test_a_row_that_does_not_fit_is_parked_with_its_reason_and_later_ones_
         ("clear", {}, f'logs has no method "clear" {closed}'),
         ("paid", {"outcome": 1}, f'logs has no method "paid" {closed}'),
         ("add_line.reply", {"value": 1}, closed),
-        ("add_line", {"number": "one"}, 'number: an integer is expected, not "one"'),
+        ("add_line", {"number": "one"}, "number: an integer is expected, not the given text"),
         ("add_line", {"number": 1.5}, "number: an integer is expected, not a float"),
         ("add_line", {}, "number: the field is missing"),
         ("add_line", {"number": 1, "nmuber": 2}, "does not know addline(nmuber)"),

@@ -103,7 +103,7 @@ def test_a_strict_model_with_the_types_of_pydantic(wire):
     payload = wire.payload(profile)
     payload["position"] = payload.pop("rank")
     assert wire.read(Profile, payload) == profile
-    assert wire.rejects(Profile, payload | {"home": "nowhere"}) == '.home: a URL is expected, not "nowhere"'
+    assert wire.rejects(Profile, payload | {"home": "nowhere"}) == ".home: a URL is expected, not the given text"
     assert wire.refuses(Profile(**fields, more=1)).endswith(".more: the class has no such field: declare it")
 
 
@@ -132,7 +132,7 @@ def test_classes_of_the_libraries_are_values_everywhere(wire):
         (
             Order,
             {"item": "tea", "count": "5"},
-            '.count: an integer from -2147483648 to 2147483647 is expected, not "5"',
+            ".count: an integer from -2147483648 to 2147483647 is expected, not the given text",
         ),
         (Order, {"item": "tea", "parts": [{"serial": -1}]}, ".parts[0]: ValueError: '_serial' must be >= 0: -1"),
         (Line, {"body": "a", "width": 81}, ".width: Expected `int` <= 80"),

@@ -6,6 +6,7 @@ import logging
 import re
 from datetime import UTC, datetime, timedelta
 
+import pytest
 from conftest import script, until
 
 import motet
@@ -160,3 +161,51 @@ with motet.System() as node:
     for file in files:
         os.close(file)""")
     assert "open files" in ended.stdout and "ulimit -n" in ended.stdout, ended
+
+
+@motet.message("private.Payment")
+class Payment:
+    card: motet.Int32
+    fees: dict[str, int]
+
+
+@pytest.mark.parametrize(
+    ("fields", "reason"),
+    [
+        ({"card": "4111 1111", "fees": {}}, "private.Payment.card: an integer from"),
+        ({"card": 4111_1111_1111_1111, "fees": {}}, "is expected, not the given integer"),
+        ({"card": 1, "fees": {"4111@example.com": None}}, "private.Payment.fees[...]: an integer is expected, not nil"),
+    ],
+)
+def test_message_that_does_not_fit_is_logged_with_its_field_but_without_its_value(fields, reason):
+    lines = Lines()
+
+    async def story():
+        async with await member(log=lines.logger, level="info") as host, await member() as other:
+            till = other.ref(host.spawn(lambda context, payment: None).path)
+            with pytest.raises(motet.Error, match=re.escape(reason)):
+                await till.ask(motet.Message("private.Payment", fields))
+
+    Kit(1).run(story())
+    assert lines.having(reason)
+    assert not [line for line in lines.having("private.Payment") if re.search(r"4111[ @]|41111111", line)]
+
+
+def test_state_that_cannot_be_stored_is_logged_without_its_value():
+    class Wallet(motet.Entity, name="private-wallets"):
+        cards: dict[str, int] = {}
+
+        async def add(self) -> None:
+            self.cards["ada@example.com"] = "card of Ada"
+
+    lines = Lines()
+
+    async def story():
+        async with await member(log=lines.logger, level="info") as host:
+            host.host(Wallet)
+            with pytest.raises(motet.Error, match="an integer is expected, not the given text"):
+                await host.entity(Wallet, "a").add()
+
+    Kit(1).run(story())
+    assert lines.having("cards[...]: an integer is expected")
+    assert not lines.having("example.com") + lines.having("card of Ada")

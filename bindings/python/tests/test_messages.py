@@ -137,7 +137,7 @@ def test_keys_without_field_are_ignored_and_missing_ones_take_defaults():
     assert messages.read(Inner, None) == Inner()
     with pytest.raises(ValueError, match="id: the field is missing"):
         messages.read(Outer, {})
-    with pytest.raises(ValueError, match='colour: one of red, blue is expected, not "green"'):
+    with pytest.raises(ValueError, match="colour: one of red, blue is expected, not the given text"):
         messages.read(Outer, {"id": 1, "colour": "green"})
     with pytest.raises(ValueError, match="a map is expected"):
         messages.read(Outer, [1])
@@ -157,15 +157,19 @@ async def test_an_unregistered_type_arrives_by_name(system):
         (object(), TypeError, "is not a message: register"),
         ("text", TypeError, "str is not a message"),
         (motet.Message("test.Any", object()), ValueError, "cannot be part of a message"),
-        (motet.Message("test.Any", {"a": [1, object()]}), ValueError, r"a\[1\]: .* cannot be part of a message"),
-        (motet.Message("test.Any", {"a": "\ud83d"}), ValueError, "a: .*surrogates not allowed"),
+        (
+            motet.Message("test.Any", {"a": [1, object()]}),
+            ValueError,
+            r"\[\.\.\.\]\[1\]: .* cannot be part of a message",
+        ),
+        (motet.Message("test.Any", {"a": "\ud83d"}), ValueError, r"\]: .*surrogates not allowed"),
         (
             motet.Message("test.Any", functools.reduce(lambda deep, _: [deep], range(66))),
             ValueError,
             "nested deeper than 64",
         ),
-        (motet.Message("test.Any", {"a": datetime.timedelta(days=200_000)}), ValueError, "a: .*292 years"),
-        (motet.Message("test.Any", 2**64), ValueError, "18446744073709551616 cannot be part of a message"),
+        (motet.Message("test.Any", {"a": datetime.timedelta(days=200_000)}), ValueError, r"\]: .*292 years"),
+        (motet.Message("test.Any", 2**64), ValueError, "the given integer cannot be part of a message"),
         (motet.Message("", 1), ValueError, "message type ''"),
         (motet.Message("motet.x", 1), ValueError, "message type 'motet.x'"),
     ],
@@ -280,9 +284,9 @@ async def test_codecs_by_name(system):
     ]:
         assert await ref.ask(motet.Message(name, value)) == motet.Message(name, value)
     for message, error, text in [
-        (motet.Message("test.Any+json", {"a": b"x"}), ValueError, "^a: .*binaries"),
-        (motet.Message("test.Any+utf8", b"x"), TypeError, "not text"),
-        (motet.Message("test.Any+raw", 5), TypeError, "not bytes"),
+        (motet.Message("test.Any+json", {"a": b"x"}), ValueError, r"^\[\.\.\.\]: .*binaries"),
+        (motet.Message("test.Any+utf8", b"x"), TypeError, "text is expected"),
+        (motet.Message("test.Any+raw", 5), TypeError, "bytes are expected"),
         (motet.Message("test.Any+unheard-of", 5), ValueError, "not registered"),
         (motet.Message("test.Any+", 5), ValueError, "behind the '\\+'"),
     ]:

@@ -644,7 +644,7 @@ def test_an_outcome_that_its_method_cannot_read_is_logged(caplog):
         await asyncio.sleep(5)
 
     simulate(story, MEMBER | {"log.level": "warning"})
-    assert "smalls.got" in caplog.text and "300" in caplog.text
+    assert "smalls.got.outcome: an integer from -128 to 127 is expected" in caplog.text
 
 
 def test_calls_take_effect_once_while_keys_move_and_the_store_fails():

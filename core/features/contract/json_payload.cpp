@@ -37,14 +37,14 @@ class ExactParser final : public nlohmann::json::json_sax_t {
 
     bool key(std::string &text) override {
         if (open_.back()->contains(text)) {
-            throw UnfitJson(name_ + ": the key " + Json(text).dump().substr(0, 60) + " comes twice");
+            throw UnfitJson(name_ + ": a key comes twice");
         }
         key_ = std::move(text);
         return true;
     }
 
-    bool parse_error(size_t, const std::string &, const Json::exception &error) override {
-        throw UnfitJson(name_ + ": the text is not JSON: " + error.what());
+    bool parse_error(size_t position, const std::string &, const Json::exception &) override {
+        throw UnfitJson(name_ + ": the text is not JSON: parse error at byte " + std::to_string(position));
     }
 
     Json root;
@@ -134,7 +134,7 @@ class PayloadWriter {
             write(alternative(type[kind], value), value, place);
         } else if (kind == "bytes") {
             if (!value.is_string()) {
-                throw UnfitJson(place + ": bytes in base64 are expected, not " + text_of(value).substr(0, 60));
+                throw UnfitJson(place + ": bytes in base64 are expected, not the given value");
             }
             const std::string bytes = bytes_of_base64(value, place);
             out_.pack(msgpack::type::raw_ref(bytes.data(), static_cast<uint32_t>(bytes.size())));
@@ -187,7 +187,7 @@ class PayloadWriter {
         for (const auto &[key, item] : value.items()) {
             if (type.contains("map")) {
                 write_key(type["map"][0], key, place + "[key]");
-                write(type["map"][1], item, place + '[' + Json(key).dump() + ']');
+                write(type["map"][1], item, place + "[...]");
                 continue;
             }
             out_.pack(key);
@@ -259,7 +259,7 @@ std::string bytes_of_base64(const std::string &written, const std::string &place
         }
     }
     if (base64_of(bytes) != text) {
-        throw UnfitJson(place + ": bytes in base64 are expected, not " + nlohmann::json(written).dump().substr(0, 60));
+        throw UnfitJson(place + ": bytes in base64 are expected, not the given text");
     }
     return bytes;
 }

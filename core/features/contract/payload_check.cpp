@@ -136,19 +136,23 @@ std::string noun_of(Encoding encoding) {
     return kNouns[static_cast<size_t>(encoding)];
 }
 
+// Errors reach the log and the console, so they never quote a value, nor the key of a map.
 std::string shown(const Value &value) {
     switch (const Encoding encoding = encoding_in(value)) {
-    case Encoding::boolean:
-        return value.via.boolean ? "true" : "false";
     case Encoding::integer:
-        return value.type == form::POSITIVE_INTEGER ? std::to_string(value.via.u64) : std::to_string(value.via.i64);
+        return "the given integer";
     case Encoding::text:
-        return excerpt(text_in(value));
+        return "the given text";
     case Encoding::other:
         return value.is_nil() ? "nil" : "the extension " + std::to_string(value.via.ext.type());
     default:
         return noun_of(encoding);
     }
+}
+
+// REQUIRES: the value is an integer.
+std::string digits_of(const Value &value) {
+    return value.type == form::POSITIVE_INTEGER ? std::to_string(value.via.u64) : std::to_string(value.via.i64);
 }
 
 std::string expectation(const Type &type) {
@@ -204,7 +208,7 @@ bool is_value_of(const Type &type, const Value &value) {
     case Kind::named_enum:
         return type.fallback || find_member(type, text);
     case Kind::numbered_enum:
-        return type.fallback || find_member(type, shown(value));
+        return type.fallback || find_member(type, digits_of(value));
     default:
         return range_of(type.kind) ? is_in(*range_of(type.kind), value) : has_form_of(type.kind, text);
     }
@@ -258,10 +262,8 @@ void check_array(const Value &value, std::string_view wanted_dtype, std::optiona
         throw TypeMismatch{"the shape does not fit " + std::to_string(bytes.size()) + " bytes of " +
                            std::string(dtype->name)};
     }
-    if (const size_t other = dtype->name == "bool" ? bytes.find_first_not_of({"\0\1", 2}) : bytes.npos;
-        other != bytes.npos) {
-        throw TypeMismatch{"booleans of 0 or 1 are expected, not " +
-                           std::to_string(static_cast<uint8_t>(bytes[other]))};
+    if (dtype->name == "bool" && bytes.find_first_not_of({"\0\1", 2}) != bytes.npos) {
+        throw TypeMismatch{"booleans of 0 or 1 are expected, not other numbers"};
     }
 }
 
@@ -391,7 +393,7 @@ class PayloadChecker {
     void check_map(const Type &keys, const Type &values, const Value &map) const {
         for (const msgpack::object_kv &entry : entries_in(map)) {
             check_at(keys, entry.key, [] { return "[key]"; });
-            check_at(values, entry.val, [&] { return '[' + shown(entry.key) + ']'; });
+            check_at(values, entry.val, [] { return "[...]"; });
         }
     }
 
@@ -559,7 +561,10 @@ class SkippedFieldFinder {
                 visit_record(type.parts[*member].record, value);
             }
         } else if (type.fallback && !value.is_nil()) {
-            visit_member(type, value.type == form::STR ? std::string(text_in(value)) : shown(value));
+            const bool is_number = encoding_in(value) == Encoding::integer;
+            visit_member(type, value.type == form::STR ? std::string(text_in(value))
+                               : is_number             ? digits_of(value)
+                                                       : shown(value));
         } else if (type.kind == Kind::map) {
             for (const msgpack::object_kv &entry : entries_in(value)) {
                 visit(type.parts[0], entry.key);

@@ -181,7 +181,7 @@ bool pack_alone(Packer &packer, const Json &json) {
     } else if (const std::optional<Timestamp> time = parse_timestamp(*text)) {
         pack_ext(packer, kTimestampExtension, write_timestamp(*time));
     } else {
-        throw Refusal{'"' + *text + "\" is not a time as RFC 3339 writes it"};
+        throw Refusal{"the text of a \"$date\" is not a time as RFC 3339 writes it"};
     }
     return true;
 }
@@ -265,7 +265,7 @@ Result<std::string> json_to_msgpack(std::string_view json) {
                 keys.resize(static_cast<size_t>(depth));
                 keys.emplace_back();
             } else if (event == Json::parse_event_t::key && !keys[static_cast<size_t>(depth) - 1].insert(key).second) {
-                throw Refusal{"the key " + key.dump() + " comes twice"};
+                throw Refusal{"a key comes twice"};
             }
             return true;
         });
@@ -274,8 +274,12 @@ Result<std::string> json_to_msgpack(std::string_view json) {
         return std::move(sink.bytes);
     } catch (const Refusal &refusal) {
         return Status(Code::MALFORMED, "the JSON is refused: " + refusal.why);
-    } catch (const Json::exception &error) {
-        return Status(Code::MALFORMED, std::string("the text is not JSON: ") + error.what());
+    } catch (const Json::parse_error &error) {  // behind the line and column, its text quotes the input
+        const std::string text = error.what();
+        const size_t begin = text.find(' ') + 1;
+        return Status(Code::MALFORMED, "the text is not JSON: " + text.substr(begin, text.find(':') - begin));
+    } catch (const Json::exception &) {
+        return Status(Code::MALFORMED, "the text is not JSON: a number in it is too large");
     }
 }
 

@@ -106,7 +106,7 @@ std::string array_problem(DType dtype, const Shape &shape, std::span<const std::
     }
     for (std::size_t i = 0; dtype == DType::boolean && i < bytes.size(); ++i) {
         if (bytes[i] > 1) {
-            return "booleans of 0 or 1 are expected, not " + std::to_string(bytes[i]);
+            return "booleans of 0 or 1 are expected, not other numbers";
         }
     }
     return {};

@@ -6,7 +6,6 @@
 #include <exception>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 
 namespace motet::detail {
@@ -19,7 +18,8 @@ struct Malformed {
     const char *reason;
 };
 
-// A value that does not fit its type, with a reason and a place.
+// A value that does not fit its type, with a reason and a place. Both can reach the log, so they quote no value and
+// no key of a map.
 class TypeMismatch : public std::exception {
   public:
     explicit TypeMismatch(std::string why) : why_(std::move(why)) {}
@@ -28,6 +28,7 @@ class TypeMismatch : public std::exception {
     void within(std::string_view outer) { place_.insert(0, outer); }
     [[gnu::noinline]] void within_field(std::string_view name) { within("." + std::string(name)); }
     [[gnu::noinline]] void within_item(std::size_t index) { within("[" + std::to_string(index) + "]"); }
+    [[gnu::noinline]] void within_map() { within("[...]"); }
 
     // The description for a message of this type, such as "shop.Basket.items[3].count: ...".
     [[nodiscard]] std::string text(std::string_view type) const { return std::string(type) + place_ + ": " + why_; }
@@ -69,16 +70,5 @@ class Nested {
 
     std::size_t &depth_;
 };
-
-// Adds the key of a map to the place.
-template <class Key> void within_key(TypeMismatch &mismatch, const Key &key) {
-    if constexpr (std::is_convertible_v<Key, std::string_view>) {
-        mismatch.within("[\"" + std::string(key) + "\"]");
-    } else if constexpr (std::is_integral_v<Key>) {
-        mismatch.within("[" + std::to_string(key) + "]");
-    } else {
-        mismatch.within("[...]");
-    }
-}
 
 }  // namespace motet::detail

@@ -76,17 +76,10 @@ class Reader : public Scanner {
 
   private:
     [[noreturn, gnu::noinline]] static void refuse(std::string_view wanted, Head found) {
-        static constexpr const char *names[] = {"nil",  "a boolean", "",       "",      "the float ",
-                                                "text", "bytes",     "a list", "a map", "an extension"};
-        std::string text = names[static_cast<int>(found.kind)];
-        if (found.kind == Kind::positive) {
-            text = std::to_string(found.value);
-        } else if (found.kind == Kind::negative) {
-            text = std::to_string(static_cast<std::int64_t>(found.value));
-        } else if (found.kind == Kind::real) {
-            text += std::to_string(std::bit_cast<double>(found.value));
-        }
-        throw TypeMismatch(std::string(wanted) + " is expected, not " + text);
+        static constexpr const char *names[] = {
+            "nil",    "a boolean", "the given integer", "the given integer", "a float", "the given text", "bytes",
+            "a list", "a map",     "an extension"};
+        throw TypeMismatch(std::string(wanted) + " is expected, not " + names[static_cast<int>(found.kind)]);
     }
 
     [[noreturn, gnu::noinline]] static void refuse_integer(std::int64_t least, std::uint64_t most, Head found) {
@@ -114,12 +107,12 @@ class Reader : public Scanner {
         return static_cast<Number>(head.value);
     }
 
-    [[noreturn]] static void refuse_name(std::span<const std::string_view> names, std::string_view found) {
+    [[noreturn]] static void refuse_name(std::span<const std::string_view> names) {
         std::string list;
         for (const std::string_view name : names) {
             list += (list.empty() || name.empty() ? "" : ", ") + std::string(name);
         }
-        throw TypeMismatch("one of " + list + " is expected, not " + '"' + std::string(found) + '"');
+        throw TypeMismatch("one of " + list + " is expected, not the given text");
     }
 
     // The position of a name; the number of names if it is not there.
@@ -140,7 +133,7 @@ class Reader : public Scanner {
                 return values[position];
             }
             if constexpr (!EnumWithFallback<Value>) {
-                refuse_name(enum_names<Value>, name);
+                refuse_name(enum_names<Value>);
             }
         } else {
             const Head head = next();
@@ -278,7 +271,7 @@ class Reader : public Scanner {
                 position = static_cast<std::size_t>(std::find(tags.begin(), tags.end(), tag) - tags.begin());
                 position = position == tags.size() || tag.empty() ? fallback : position;
                 if (position == tags.size()) {
-                    refuse_name(tags, tag);
+                    refuse_name(tags);
                 }
             },
             [](TypeMismatch &mismatch) { mismatch.within_field(tag_key); });
@@ -344,13 +337,13 @@ class Reader : public Scanner {
     template <class = void> void read_array_part(ArrayParts &parts, std::size_t key) {
         if (key == 0) {
             if (const std::string_view tag = read_text(); tag != array_tag) {
-                refuse_name({&array_tag, 1}, tag);
+                refuse_name({&array_tag, 1});
             }
         } else if (key == 1) {
             const std::string_view name = read_text();
             const auto *found = std::find(dtype_names.begin(), dtype_names.end(), name);
             if (found == dtype_names.end()) {
-                refuse_name(dtype_names, name);
+                refuse_name(dtype_names);
             }
             parts.dtype = static_cast<DType>(found - dtype_names.begin());
         } else if (key == 2) {
@@ -455,7 +448,7 @@ class Reader : public Scanner {
             typename Value::key_type key{};
             typename Value::mapped_type item{};
             read(key);
-            locate([&] { read(item); }, [&](TypeMismatch &mismatch) { within_key(mismatch, key); });
+            locate([&] { read(item); }, [](TypeMismatch &mismatch) { mismatch.within_map(); });
             value.emplace_hint(value.end(), std::move(key), std::move(item));
         }
         if (value.size() != size) {

@@ -27,7 +27,7 @@ template <class Rep, class Period> inline constexpr bool is_duration<std::chrono
 template <class Duration> Duration duration_of(std::chrono::nanoseconds time) {
     const auto duration = std::chrono::duration_cast<Duration>(time);
     if (!std::chrono::treat_as_floating_point_v<typename Duration::rep> && duration != time) {
-        throw TypeMismatch(std::to_string(time.count()) + " ns do not fit the unit of the field");
+        throw TypeMismatch("the duration does not fit the unit of the field");
     }
     return duration;
 }
@@ -74,14 +74,12 @@ template <class Duration> Moment<Duration> moment_of(Timestamp time) {
     const std::chrono::seconds seconds(time.seconds);
     const double limit = static_cast<double>(Duration::max().count()) - Rough(std::chrono::seconds(1)).count();
     if (!(Rough(seconds).count() < limit && Rough(seconds).count() > -limit)) {
-        throw TypeMismatch("the time " + std::to_string(time.seconds) +
-                           " s after 1970 is beyond the range of the field");
+        throw TypeMismatch("the time is beyond the range of the field");
     }
     const Moment<Duration> moment(std::chrono::duration_cast<Duration>(seconds) +
                                   std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(time.nanoseconds)));
     if (timestamp_of(moment) != time) {
-        throw TypeMismatch("the time has " + std::to_string(time.nanoseconds) +
-                           " ns after the second, more than the unit of the field can tell");
+        throw TypeMismatch("the time is more exact than the unit of the field");
     }
     return moment;
 }

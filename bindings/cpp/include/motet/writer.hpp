@@ -111,7 +111,7 @@ class Writer {
         const std::size_t position = position_of(value);
         const auto number = static_cast<NumberOf<Value>>(value);
         if (position == enum_values<Value>.size()) {
-            throw TypeMismatch("the enum has no declared member with the number " + std::to_string(number));
+            throw TypeMismatch("the enum has no declared member with the given number");
         }
         if constexpr (NamedEnum<Value>) {
             write_name(enum_names<Value>[position]);
@@ -213,7 +213,7 @@ class Writer {
                     write(entry.first);
                     write(entry.second);
                 },
-                [&](TypeMismatch &mismatch) { within_key(mismatch, entry.first); });
+                [](TypeMismatch &mismatch) { mismatch.within_map(); });
         }
     }
 

@@ -45,7 +45,7 @@ func appendExtension(to []byte, extension int8, size int) []byte {
 
 func appendString(to []byte, text string) ([]byte, error) {
 	if !utf8.ValidString(text) {
-		return nil, refuse("the text %.40q is not UTF-8; a []byte holds any bytes", text)
+		return nil, refuse("the text is not UTF-8; a []byte holds any bytes")
 	}
 	return appendText(to, text), nil
 }

@@ -101,7 +101,7 @@ func (a array) check(dtype *dtype, rank int) error {
 	}
 	for i := 0; a.dtype.kind == reflect.Bool && i < len(a.data); i++ {
 		if a.data[i] > 1 {
-			return refuse("booleans of 0 or 1 are expected, not %d", a.data[i])
+			return refuse("booleans of 0 or 1 are expected, not other numbers")
 		}
 	}
 	return nil
@@ -220,7 +220,7 @@ func (a *array) readField(r *reader, h head, name string) error {
 	case name == "data":
 		a.data = content
 	case name == tagKey && string(content) != arrayTag:
-		return refuse("%q is expected, not %.40q", arrayTag, content)
+		return refuse("%q is expected, not %s", arrayTag, givenText)
 	case name == "dtype":
 		var all [len(dtypes)]string
 		for i := range dtypes {
@@ -229,7 +229,7 @@ func (a *array) readField(r *reader, h head, name string) error {
 				return nil
 			}
 		}
-		return oneOf(all[:], quote(string(content)))
+		return oneOf(all[:], givenText)
 	}
 	return nil
 }

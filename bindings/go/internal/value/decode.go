@@ -151,7 +151,7 @@ func (r *reader) moment(h head) (moment time.Time, err error) {
 	}
 	moment = time.Unix(seconds, int64(nanoseconds)).UTC()
 	if moment.Unix() != seconds {
-		return moment, refuse("a time.Time cannot hold %d s after 1970", seconds)
+		return moment, refuse("a time.Time cannot hold the given time")
 	}
 	return moment, nil
 }

@@ -1,7 +1,6 @@
 package value
 
 import (
-	"fmt"
 	"math"
 	"reflect"
 )
@@ -77,7 +76,7 @@ func (r *reader) readAnyMap(h head, depth int) (any, error) {
 		}
 		value, err := r.readNext(depth)
 		if err != nil {
-			return nil, withinKey(reflect.ValueOf(fmt.Sprint(key)), err)
+			return nil, withinMap(err)
 		}
 		if key == tagKey && value == arrayTag {
 			r.at = begin

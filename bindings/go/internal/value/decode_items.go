@@ -111,7 +111,7 @@ func decodeMap(keyForm, item *Form) decoder {
 				return within(" key", err)
 			}
 			if err := r.read(item, value, depth+1); err != nil {
-				return withinKey(key, err)
+				return withinMap(err)
 			}
 			if key.Kind() == reflect.Interface && !key.IsNil() && !key.Elem().Type().Comparable() {
 				return refuse("a %s cannot be the key of a map", key.Elem().Type())

@@ -138,7 +138,7 @@ func encodeBig(to []byte, value reflect.Value, _ level) ([]byte, error) {
 	if number.IsUint64() {
 		return appendUint(to, number.Uint64()), nil
 	}
-	return nil, refuse("integers have 64 bits, from -2^63 to 2^64 - 1; %v has more", number)
+	return nil, refuse("integers have 64 bits, from -2^63 to 2^64 - 1; the given one has more")
 }
 
 // addressable gives a value whose methods with a pointer receiver can be called.
@@ -255,7 +255,7 @@ func encodeMap(key, item *Form) encoder {
 				to, err = item.encode(to, eachItem, at.inner())
 			}
 			if err != nil {
-				return nil, withinKey(eachKey, err)
+				return nil, withinMap(err)
 			}
 			if at.sorted {
 				entries = append(entries, span{begin, len(to)})
@@ -272,7 +272,7 @@ func appendTexts(to []byte, texts map[string]string) (_ []byte, err error) {
 			to, err = appendString(to, item)
 		}
 		if err != nil {
-			return nil, withinKey(reflect.ValueOf(key), err)
+			return nil, withinMap(err)
 		}
 	}
 	return to, nil

@@ -157,12 +157,10 @@ func oneOf[T any](labels []T, found any) error {
 
 func (e *enum) unknown(value reflect.Value) error {
 	if value.Kind() == reflect.String {
-		return oneOf(e.labels, quote(value.String()))
+		return oneOf(e.labels, givenText)
 	}
 	return oneOf(e.labels, headOf(value))
 }
-
-func quote(text string) string { return fmt.Sprintf("%.40q", text) }
 
 func (e *enum) encode(to []byte, value reflect.Value, _ level) ([]byte, error) {
 	index, ok := e.indexOf(value)
@@ -190,7 +188,7 @@ func (e *enum) decode(r *reader, h head, into reflect.Value, _ int) (err error) 
 		index = e.fallback
 	}
 	if index < 0 && h.kind == kindText {
-		return oneOf(e.labels, quote(string(name)))
+		return oneOf(e.labels, givenText)
 	} else if index < 0 {
 		return oneOf(e.labels, h)
 	}

@@ -19,7 +19,7 @@ func encodeJSON(to []byte, value reflect.Value, at level) ([]byte, error) {
 		return append(to, 0xc0), nil
 	}
 	if !json.Valid(value.Bytes()) {
-		return nil, refuse("%.40q is not JSON; a []byte holds any bytes", value.Bytes())
+		return nil, refuse("the given text is not JSON; a []byte holds any bytes")
 	}
 	tokens := json.NewDecoder(bytes.NewReader(value.Bytes()))
 	tokens.UseNumber()
@@ -51,7 +51,7 @@ func appendNumber(to []byte, text string) ([]byte, error) {
 	if number, err := strconv.ParseFloat(text, 64); err == nil && strings.ContainsAny(text, ".eE") {
 		return appendFloat(to, number), nil
 	}
-	return nil, refuse("numbers have 64 bits; %.40s has more, so write it as text", text)
+	return nil, refuse("numbers have 64 bits; the given one has more, so write it as text")
 }
 
 func appendItems(to []byte, tokens *json.Decoder, isObject bool, at level) (_ []byte, err error) {
@@ -64,7 +64,7 @@ func appendItems(to []byte, tokens *json.Decoder, isObject bool, at level) (_ []
 		if isObject {
 			key, _ := tokens.Token()
 			if keys[key] {
-				return nil, refuse("the JSON has the key %q twice", key)
+				return nil, refuse("the JSON has a key twice")
 			}
 			keys[key], items = true, appendText(items, key.(string))
 		}

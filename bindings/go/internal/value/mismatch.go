@@ -4,13 +4,18 @@ package value
 
 import (
 	"fmt"
-	"reflect"
 	"strings"
 	"unicode"
 )
 
 // MaxDepth is how many lists, maps and structs may enclose each other, in every language.
 const MaxDepth = 64
+
+// These stand for a value in an error.
+const (
+	givenText    = "the given text"
+	givenInteger = "the given integer"
+)
 
 // mismatch is why a value cannot travel, or cannot be read, and where it stands.
 type mismatch struct{ place, why string }
@@ -47,11 +52,7 @@ func within(place string, err error) error {
 // InMessage puts the name of a message type before the place of an error.
 func InMessage(name string, err error) error { return within(name, err) }
 
-func withinKey(key reflect.Value, err error) error {
-	if key.Kind() == reflect.String {
-		return within("."+key.String(), err)
-	}
-	return within(fmt.Sprintf("[%v]", key), err)
-}
+// withinMap leaves out the key, which is data of a user.
+func withinMap(err error) error { return within("[...]", err) }
 
 func withinItem(index int, err error) error { return within(fmt.Sprintf("[%d]", index), err) }

@@ -30,18 +30,10 @@ type head struct {
 	number    uint64
 }
 
+// String describes a value in an error. Errors reach the log and the console, so it never quotes the value.
 func (h head) String() string {
-	switch h.kind {
-	case kindBool:
-		return fmt.Sprint(h.number != 0)
-	case kindPositive:
-		return fmt.Sprint(h.number)
-	case kindNegative:
-		return fmt.Sprint(int64(h.number))
-	case kindFloat:
-		return fmt.Sprint("the float ", math.Float64frombits(h.number))
-	}
-	return [...]string{kindNil: "nil", kindText: "text", kindBytes: "bytes", kindList: "a list", kindMap: "a map",
+	return [...]string{kindNil: "nil", kindBool: "a boolean", kindPositive: givenInteger, kindNegative: givenInteger,
+		kindFloat: "the given float", kindText: givenText, kindBytes: "bytes", kindList: "a list", kindMap: "a map",
 		kindExtension: fmt.Sprintf("extension %d", h.extension)}[h.kind]
 }
 

@@ -211,17 +211,16 @@ func (u *union) readTag(r *reader) (*unionMember, error) {
 	if err != nil {
 		return nil, err
 	}
-	var found any
-	if h.kind != kindText {
-		found = h
-	} else if member := u.byTag[string(tag)]; member != nil {
-		return member, nil
-	} else if found = quote(string(tag)); u.fallback != nil {
-		return u.fallback, nil
+	if h.kind == kindText {
+		if member := u.byTag[string(tag)]; member != nil {
+			return member, nil
+		} else if u.fallback != nil {
+			return u.fallback, nil
+		}
 	}
 	var all []string
 	for _, each := range u.members {
 		all = append(all, each.tag)
 	}
-	return nil, oneOf(all, found)
+	return nil, oneOf(all, h)
 }

@@ -91,7 +91,7 @@ TEST(JsonCodec, ValuesWithoutJsonFormAreRefused) {
 
 TEST(JsonCodec, DuplicateKeyIsRefused) {
     EXPECT_EQ(value_of("{\"a\":{\"b\":1},\"b\":[{\"a\":1}]}")[0], '\x82');
-    EXPECT_EQ(value_of("[{\"a\":{\"b\":1,\"b\":2}}]"), "MALFORMED: the JSON is refused: the key \"b\" comes twice");
+    EXPECT_EQ(value_of("[{\"a\":{\"b\":1,\"b\":2}}]"), "MALFORMED: the JSON is refused: a key comes twice");
 }
 
 TEST(JsonCodec, InvalidJsonIsRefusedWithItsPlace) {

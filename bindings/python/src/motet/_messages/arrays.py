@@ -88,8 +88,8 @@ class Array:
             )
         if min(self.shape, default=0) < 0 or math.prod(self.shape) * DTYPES[self.dtype].size != len(self.data):
             raise TypeMismatch(f"the shape does not fit {len(self.data)} bytes of {self.dtype}")
-        if self.dtype == "bool" and (others := bytes(self.data).translate(None, b"\0\1")):
-            raise TypeMismatch(f"booleans of 0 or 1 are expected, not {others[0]}")
+        if self.dtype == "bool" and bytes(self.data).translate(None, b"\0\1"):
+            raise TypeMismatch("booleans of 0 or 1 are expected, not other numbers")
 
     @staticmethod
     def of(values: object) -> Array:

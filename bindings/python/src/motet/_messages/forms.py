@@ -52,7 +52,6 @@ from motet._messages.values import (
     plain_span,
     span,
     within,
-    within_key,
 )
 from motet._native import has_entries, have_types, is_plain
 from motet._refs.invocations import Reference
@@ -557,7 +556,7 @@ def _convert_entries(
     try:
         new_keys, new_items = convert_keys(keys), convert_items(items)
     except _Item as mismatch:
-        raise within_key(keys[mismatch.index], mismatch.error) from None
+        raise within("[...]", mismatch.error) from None
     if new_keys is keys and new_items is items:
         return value
     made = dict(zip(new_keys, new_items, strict=True))

@@ -6,7 +6,6 @@ Knows Python's own types for times and numbers. Must never know messages or syst
 import datetime
 import decimal
 import enum
-import json
 import uuid
 from collections.abc import Callable
 from typing import Any
@@ -22,6 +21,8 @@ EPOCH = datetime.datetime(1970, 1, 1, tzinfo=datetime.UTC)
 TAG = "$type"
 
 _FOLDED = str.maketrans("ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxyz", "_-")
+
+_NOUNS = {str: "the given text", int: "the given integer", float: "the given float", bool: "a boolean"}
 
 
 def fold(name: str) -> str:
@@ -48,21 +49,17 @@ def within(place: str, error: Exception) -> TypeMismatch:
     return TypeMismatch(str(error), place)
 
 
-def within_key(key: Any, error: Exception) -> TypeMismatch:
-    return within(f"[{shown(key)}]", error)
-
-
 def expected(what: str, value: Any, place: str = "") -> TypeMismatch:
     """The error for a value of another type."""
     return TypeMismatch(f"{what} {'are' if what == 'bytes' else 'is'} expected, not {shown(value)}", place)
 
 
 def shown(value: Any) -> str:
-    """A short text for a value in an error."""
-    if type(value) is str:
-        return json.dumps(value[:40], ensure_ascii=False)
-    if value is None or type(value) in (bool, float) or (type(value) is int and value.bit_length() < 128):
-        return repr(value)
+    """Describes a value in an error. Errors reach the log and the console, so this never quotes it."""
+    if value is None:
+        return "None"
+    if noun := _NOUNS.get(type(value)):
+        return noun
     return f"an object of {type(value).__qualname__}"
 
 
@@ -95,7 +92,7 @@ def moment(seconds: int, nanoseconds: int) -> datetime.datetime:
     try:
         time = EPOCH + datetime.timedelta(seconds=seconds, microseconds=microseconds)
     except OverflowError:
-        raise TypeMismatch(f"a datetime is in the years 1 to 9999, not {seconds} s after 1970") from None
+        raise TypeMismatch("a datetime is in the years 1 to 9999, and the given time is not") from None
     if rest:
         time = Moment.combine(time.date(), time.timetz())
         time.nanosecond = rest
@@ -125,14 +122,14 @@ def plain_span(duration: datetime.timedelta) -> int:
     microseconds = duration // datetime.timedelta(microseconds=1)
     nanoseconds = microseconds * 1000 + getattr(duration, "nanosecond", 0)
     if not -(2**63) <= nanoseconds < 2**63:
-        raise TypeMismatch(f"a duration has 64 bits of nanoseconds, at most 292 years; {duration} is longer")
+        raise TypeMismatch("a duration has 64 bits of nanoseconds, at most 292 years; the given one is longer")
     return nanoseconds
 
 
 def plain_member(member: enum.Enum) -> str | int:
     """The number of an IntEnum, or a value that is text, or else the name: other numbers are often only positions."""
     if isinstance(member, enum.Flag):
-        raise TypeMismatch(f"{member!r} is a Flag: send its value, or a set of the members of an Enum")
+        raise TypeMismatch(f"{type(member).__qualname__} is a Flag: send its value, or a set of the members of an Enum")
     if isinstance(member, int):
         return int(member)
     return member.value if type(member.value) is str else member.name

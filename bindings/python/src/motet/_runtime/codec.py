@@ -271,13 +271,15 @@ class Codec:
         write, pack, is_packed, most_levels = known.record.write, self.pack, known.codec == "msgpack", known.most_levels
         if known.codec in PLAIN:
             encode = lambda fields, encode=encode: encode(*fields.values())  # type: ignore[misc]  # noqa: E731
+        elif known.codec == "json":
+            encode = lambda fields: self._pack_json(fields, known)  # noqa: E731
         layout, pack_message = known.layout, _native.pack_message
 
         def encode_fields(message: Any) -> bytes:
             if layout is not None and (packed := pack_message(message, layout, _as_extension)) is not None:
                 return packed
             try:
-                return pack(write(message), most_levels) if is_packed else encode(write(message))
+                return pack(write(message), most_levels, known) if is_packed else encode(write(message))
             except TypeMismatch as error:
                 raise within(known.name, error) from None
             except RecursionError:
@@ -314,10 +316,10 @@ class Codec:
 
         return decode_fields if known.codec == "msgpack" else lambda data: decode_fields(_from_json(data))
 
-    def pack(self, value: Any, most_levels: float = math.inf) -> Any:
+    def pack(self, value: Any, most_levels: float = math.inf, known: MessageType | None = None) -> Any:
         """Encodes a value as MessagePack: bytes, or a memoryview if it has large arrays.
 
-        A ValueError names the place of an invalid part. most_levels: a known limit of its depth.
+        A ValueError names the place of an invalid part. most_levels: a known limit of its depth. known: its type.
         """
         try:
             packer, arrays = self._local.packer
@@ -328,7 +330,7 @@ class Codec:
             if arrays:
                 packed = payloads.join(packed, arrays)
         except _UNPACKABLE as error:
-            raise _located(packer.pack, value, error) from None
+            raise _located(packer.pack, value, error, known) from None
         finally:
             if arrays:
                 arrays.clear()
@@ -344,12 +346,12 @@ class Codec:
                 raise TypeMismatch(str(error)) from None
         return packed
 
-    def _pack_json(self, value: Any) -> bytes:
-        packed = self.pack(value)
+    def _pack_json(self, value: Any, known: MessageType | None = None) -> bytes:
+        packed = self.pack(value, known=known)
         try:
             return _native.json_from_msgpack(packed)
         except InvalidError as error:
-            raise _located(lambda part: _native.json_from_msgpack(self.pack(part)), value, error) from None
+            raise _located(lambda part: _native.json_from_msgpack(self.pack(part)), value, error, known) from None
 
     def unpack(self, data: bytes) -> Any:
         """Decodes a value without a type from MessagePack; None for no bytes. Raises ValueError if it is malformed."""
@@ -490,13 +492,13 @@ def _without_nested_keys(entries: list[tuple[Any, Any]]) -> dict[Any, Any]:
 
 def _encode_text(value: Any) -> bytes:
     if not isinstance(value, str):
-        raise TypeError(f"{value!r} is not text")
+        raise TypeError(f"text is expected, not {shown(value)}")
     return value.encode()
 
 
 def _encode_bytes(value: Any) -> bytes:
     if not isinstance(value, (bytes, bytearray, memoryview)):
-        raise TypeError(f"{value!r} is not bytes")
+        raise TypeError(f"bytes are expected, not {shown(value)}")
     return bytes(value)
 
 
@@ -524,18 +526,25 @@ def _plain(value: Any) -> Any:
     if isinstance(value, (set, frozenset, deque)):
         return list(value)
     if isinstance(value, int):
-        raise ValueError(f"{value} cannot be part of a message: integers have 64 bits, from -2**63 to 2**64 - 1")
+        raise ValueError(
+            "the given integer cannot be part of a message: integers have 64 bits, from -2**63 to 2**64 - 1"
+        )
     if (known := plain(value)) is not NotImplemented or (known := number_of(value)) is not value:
         return known
     if is_array(value):
         return write_array(borrow(value))
     if is_record(type(value)):
         return record_of(value.__class__).write(value)
-    raise TypeError(f"{value!r:.80} of {type(value).__qualname__} cannot be part of a message")
+    raise TypeError(f"an object of {type(value).__qualname__} cannot be part of a message")
 
 
-def _located(pack: Callable[[Any], bytes], value: Any, error: Exception) -> TypeMismatch:
-    """Returns the error of a value that cannot be encoded, with the place of its first invalid part."""
+def _located(pack: Callable[[Any], bytes], value: Any, error: Exception, known: MessageType | None) -> TypeMismatch:
+    """Returns the error of a value that cannot be encoded, with the place of its first invalid part.
+
+    Records are dicts by now. A key that is not the name of a field is data, which an error does not quote.
+    """
+    records = json.loads(known.schema).get("records", {}) if known else {}
+    names = {field["name"] for record in records.values() for field in record}
     place = ""
     for _ in range(_MOST_DEPTH):
         with contextlib.suppress(*_UNPACKABLE):
@@ -547,7 +556,7 @@ def _located(pack: Callable[[Any], bytes], value: Any, error: Exception) -> Type
             try:
                 pack(part)
             except _UNPACKABLE as inner:
-                place += f".{key}" if isinstance(key, str) and key.isidentifier() else f"[{shown(key)}]"
+                place += f".{key}" if key in names else "[...]" if isinstance(value, dict) else f"[{key}]"
                 value, error = part, inner
                 break
         else:

@@ -130,7 +130,8 @@ public final class ActorRef {
     private <T> T checked(Object value, Class<T> expected) {
         if (!expected.isInstance(value)) {
             throw MotetException.of(
-                    Code.TYPE_MISMATCH, this + " answered with " + value + ", not with " + expected.getName());
+                    Code.TYPE_MISMATCH,
+                    this + " answered with " + TypeMismatch.describe(value) + ", not with " + expected.getName());
         }
         return expected.cast(value);
     }

@@ -218,7 +218,7 @@ final class Decoder {
             try {
                 map.put(key, values.read(this, inner));
             } catch (TypeMismatch mismatch) {
-                throw mismatch.withinKey(key);
+                throw mismatch.withinMap();
             }
         }
         if (map.size() != size) {

@@ -181,8 +181,7 @@ final class Encoder {
         try {
             return duration.toNanos();
         } catch (ArithmeticException tooLong) {
-            throw new TypeMismatch(
-                    "a duration has 64 bits of nanoseconds, at most 292 years; " + duration + " is longer");
+            throw new TypeMismatch("a duration has 64 bits of nanoseconds, at most 292 years; the given one is longer");
         }
     }
 
@@ -195,7 +194,7 @@ final class Encoder {
             case BigDecimal _ -> writeText(number.toString());
             default ->
                 throw new TypeMismatch(
-                        "the number " + number + " of " + number.getClass().getName()
+                        "the given number of " + number.getClass().getName()
                                 + " cannot be part of a message: use whole numbers of 64 bits, float, double and BigDecimal");
         }
     }
@@ -238,7 +237,7 @@ final class Encoder {
                 values.write(this, entry.getValue(), inner);
                 written++;
             } catch (TypeMismatch mismatch) {
-                throw mismatch.withinKey(key);
+                throw mismatch.withinMap();
             }
         }
         checkSize(size, written);

@@ -244,7 +244,7 @@ public final class NdArray {
         }
         for (int i = 0; dtype == DType.BOOL && i < bytes.length; i++) {
             if ((bytes[i] & ~1) != 0) {
-                return "booleans of 0 or 1 are expected, not " + (bytes[i] & 0xff);
+                return "booleans of 0 or 1 are expected, not other numbers";
             }
         }
         return null;

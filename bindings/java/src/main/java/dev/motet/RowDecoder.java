@@ -89,7 +89,7 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
                 try {
                     value = values.read(in, DEPTH);
                 } catch (TypeMismatch mismatch) {
-                    throw mismatch.withinKey(id);
+                    throw mismatch.within(id instanceof String ? "[\"" + id + "\"]" : "[" + id + "]");
                 }
             } else {
                 in.skip(DEPTH);

@@ -131,7 +131,8 @@ final class Signature {
             return returns == void.class ? null : reply.get(message, 0);
         }
         throw MotetException.of(
-                Code.TYPE_MISMATCH, title + " was answered with " + message + ", not with " + reply.name);
+                Code.TYPE_MISMATCH,
+                title + " was answered with " + TypeMismatch.describe(message) + ", not with " + reply.name);
     }
 
     Object invoke(Object entity, Object message) throws Exception {

@@ -25,15 +25,19 @@ final class TypeMismatch extends RuntimeException {
         return new TypeMismatch(what + " is expected, not " + describe(found));
     }
 
-    private static String describe(Object value) {
+    /** Errors reach the log and the console, so they quote no value and no key of a map. */
+    static String describe(Object value) {
         return switch (value) {
             case null -> "nil";
-            case String text -> String.format("\"%.40s\"", text);
-            case Double _ -> "a float";
+            case String _ -> "the given text";
+            case Boolean _ -> "a boolean";
+            case Double _, Float _ -> "a float";
+            case Number _ -> "the given integer";
             case byte[] _ -> "bytes";
             case List<?> _ -> "a list";
             case Map<?, ?> _ -> "a map";
-            default -> value.toString();
+            case Message message -> message.type();
+            default -> "a value of " + value.getClass().getSimpleName();
         };
     }
 
@@ -50,15 +54,15 @@ final class TypeMismatch extends RuntimeException {
         return within("[" + index + "]");
     }
 
-    TypeMismatch withinKey(Object key) {
-        return within("[" + describe(key) + "]");
+    TypeMismatch withinMap() {
+        return within("[...]");
     }
 
     MotetException as(Code code, String prefix) {
         return MotetException.of(code, prefix + getMessage());
     }
 
-    /** Without control characters, which keys and texts of a message may have. */
+    /** Without control characters, which the names in a message may have. */
     @Override
     public String getMessage() {
         String text = place.isEmpty() ? why : place.substring(place.startsWith(".") ? 1 : 0) + ": " + why;

@@ -245,7 +245,7 @@ class CodecTest {
                 () -> decode(Encoder.encode(Map.of("when", "soon")), Texts.class),
                 Code.TYPE_MISMATCH,
                 "when: a point in time",
-                "soon");
+                "not the given text");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("id", "1-1-1-1-1")), Texts.class), Code.TYPE_MISMATCH, "id", "UUID");
     }
@@ -263,23 +263,23 @@ class CodecTest {
                 Code.TYPE_MISMATCH,
                 "value",
                 "-128 to 127",
-                "300");
+                "not the given integer");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("deep", List.of(Map.of("k", Map.of("x", "no"))))), Inner.class),
                 Code.TYPE_MISMATCH,
-                "deep[0][\"k\"].x",
+                "deep[0][...].x",
                 "integer",
-                "no");
+                "not the given text");
         assertTells(() -> decode(Encoder.encode("text"), Point.class), Code.TYPE_MISMATCH, "a map is expected", "text");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("x", "a\0b" + "c".repeat(1000))), Point.class),
                 Code.TYPE_MISMATCH,
-                "x: an integer from -2147483648 to 2147483647 is expected, not \"a b" + "c".repeat(37) + "\"");
+                "x: an integer from -2147483648 to 2147483647 is expected, not the given text");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("colour", "BLUE")), Everything.class),
                 Code.TYPE_MISMATCH,
                 "colour",
-                "BLUE");
+                "not the given text");
     }
 
     @Test
@@ -310,11 +310,11 @@ class CodecTest {
     @Test
     void whatCannotBeSentIsNamed() {
         assertTells(
-                () -> Encoder.encode(Map.of("a", List.of("x", "caf\ud83d"))), Code.INVALID, "[\"a\"][1]", "surrogate");
-        assertTells(() -> Encoder.encode(Map.of("a", Duration.ofDays(200_000))), Code.INVALID, "[\"a\"]:", "292 years");
+                () -> Encoder.encode(Map.of("a", List.of("x", "caf\ud83d"))), Code.INVALID, "[...][1]", "surrogate");
+        assertTells(() -> Encoder.encode(Map.of("a", Duration.ofDays(200_000))), Code.INVALID, "[...]:", "292 years");
         assertTells(() -> Encoder.encode(Map.of(1, "a", 1L, "b")), Code.INVALID, "same value");
         assertTells(() -> Encoder.encode(new Object[] {Thread.currentThread()}), Code.INVALID, "java.lang.Thread");
-        assertTells(() -> Encoder.encode(BigInteger.ONE.shiftLeft(64)), Code.INVALID, "18446744073709551616");
+        assertTells(() -> Encoder.encode(BigInteger.ONE.shiftLeft(64)), Code.INVALID, "BigInteger");
         List<Object> itself = new ArrayList<>();
         itself.add(itself);
         assertTells(() -> Encoder.encode(itself), Code.INVALID, "64");

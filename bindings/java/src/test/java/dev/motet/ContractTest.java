@@ -208,7 +208,8 @@ class ContractTest {
                     assertEquals(Code.TYPE_MISMATCH, mismatch.code());
                     assertTrue(
                             mismatch.getMessage()
-                                    .matches("(?s).*contract.Transfer.*account_?[iI]d: text is expected, not 5.*"),
+                                    .matches(
+                                            "(?s).*contract.Transfer.*account_?[iI]d: text is expected, not the given integer.*"),
                             mismatch::getMessage);
                 }
             }

@@ -145,7 +145,7 @@ class NdArrayTest {
             assertTells(
                     () -> echo.tell(new Message("array.Any+json", Map.of("a", MATRIX))),
                     Code.INVALID,
-                    "[\"a\"]: JSON has no arrays");
+                    "[...]: JSON has no arrays");
         }
     }
 }

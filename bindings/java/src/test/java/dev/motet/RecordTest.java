@@ -228,13 +228,13 @@ class RecordTest {
                 Arguments.of(new Strict("", List.of(new Inner(null)), Map.of(), Level.LOW, one), "list[0].text: null"),
                 Arguments.of(
                         new Strict("", List.of(), Collections.singletonMap("a", null), Level.LOW, one),
-                        "map[\"a\"]: null"),
+                        "map[...]: null"),
                 Arguments.of(
                         new Strict("", List.of(), Collections.singletonMap(null, 1L), Level.LOW, one),
-                        "map[nil]: null"),
+                        "map[...]: null"),
                 Arguments.of(
                         new Strict("", List.of(), (Map<String, Long>) (Object) Map.of("a", "b"), Level.LOW, one),
-                        "map[\"a\"]: Long is expected, not java.lang.String"),
+                        "map[...]: Long is expected, not java.lang.String"),
                 Arguments.of(new Strict("", List.of(), Map.of(), null, one), "level: null"),
                 Arguments.of(
                         new Strict("", List.of(), Map.of(), Level.LOW, new Sum(one, null)), "expression.right: null"));
