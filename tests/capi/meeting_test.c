@@ -5,6 +5,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #define ORDER(language, field)                                                                                         \
     "{\"name\":\"shop.Order\",\"language\":\"" language "\",\"type\":{\"record\":\"O\"},\"records\":{\"O\":[" field    \
@@ -204,8 +205,20 @@ SEEDED(node_can_hide_its_schemas_from_clients) {
     CHECK(mismatches(0) == 1 && mismatches(1) == 0);
 }
 
-SEEDED(client_reads_the_schemas_of_a_node) {
+SEEDED(only_a_member_reads_the_defaults_in_schemas) {
     motet_system_t *node = start("warn", numbered, "remote.untrusted-mode", "on", NULL);
+    motet_system_t *client = start("warn", numbered, NULL);
+    motet_bytes_t *of_node = NULL, *of_client = NULL;
+    CHECK_OK(motet_system_schemas_of(client, first_address, PATIENCE_NS, &of_node));
+    CHECK(strstr((const char *)motet_bytes_data(of_node), "{\"computed-default\":true,\"name\":\"count\""));
+    CHECK_OK(motet_system_schemas_of(node, "motet.tcp://motet@10.0.0.2:2551", PATIENCE_NS, &of_client));
+    CHECK(strstr((const char *)motet_bytes_data(of_client), "{\"default\":1,\"name\":\"count\""));
+    motet_bytes_free(of_node);
+    motet_bytes_free(of_client);
+}
+
+SEEDED(client_reads_the_schemas_of_a_node) {
+    motet_system_t *node = start("warn", NULL, "remote.untrusted-mode", "on", NULL);
     for (int number = 0; number < 1000; ++number) { /* more than one page */
         char schema[64];
         snprintf(schema, sizeof schema, "{\"name\":\"shop.Type%d\",\"type\":\"any\"}", number);
@@ -254,6 +267,7 @@ int main(int argc, char **argv) {
         TEST(nodes_without_a_cluster_compare),
         TEST(client_compares_with_its_contact),
         TEST(node_can_hide_its_schemas_from_clients),
+        TEST(only_a_member_reads_the_defaults_in_schemas),
         TEST(client_reads_the_schemas_of_a_node),
         TEST(node_without_contracts_shares_no_schemas),
         TEST(releases_are_compared),

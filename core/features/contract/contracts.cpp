@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "core/base/config/keys.h"
 #include "core/base/text.h"
 #include "core/features/contract/payload_check.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/decode.h"
+#include "core/remote/peer/remote_ref.h"
 
 namespace motet {
 
@@ -39,6 +41,24 @@ std::optional<Address> other_node_of(const Envelope &envelope) {
     return address.ok() ? std::optional(address.value()) : std::nullopt;
 }
 
+// Returns the rights of the node of an actor; nothing if they depend on a HELLO that it has not sent yet.
+std::optional<Rights> rights_of(const ActorRef &actor) {
+    const auto *remote = dynamic_cast<const RemoteRef *>(&actor);
+    if (!remote || remote->peer().is_member) {
+        return Rights::member;
+    }
+    if (remote->peer().is_client()) {
+        return Rights::client;
+    }
+    const Config &config = actor.system().config();
+    return uses_keys(config) || config.boolean("remote.untrusted-mode") ? std::nullopt : std::optional(Rights::member);
+}
+
+std::optional<Rights> rights_of(System &system, const Address &node) {
+    const Result<Ref> there = system.resolve(node.text() + "/system/contracts");
+    return there.ok() ? rights_of(*there.value()) : std::nullopt;
+}
+
 ByteVector encode_report(const contract::Report &report) {
     return contract::encode_mismatch(report.type, report.node.text(), report.verdict == contract::Verdict::incompatible,
                                      report.description);
@@ -51,7 +71,9 @@ Code answer_tool(Context &context, const Envelope &envelope) {
     const bool is_shared = contract_mode(system.config()) != contract::Mode::off;
     if (const std::optional<contract::Request> request = contract::decode_request(envelope.payload())) {
         const size_t size = std::min<size_t>(contract::kPageSize, system.config().size("remote.max-message-size") / 2);
-        const std::string lines = is_shared ? contract::lines_for(Contracts::of(system).catalog(), *request, size) : "";
+        const Rights reader = rights_of(*envelope.sender()).value_or(Rights::client);
+        const std::string lines =
+            is_shared ? contract::lines_for(Contracts::of(system).catalog(), *request, size, reader) : "";
         (void)context.reply(types::contract_page,
                             contract::encode(contract::Page{system.uid(), request->first, lines}));
     } else {
@@ -306,6 +328,8 @@ Code Contracts::receive(Context &context, const Envelope &envelope) {
     }
     const Ptr<Cluster> membership = cluster();
     const auto members = membership ? membership->inspect(member_types) : std::vector<contract::MemberTypes>();
+    const std::optional<Rights> rights =
+        node && type != types::disassociated ? rights_of(system_, *node) : std::nullopt;
     contract::Exchange::Effects effects;
     std::vector<std::pair<std::function<void(Status)>, std::optional<Status>>> ended;  // answers, and their decisions
     Code code = Code::OK;
@@ -313,11 +337,11 @@ Code Contracts::receive(Context &context, const Envelope &envelope) {
         const std::lock_guard lock(mutex_);
         exchange_.set_members(members);
         if (type == types::associated) {
-            exchange_.on_associated(*node);
+            exchange_.on_associated(*node, rights);
         } else if (type == types::disassociated) {
             exchange_.on_disassociated(*node);
         } else if (node) {
-            code = exchange_.on_message(*node, type, envelope.payload());
+            code = exchange_.on_message(*node, type, envelope.payload(), rights.value_or(Rights::client));
         }
         effects = exchange_.advance(system_.clock().mono());
         update_openings(effects.waits_for_member);

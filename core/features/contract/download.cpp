@@ -1,5 +1,7 @@
 #include "core/features/contract/download.h"
 
+#include <nlohmann/json.hpp>
+
 #include <algorithm>
 
 namespace motet::contract {
@@ -25,10 +27,26 @@ static size_t memory_of(const Schema &schema) {
     return memory;
 }
 
-std::string lines_for(const Catalog &catalog, const Request &request, size_t page_size) {
+std::string json_for(const Schema &schema, Rights reader) {
+    if (reader != Rights::client || schema.records.empty()) {
+        return schema.json;
+    }
+    nlohmann::json root = nlohmann::json::parse(schema.json);
+    for (nlohmann::json &record : root["records"]) {
+        for (nlohmann::json &field : record) {
+            if (field.contains("default") && !field["default"].is_null()) {
+                field.erase("default");
+                field["computed-default"] = true;
+            }
+        }
+    }
+    return root.dump();
+}
+
+std::string lines_for(const Catalog &catalog, const Request &request, size_t page_size, Rights reader) {
     std::string lines;
     for (uint64_t next = request.first; next < std::min<uint64_t>(request.count, catalog.schemas().size()); ++next) {
-        const std::string &json = catalog.schemas()[next]->json;
+        const std::string json = json_for(*catalog.schemas()[next], reader);
         if (!lines.empty() && lines.size() + json.size() > page_size) {
             break;
         }

@@ -3,15 +3,20 @@
 
 #include "core/features/contract/catalog.h"
 #include "core/features/contract/protocol.h"
+#include "core/local/message/rights.h"
 
 namespace motet::contract {
 
 // A page is small, so that parsing it does not delay the other actors of the engine.
 constexpr size_t kPageSize = 32 * 1024;  // bytes
 
+// Returns the JSON of a schema for a node with these rights. A default can be a secret, so a client only learns that a
+// field has one.
+std::string json_for(const Schema &schema, Rights reader);
+
 // Returns the lines of the page that answers a request; empty if the catalog has no such schemas. Only a single schema
 // can be larger than page_size.
-std::string lines_for(const Catalog &catalog, const Request &request, size_t page_size);
+std::string lines_for(const Catalog &catalog, const Request &request, size_t page_size, Rights reader = Rights::member);
 
 class Download {
   public:

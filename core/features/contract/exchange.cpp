@@ -56,6 +56,17 @@ std::optional<Summary> Exchange::summary() {
     return summary_;
 }
 
+// REQUIRES: summary() has been called since the last declaration.
+Summary Exchange::summary_for(Rights reader) {
+    if (reader == Rights::client && summary_for_clients_.count != summary_.count) {
+        for (size_t next = summary_for_clients_.count; next < summary_.count; ++next) {
+            digest_for_clients_.add(json_for(*own_.schemas()[next], reader));
+        }
+        summary_for_clients_ = {summary_.count, digest_for_clients_.bytes(), summary_.refuses};
+    }
+    return reader == Rights::client ? summary_for_clients_ : summary_;
+}
+
 // The member data and the messages of a node can overtake each other.
 Exchange::Peer &Exchange::update(const UniqueAddress &node, const Summary &summary) {
     Peer &peer = peers_[node];
@@ -80,7 +91,7 @@ void Exchange::set_members(const std::vector<MemberTypes> &members) {
     }
 }
 
-void Exchange::on_associated(const Address &node) { associated_[node] = 0; }
+void Exchange::on_associated(const Address &node, std::optional<Rights> rights) { associated_[node] = {rights}; }
 
 void Exchange::on_disassociated(const Address &node) {
     associated_.erase(node);
@@ -89,14 +100,17 @@ void Exchange::on_disassociated(const Address &node) {
     }
 }
 
-Code Exchange::on_message(const Address &from, TypeId type, Bytes payload) {
+Code Exchange::on_message(const Address &from, TypeId type, Bytes payload, Rights rights) {
     if (mode_ == Mode::off) {
         return Code::OK;
+    }
+    if (const auto sender = associated_.find(from); sender != associated_.end()) {
+        sender->second.rights = rights;
     }
     if (const auto page = type == types::contract_page ? decode_page(payload) : std::nullopt) {
         on_page({from, page->uid}, *page);
     } else if (const auto asked = type == types::contract_request ? decode_request(payload) : std::nullopt) {
-        if (const std::string lines = lines_for(own_, *asked, page_size_); !lines.empty()) {
+        if (const std::string lines = lines_for(own_, *asked, page_size_, rights); !lines.empty()) {
             effects_.sends.push_back({from, types::contract_page, encode(Page{uid_, asked->first, lines})});
         }
     } else if (const auto told = type == types::contract_summary ? decode_announcement(payload) : std::nullopt) {
@@ -172,9 +186,11 @@ Exchange::Effects Exchange::advance(Nanos now) {
                 members.insert(node.address);
             }
         }
-        for (auto &[node, count] : associated_) {
-            if (count < summary_.count && (count == 0 || !members.contains(node))) {
-                effects_.sends.push_back({node, types::contract_summary, encode(Announcement{uid_, summary_})});
+        for (auto &[node, associate] : associated_) {
+            auto &[rights, count] = associate;
+            if (rights && count < summary_.count && (count == 0 || !members.contains(node))) {
+                const Announcement announcement{uid_, summary_for(*rights)};
+                effects_.sends.push_back({node, types::contract_summary, encode(announcement)});
                 count = summary_.count;
             }
         }

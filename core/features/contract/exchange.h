@@ -72,9 +72,11 @@ class Exchange {
 
     // Each of these inputs takes effect in the next advance().
     void set_members(const std::vector<MemberTypes> &members);  // the others that have a summary
-    void on_associated(const Address &node);
+    // rights: of that node. While they are unknown, it gets no summary, because a client gets other schemas.
+    void on_associated(const Address &node, std::optional<Rights> rights = Rights::member);
     void on_disassociated(const Address &node);
-    Code on_message(const Address &from, TypeId type, Bytes payload);  // OK or MALFORMED
+    Code on_message(const Address &from, TypeId type, Bytes payload,
+                    Rights rights = Rights::member);  // OK or MALFORMED
 
     // Asks whether a node may join. The decision is OK or INCOMPATIBLE. It is empty if the schemas that it needs do
     // not arrive within a few seconds; the node then asks again.
@@ -118,12 +120,17 @@ class Exchange {
         size_t compared_with = 0;   // the number of own types in mismatches
         size_t given_with[2] = {};  // the same for Effects::catalogs, by whether the peer was a member
     };
+    struct Associate {
+        std::optional<Rights> rights;
+        uint64_t announced = 0;  // the count of the last summary that it was sent
+    };
     using Key = std::pair<uint64_t, std::string>;  // count and digest
 
     static Key key_of(const Peer &peer) { return {peer.summary.count, peer.summary.digest}; }
     Peer &update(const UniqueAddress &node, const Summary &summary);
     const Catalog *catalog_of(const Peer &peer) const;  // nullptr: it is not complete
     void on_page(const UniqueAddress &from, const Page &page);
+    Summary summary_for(Rights reader);
     void fetch(Nanos now);
     void request(Nanos now, const Key &key, const std::vector<UniqueAddress> &sources);
     void compare(const UniqueAddress &node, Peer &peer);
@@ -134,8 +141,10 @@ class Exchange {
     const size_t page_size_;
     Catalog own_;
     Digest digest_;
-    Summary summary_;                         // of own_, computed when it is needed
-    std::map<Address, uint64_t> associated_;  // with the count that was announced to each
+    Summary summary_;  // of own_, computed when it is needed
+    Digest digest_for_clients_;
+    Summary summary_for_clients_;  // the same for the schemas as clients get them
+    std::map<Address, Associate> associated_;
     std::map<UniqueAddress, Peer> peers_;
     std::map<Key, Release> releases_;
     Effects effects_;

@@ -271,6 +271,9 @@ void Peer::on_hello(Now now, Lane lane, const wire::Hello &hello, const Caller &
     if (connection.set_identity(caller.identity, accepted) && known) {  // the running peer has changed its key
         std::ranges::move(association.link_outdated(now), std::back_inserter(effects));
     }
+    if (accepted && !is_member && !is_client_) {  // the subscribers of Associated need the rights
+        (caller.rights == Rights::client ? is_client_ : is_member) = true;
+    }
     apply(now, std::move(effects), {caller.connection, hello.secret});
     if (!accepted || hello.resets < resets_) {  // from before the peer gave up all its connections
         return;

@@ -200,12 +200,15 @@ ClientId RemoteCalls::pass_on(Call &call) {
     if (call.take_wants_end()) {
         watch(call);
     }
-    RemoteCall *stream = RemoteCall::of_client(call);
-    if (!stream) {
-        return 0;
+    if (RemoteCall *stream = RemoteCall::of_client(call)) {
+        stream->note_passed_on();
     }
-    stream->note_passed_on();
-    return stream->client();
+    return client_of(call);
+}
+
+ClientId RemoteCalls::client_of(const Call &call) {
+    const auto *remote = dynamic_cast<const RemoteCall *>(&call);
+    return remote ? remote->client() : 0;
 }
 
 // The refs of places are released only after the lock, because the end of an actor can destroy calls.

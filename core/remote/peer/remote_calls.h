@@ -34,8 +34,11 @@ class RemoteCalls {
     explicit RemoteCalls(size_t max_streams) : max_streams_(max_streams) {}
 
     // Any thread. Notes that a call goes on to another node. The stream of a client counts there from now on, because
-    // this node will not see its end. Returns that client; 0 for other calls.
+    // this node will not see its end. Returns client_of() the call.
     static ClientId pass_on(Call &call);
+
+    // Returns the client that has made a call; 0: none.
+    static ClientId client_of(const Call &call);
 
     // Any thread. Asks the caller to report the end of a call, if that is on another node.
     static void watch(Call &call) MOTET_OUTWARD;

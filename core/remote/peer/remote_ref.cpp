@@ -62,6 +62,11 @@ OutboundMessage RemoteRef::describe(TypeId type, Bytes payload, const ActorRef *
     return message;
 }
 
+// A client need not have called this node, if another one has forwarded its ask. The terms of the call then name it.
+bool RemoteRef::is_ask_of_client() const {
+    return is_ask() && !peer_->is_member && (peer_->is_client() || !call() || RemoteCalls::client_of(*call()) != 0);
+}
+
 bool RemoteRef::goes_in_pieces(size_t size) {
     return lane_ == wire::Lane::ordinary && peer_->queue.large().wants(path_, size, large_);
 }
@@ -102,6 +107,9 @@ Code RemoteRef::deliver(Envelope *envelope) {
 }
 
 Code RemoteRef::transmit(Envelope *envelope, bool &in_pieces) {
+    if (envelope->type() == types::failure && is_ask_of_client()) [[unlikely]] {
+        envelope = peer_->node.hidden_failures.for_client(system(), envelope, peer_->node.text);
+    }
     if (!may_answer(envelope->sender(), envelope->question)) {
         return give_up(envelope, Code::UNREACHABLE);
     }
@@ -140,7 +148,7 @@ Code RemoteRef::transmit(Envelope *envelope, bool &in_pieces) {
 
 // A message that fits in a frame and has no baggage is written into it without an envelope.
 Code RemoteRef::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
-    if (trace.baggage() != 0 || goes_in_pieces(payload.size()) || is_reported_full()) {
+    if (trace.baggage() != 0 || goes_in_pieces(payload.size()) || is_reported_full() || type == types::failure) {
         return ActorRef::tell(type, payload, sender, trace);
     }
     const Code code =

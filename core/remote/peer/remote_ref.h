@@ -50,6 +50,7 @@ class RemoteRef : public ActorRef, public Pooled {
   private:
     std::string own_path() const { return is_ask() ? ask_path(incarnation_) : path_; }
     OutboundMessage describe(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace);
+    bool is_ask_of_client() const;
     bool goes_in_pieces(size_t size);
     bool is_reported_full() const { return peer_->queue.full_targets().has(path_) && !is_ask(); }
     Code give_up(Envelope *envelope, Code cause);

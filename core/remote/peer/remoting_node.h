@@ -10,6 +10,7 @@
 #include "core/remote/peer/forwarded_calls.h"
 #include "core/remote/peer/full_reports.h"
 #include "core/remote/peer/handshake.h"
+#include "core/remote/peer/hidden_failures.h"
 #include "core/remote/peer/hold_requests.h"
 #include "core/remote/peer/hosted_actors.h"
 #include "core/remote/peer/io_task_queue.h"
@@ -63,6 +64,7 @@ struct RemotingNode {
     Handshake handshake;  // set before the transport starts
     const Trust trust;
     RemotingLog log;
+    HiddenFailures hidden_failures;
     RemoteCalls calls;
     ForwardedCalls forwarded;
     PostQuota post_quota;  // thread of the transport
