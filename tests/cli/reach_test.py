@@ -158,7 +158,7 @@ class Reach(Scratch):
         self.assertEqual(list(self.folder.iterdir()), [])
         bank = self.bank({"store.url": f"sqlite:{self.folder}/motet.db"})
         self.use_every_command(bank)
-        # This node has no keys, so any local user reaches its port. A row counts only for the member that it names.
+        # This node has no keys, so its user reaches its port. A row counts only for the member that it names.
         keys = self.make_keys()
         self.assertIn(b"has not found the key", self.greet(bank.address, keys))
         self.sql(f"INSERT INTO operators VALUES ('{keys[0]}', 'elsewhere', {2**62}, 'user ada')", "motet.db")

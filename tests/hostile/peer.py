@@ -24,6 +24,7 @@ class Connection:
 
     def __init__(self, host, port, source=None, patience=PATIENCE):
         self.greet(socket.create_connection((host, port), patience, source and (source, 0)))
+        self.read(self.read(2)[1])  # its READY, before which a node accepts no frame
 
     @classmethod
     def of(cls, accepted):

@@ -1,10 +1,12 @@
 """Encryption keys: created once, and readable only by their owner."""
 
 import asyncio
+import logging
+import os
 import stat
 
 import pytest
-from conftest import LOCAL
+from conftest import LOCAL, script
 
 import motet
 
@@ -39,3 +41,45 @@ def test_keys_of_a_running_system_are_reloaded(tmp_path):
             assert refused.value.code is motet.Code.INVALID_STATE
 
     asyncio.run(asyncio.wait_for(main(), 120))
+
+
+CALLER = """
+async def main():
+    settings = {"cluster.enabled": False, "log.level": "warning"}
+    async with motet.System({**settings, **dict(each.split("=") for each in sys.argv[3:])}) as system:
+        echo = system.ref(sys.argv[1])
+        os.seteuid(int(sys.argv[2]))
+        try:
+            print((await echo.ask(motet.Message("test.Word", "hello"), timeout=60)).value)
+        except motet.Error as error:
+            print(error.code.name)
+
+asyncio.run(main())
+"""
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root, to become another user")
+@pytest.mark.parametrize(
+    ("user", "settings", "is_accepted"),
+    [(0, {}, True), (12345, {}, False), (12345, {"remote.curve.enabled": "off"}, True)],
+)
+def test_node_without_keys_accepts_only_its_own_user_unless_they_are_turned_off(user, settings, is_accepted):
+    received, lines = [], []
+    log = logging.Logger("engine")
+    log.addHandler(handler := logging.Handler())
+    handler.emit = lambda record: lines.append(record.getMessage())
+
+    def echo(context, message):
+        received.append(message.value)
+        context.reply(message)
+
+    async def main():
+        async with motet.System({"cluster.enabled": False, **settings}, log=log) as node:
+            arguments = [node.spawn(echo).path, str(user), *(f"{key}={value}" for key, value in settings.items())]
+            return await asyncio.to_thread(script, CALLER, arguments=arguments)
+
+    caller = asyncio.run(main())
+    assert received == (["hello"] if is_accepted else [])
+    assert (caller.stdout == "hello\n") == is_accepted
+    assert ("has no keys, so it accepts only its own user" not in caller.stderr) == is_accepted
+    assert any("of the user 12345" in line for line in lines) != is_accepted

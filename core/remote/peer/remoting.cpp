@@ -21,6 +21,7 @@ std::unique_ptr<Transport> Remoting::zmq_transport(const System &system, Ptr<Key
     settings.ipc_directory = system.config().text("remote.ipc.directory");
     settings.unix_uid = system.config().boolean("remote.unix-socket") ? system.uid() : 0;
     settings.curve.enabled = uses_keys(system.config());
+    settings.only_own_user = !settings.curve.enabled && !has_chosen_keys(system.config());
     settings.curve.key_file = system.config().text("remote.curve.key-file");
     settings.curve.authorized_keys_file = system.config().text("remote.curve.authorized-keys-file");
     settings.curve.authority_file = system.config().text("remote.curve.authority-file");

@@ -10,19 +10,11 @@ namespace motet {
 
 namespace {
 
-constexpr const char *kDomain = "motet";
-constexpr int kRequestsPerTurn = 256;
-
 // Any stranger can send unknown keys, so these two limit what that costs this node and the database.
 constexpr size_t kMaxHeldRequests = 1024;
 constexpr Nanos kRefreshPause = 100 * kMillisecond;
 
 constexpr Nanos kBoardPoll = 5 * kMillisecond;  // while a connection waits for a key
-
-// The parts of a request, in their order.
-namespace zap {
-enum Part { route, delimiter, version, id, domain, address, routing_id, mechanism, credentials, parts };
-}  // namespace zap
 
 zmq::const_buffer bytes_of(const CurveKey &key) { return {key.data(), key.size()}; }
 
@@ -72,8 +64,7 @@ bool ZmqCurve::needs_reload(Nanos now) {
 }
 
 Nanos ZmqCurve::watch(IoLoop &loop) {
-    has_requests_ = (handler_->get(zmq::sockopt::events) & ZMQ_POLLIN) != 0;
-    loop.watch(handler_->get(zmq::sockopt::fd), has_requests_);
+    handler_->watch(loop);
     return board_ ? std::min(next_check_, next_look_) : next_check_;
 }
 
@@ -156,16 +147,12 @@ ZmqCurve::Stamps ZmqCurve::stamps(const CurveSettings &settings) {
     return {stamp(settings.key_file), stamp(settings.authorized_keys_file), stamp(settings.authority_file)};
 }
 
-void ZmqCurve::bind(zmq::context_t &context) {
-    handler_ = std::make_unique<zmq::socket_t>(context, zmq::socket_type::router);
-    handler_->set(zmq::sockopt::linger, 0);
-    handler_->bind("inproc://zeromq.zap.01");
-}
+void ZmqCurve::bind(zmq::context_t &context) { handler_.emplace(context); }
 
 void ZmqCurve::secure_listener(zmq::socket_t &socket) const {
     socket.set(zmq::sockopt::curve_server, true);
     socket.set(zmq::sockopt::curve_secretkey, bytes_of(keys_.secret));
-    socket.set(zmq::sockopt::zap_domain, kDomain);
+    ZapHandler::guard(socket);
 }
 
 void ZmqCurve::secure_client(zmq::socket_t &socket) const {
@@ -218,11 +205,12 @@ std::vector<std::string> ZmqCurve::authenticate(Nanos now) {
         }
         return is_decided;
     });
-    for (int i = 0; i < kRequestsPerTurn && has_requests_; ++i) {
+    for (int i = 0; i < ZapHandler::kMaxPerTurn; ++i) {
         std::optional<Request> request = next_request();
         if (!request) {
-            has_requests_ = false;
-        } else if (request->is_whole && !is_known(request->key) && held_.size() < kMaxHeldRequests && await_key(now)) {
+            break;
+        }
+        if (request->is_whole && !is_known(request->key) && held_.size() < kMaxHeldRequests && await_key(now)) {
             request->until = now + kKeyWait;
             held_.push_back(std::move(*request));
         } else {
@@ -233,23 +221,14 @@ std::vector<std::string> ZmqCurve::authenticate(Nanos now) {
 }
 
 std::optional<ZmqCurve::Request> ZmqCurve::next_request() {
-    std::array<zmq::message_t, zap::parts> parts;
-    size_t count = 0;
-    for (bool more = true; more; ++count) {
-        zmq::message_t part;
-        if (zmq_msg_recv(part.handle(), handler_->handle(), ZMQ_DONTWAIT) < 0) {
-            return std::nullopt;
-        }
-        more = part.more();
-        if (count < zap::parts) {
-            parts[count] = std::move(part);
-        }
+    std::optional<ZapHandler::Request> asked = handler_->next();
+    if (!asked) {
+        return std::nullopt;
     }
-    Request request{parts[zap::route].to_string(), parts[zap::id].to_string(), parts[zap::address].to_string()};
-    request.is_whole = count == zap::parts && parts[zap::mechanism].to_string_view() == "CURVE" &&
-                       parts[zap::credentials].size() == request.key.size();
+    Request request{std::move(*asked)};
+    request.is_whole = request.asked.key.size() == request.key.size();
     if (request.is_whole) {
-        std::memcpy(request.key.data(), parts[zap::credentials].data(), request.key.size());
+        std::memcpy(request.key.data(), request.asked.key.data(), request.key.size());
     }
     return request;
 }
@@ -264,15 +243,10 @@ bool ZmqCurve::is_known(const CurveKey &key) const {
 void ZmqCurve::answer(const Request &request, std::vector<std::string> &refused) {
     const bool admitted = request.is_whole && (is_known(request.key) || was_removed(request.key));
     if (!admitted) {
-        refused.push_back("a connection from " + request.address + " with the public key " + key_text(request.key) +
-                          ", which is not in " + source());
+        refused.push_back("a connection from " + request.asked.address + " with the public key " +
+                          key_text(request.key) + ", which is not in " + source());
     }
-    for (const std::string &part :
-         {request.route, std::string(), std::string("1.0"), request.id, std::string(admitted ? "200" : "400"),
-          std::string(admitted ? "" : "unknown key"), admitted ? key_text(request.key) : std::string()}) {
-        handler_->send(zmq::buffer(part), zmq::send_flags::sndmore);
-    }
-    handler_->send(zmq::message_t(), zmq::send_flags::none);
+    handler_->answer(request.asked, admitted ? std::optional(key_text(request.key)) : std::nullopt);
 }
 
 }  // namespace motet

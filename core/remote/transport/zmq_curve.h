@@ -1,5 +1,5 @@
 // ZmqCurve encrypts the sockets of a ZmqTransport, and admits only peers with an authorized key. It has the keys of
-// this node, those of the peers, and the handler that ZeroMQ asks about each connection (ZAP, RFC 27).
+// this node, those of the peers, and the handler that ZeroMQ asks about each connection.
 //
 // The files are reloaded if one of them has changed, or on request. That can change the key of this node too.
 //
@@ -18,6 +18,7 @@
 #include "core/base/clock.h"
 #include "core/remote/keys/authorized_keys.h"
 #include "core/remote/transport/io_loop.h"
+#include "core/remote/transport/zap_handler.h"
 #include "core/remote/transport/zmq_settings.h"
 
 namespace zmq {
@@ -110,9 +111,7 @@ class ZmqCurve {
 
     // ZeroMQ asks whether to admit a connection.
     struct Request {
-        std::string route;
-        std::string id;
-        std::string address;
+        ZapHandler::Request asked;
         CurveKey key = {};
         bool is_whole = false;
         Nanos until = 0;  // when an unknown key is refused
@@ -130,8 +129,7 @@ class ZmqCurve {
     Nanos next_check_ = 0;  // of the files
     CurveKeyPair keys_;
     AuthorizedKeys authorized_;
-    std::unique_ptr<zmq::socket_t> handler_;
-    bool has_requests_ = true;
+    std::optional<ZapHandler> handler_;
 
     const Ptr<KeyBoard> board_;
     PostedKeys posted_;

@@ -212,10 +212,15 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
         watch_.closed(std::exchange(link.file, -1));
         link.local.reset();
         losses.push_back(loss_of(link, Loss::Cause::closed, "the connection to " + event.endpoint + " was lost"));
+    } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH && !curve_) {
+        losses.push_back(loss_of(link, Loss::Cause::refused,
+                                 "the node at " + event.endpoint +
+                                     " has no keys, so it accepts only its own user; run both as one user, give both "
+                                     "keys, or set remote.curve.enabled = off on both"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) {
         losses.push_back(loss_of(link, Loss::Cause::refused,
-                                 "the node at " + event.endpoint + kKeyIsNotAccepted +
-                                     (curve_ ? ", " + key_text(curve_->own_key()) : "") +
+                                 "the node at " + event.endpoint + kKeyIsNotAccepted + ", " +
+                                     key_text(curve_->own_key()) +
                                      "; check its cluster.url or remote.curve.authorized-keys-file"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL) {
         losses.push_back(loss_of(link, Loss::Cause::refused,

@@ -4,6 +4,7 @@
 #include <arpa/inet.h>
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <cstring>
 #include <fcntl.h>
 #include <sys/socket.h>
@@ -63,6 +64,9 @@ std::string ZmqListener::bind(zmq::context_t &context, const ZmqCurve *curve, co
     socket.set(zmq::sockopt::heartbeat_timeout, kDeadConnectionMs);
     if (curve != nullptr) {
         curve->secure_listener(socket);
+    } else if (settings_.only_own_user && endpoint.starts_with("tcp:")) {  // a local socket has permissions
+        handler_.emplace(context);
+        ZapHandler::guard(socket);
     }
     socket.bind(endpoint);
     router_->share(loop_);
@@ -71,6 +75,10 @@ std::string ZmqListener::bind(zmq::context_t &context, const ZmqCurve *curve, co
         port_file_ = listening->value;
         place_ = local_place(listening->value);
         close_in_child(listening->value);
+    }
+    if (handler_) {
+        owners_.emplace(port_file_);
+        gate_.emplace([this](int file) { return owners_->of_caller(file); }, [this] { read_events(turn_); });
     }
     return socket.get(zmq::sockopt::last_endpoint);
 }
@@ -106,6 +114,8 @@ void ZmqListener::close() {
         router_->socket().set(zmq::sockopt::linger, kLastRepliesMs);
         router_.reset();
     }
+    handler_.reset();
+    owners_.reset();
     activity_.reset();
 }
 
@@ -116,10 +126,14 @@ void ZmqListener::reply(InboundId inbound, ByteBuffer frame) {
 }
 
 void ZmqListener::receive(Now now, TransportSink &sink) {
+    turn_ = now;
     if (activity_->take()) {
         watch_.on_activity(now);
     }
     const auto deliver = [&](Bytes route, Bytes frame) {
+        if (gate_ && !admits_frame()) {
+            return;
+        }
         const InboundId inbound = inbound_id(route);
         on_frame(now, inbound);
         if (const std::optional<UnixNotice> notice = UnixNotice::read(frame)) [[unlikely]] {
@@ -133,6 +147,9 @@ void ZmqListener::receive(Now now, TransportSink &sink) {
     }
     if (router_->may_have_events()) {
         read_events(now);
+    }
+    if (gate_) {
+        answer_callers(sink);
     }
     if (std::exchange(was_mistaken_, false) && curve_ != nullptr && !curve_->is_guessed()) {
         sink.inbound_refused("a connection whose caller expects another key than that of this node, " +
@@ -148,7 +165,37 @@ void ZmqListener::receive(Now now, TransportSink &sink) {
     }
 }
 
+void ZmqListener::answer_callers(TransportSink &sink) {
+    for (int i = 0; i < ZapHandler::kMaxPerTurn; ++i) {
+        const std::optional<ZapHandler::Request> request = handler_->next();
+        if (!request) {
+            break;
+        }
+        handler_->answer(*request, gate_->stamp().transform([](uint64_t stamp) { return std::to_string(stamp); }));
+    }
+    for (const std::string &refused : gate_->take_refused()) {
+        sink.inbound_refused(refused);
+    }
+}
+
+bool ZmqListener::admits_frame() {
+    const std::string identity = router_->identity();
+    uint64_t stamp = 0;
+    if (std::from_chars(identity.data(), identity.data() + identity.size(), stamp).ec != std::errc()) {
+        return false;
+    }
+    const int file = router_->source();
+    const UserGate::Verdict verdict = gate_->on_frame(file, stamp);
+    if (verdict == UserGate::Verdict::disconnect) {
+        disconnect(file);
+    }
+    return verdict == UserGate::Verdict::admit;
+}
+
 Nanos ZmqListener::watch() {
+    if (handler_) {
+        handler_->watch(loop_);
+    }
     router_->watch(loop_);
     if (watch_.is_quiet()) {  // otherwise the signal would end every wait
         activity_->watch(loop_);
@@ -170,6 +217,9 @@ void ZmqListener::read_events(Now now) {
 }
 
 void ZmqListener::on_accepted(Now now, int file) {
+    if (gate_) {
+        gate_->opened(file);
+    }
     watch_.opened(now, file, true);
     activity_->add(file);
     // A new descriptor has the lowest free number.
@@ -177,6 +227,9 @@ void ZmqListener::on_accepted(Now now, int file) {
 }
 
 void ZmqListener::on_closed(int file) {
+    if (gate_) {
+        gate_->closed(file);
+    }
     watch_.closed(file);
     if (const auto inbound = inbound_.find(file); inbound != inbound_.end()) {
         forget(inbound->second);

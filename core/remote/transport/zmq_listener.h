@@ -14,6 +14,8 @@
 #include "core/remote/transport/connection_watch.h"
 #include "core/remote/transport/transport.h"
 #include "core/remote/transport/unix_listener.h"
+#include "core/remote/transport/user_gate.h"
+#include "core/remote/transport/zap_handler.h"
 #include "core/remote/transport/zmq_curve.h"
 #include "core/remote/transport/zmq_router.h"
 
@@ -42,10 +44,12 @@ class ZmqListener {
 
     // See Transport.
     void reply(InboundId inbound, ByteBuffer frame);
-    std::string identity() const { return router_ ? router_->identity() : std::string(); }
+    std::string identity() const { return router_ && !gate_ ? router_->identity() : std::string(); }
     bool is_open(InboundId inbound) const { return files_.contains(inbound); }
 
   private:
+    void answer_callers(TransportSink &sink);
+    bool admits_frame();
     void read_events(Now now);
     void on_accepted(Now now, int file);
     void on_closed(int file);
@@ -62,6 +66,10 @@ class ZmqListener {
     UnixListener &unix_;
     std::optional<ZmqRouter> router_;
     const ZmqCurve *curve_ = nullptr;
+    std::optional<ZapHandler> handler_;  // these three exist if only the own user may connect
+    std::optional<SocketOwners> owners_;
+    std::optional<UserGate> gate_;
+    Now turn_ = {};              // when receive() was last called
     int port_file_ = -1;         // ZeroMQ owns it
     bool was_mistaken_ = false;  // a caller has expected another key, which is not reported yet
     std::string place_;          // see local_place()

@@ -100,8 +100,10 @@ std::string ZmqRouter::identity() const {
 std::optional<ZmqRouter::Event> ZmqRouter::next_event() {
     zmq::message_t numbers;
     zmq::message_t endpoint;
-    may_have_events_ = zmq_msg_recv(numbers.handle(), monitor_->handle(), ZMQ_DONTWAIT) >= 0 &&
-                       zmq_msg_recv(endpoint.handle(), monitor_->handle(), ZMQ_DONTWAIT) >= 0;
+    const auto read = [this](zmq::message_t &part) {
+        return despite_signals([&] { return zmq_msg_recv(part.handle(), monitor_->handle(), ZMQ_DONTWAIT); }) >= 0;
+    };
+    may_have_events_ = read(numbers) && read(endpoint);
     if (!may_have_events_) {
         return std::nullopt;
     }

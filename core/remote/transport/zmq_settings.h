@@ -20,8 +20,9 @@ struct ZmqTransportSettings {
     std::string thread_name = "motet-io";
     bool shares_thread = true;  // whether threads that wait may do the work of that thread
     NameLookup::Resolver resolver = look_up_host;
-    std::string ipc_directory;  // of local sockets
-    uint64_t unix_uid = 0;      // of this instance, which names its Unix socket; 0: all frames use ZeroMQ
+    std::string ipc_directory;   // of local sockets
+    uint64_t unix_uid = 0;       // of this instance, which names its Unix socket; 0: all frames use ZeroMQ
+    bool only_own_user = false;  // whether the TCP port refuses other users; only without curve
     CurveSettings curve;
     Ptr<KeyBoard> board;  // with the keys of the table of members; nullptr: all keys are in files
 };
