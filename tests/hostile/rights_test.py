@@ -26,7 +26,7 @@ TYPES = {
         ListKeys KeyPage
         Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
         FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake
-        durable.Witness task.Progress entities.Answer""",
+        durable.Witness task.Progress entities.Answer entity.Fields""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick
         ReceiveTimeout RemoteChild Writable CatchUpMark ChildrenCaughtUp Continuation Check ContractMismatch
         cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
@@ -47,7 +47,7 @@ client.Question client.Answer
     map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
     contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake
         durable.Witness
-    entities.Question entities.Answer""".split()
+    entities.Question entities.Answer entity.Fields""".split()
 }
 # The rules also apply to the message inside these. tests/unit/remote/peer/client_rules_test.cpp has that table.
 WRAPPERS = {"motet.Post", "motet.Broadcast", "motet.ConsistentHashableEnvelope", "motet.ChildEnvelope"}
