@@ -111,7 +111,7 @@ func (s *settler) settleMap(t *Form, entries reflect.Value) error {
 			err = s.settle(t.item, item)
 		}
 		if err != nil {
-			return withinKey(each.Key(), err)
+			return withinMap(err)
 		}
 		if s.changes != before {
 			if !key.Comparable() {
