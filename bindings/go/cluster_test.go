@@ -127,9 +127,7 @@ func TestHandlerIsCancelledWhenItsNodeMayNoLongerAct(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := ref.Tell(within(t), text{"work"}); err != nil {
-		t.Fatal(err)
-	}
+	go Ask[any](within(t), ref, text{"work"}) // an interrupted tell would count as a loss of the close
 	await := func(what string, happened chan bool) {
 		select {
 		case <-happened:

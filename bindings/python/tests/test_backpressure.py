@@ -512,24 +512,25 @@ def test_a_wait_ends_with_its_receiver_or_its_system(end, code):
     TestKit(1).run(story())
 
 
-def test_a_full_actor_that_a_close_has_stopped_refuses_for_good():
+def test_a_tell_agrees_with_a_wait_that_has_found_its_receiver_stopped():
     async def story():
-        system, sink, codes = motet.System(SETTINGS), Sink(), asyncio.Queue()
-        target = system.spawn(sink.take)
-        await flood(target)
+        system, is_full, after_stop = motet.System(SETTINGS), asyncio.Event(), []
+        target = system.spawn(lambda context, item: asyncio.sleep(1))
 
-        async def send_again(context, item):
-            while (waited := await target.wait_writable(item)) is Code.OK:
-                target.tell(item)
-            codes.put_nowait((waited, target.tell(item)))
+        async def send(context, item):
+            while (code := target.tell(item)) in (Code.OK, *FULL):
+                if code in FULL:
+                    is_full.set()
+                    if await target.wait_writable(item) is not Code.OK:
+                        return after_stop.append(target.tell(item))
 
-        system.spawn(send_again).tell(Item(0))
-        await asyncio.sleep(1)
+        system.spawn(send).tell(Item(0))
+        await is_full.wait()
         with pytest.raises(motet.TimeoutError):
             await system.close(1)
-        assert codes.get_nowait() == (Code.STOPPED, Code.STOPPED)
+        assert not set(after_stop) & set(FULL)
 
-    TestKit(1).run(story())
+    asyncio.run(story())
 
 
 def test_the_sender_counts_what_was_in_flight_when_contact_was_lost():

@@ -40,7 +40,7 @@ class Device(motet.Entity, name="devices", durable=False, partitions=1):
             assert self.last_hook == "append"
 
 
-def across_a_move(before, after):
+def across_a_move(before, after, close=motet.System.close):
     """Runs one function with the entity on its first host, and then another one on the next."""
 
     async def story():
@@ -51,6 +51,7 @@ def across_a_move(before, after):
                 await before(new.entity(Device, "a"), new)
                 new.host(Device)
                 await asyncio.sleep(1)
+                await close(old)
             return await after(new.entity(Device, "a"))
 
     return TestKit(1).run(story())
@@ -65,7 +66,11 @@ def test_the_changes_of_a_method_that_the_move_cancels_stay_behind():
     async def hang(device, system):
         motet.tell(device.add(7, 3600))
 
-    assert across_a_move(hang, lambda device: device.add(2)) == [1, 2]
+    async def close(system):
+        with pytest.raises(motet.TimeoutError, match="lost 1 message to devices/a"):
+            await system.close()
+
+    assert across_a_move(hang, lambda device: device.add(2), close) == [1, 2]
 
 
 def test_a_reference_in_a_field_keeps_its_target():

@@ -115,9 +115,13 @@ void Drain::note_unsent(System &system, const Envelope *message, std::string_vie
     }
 }
 
+// A message that the gate owns is still in the store.
 void Drain::note_interrupted(const Envelope &message, const Cell &actor) {
     Drain *self = actor.system().extensions().find<Drain>();
-    if (self && message.sender() != &actor && is_tell_of_program(actor.system(), message)) {
+    if (!self || (actor.output_gate() && actor.output_gate()->owns_message())) {
+        return;
+    }
+    if (message.sender() != &actor && is_tell_of_program(actor.system(), message)) {
         const std::string path = actor.public_path();
         const std::lock_guard lock(self->mutex_);
         if (!self->has_ended_ && !self->has_caught_up_) {

@@ -238,14 +238,14 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
         const bool has_run = !turn.cell->polled()->checkout()->at(code == Code::OK ? count : count + 1);
         has_run ? span->note_outcome(code, text) : span->discard();
     }
+    if (const Envelope *failed =
+            turn.cancelled && code != Code::OK ? turn.cell->polled()->checkout()->at(count) : nullptr) {
+        Drain::note_interrupted(*failed, *turn.cell);
+    }
     if (turn.cancelled && turn.cell->output_gate()) {
         turn.cell->output_gate()->abort(Code::NOT_STORED, turn.cell->allows_handlers()
                                                               ? "the handler has outlasted actor.grace-period"
                                                               : "its node lost the quorum lease while the handler ran");
-    }
-    if (const Envelope *cut_off =
-            turn.cancelled && code != Code::OK ? turn.cell->polled()->checkout()->at(count) : nullptr) {
-        Drain::note_interrupted(*cut_off, *turn.cell);
     }
     // A durable actor restarts from its stored state, so that no field keeps a change of the dropped step.
     const bool is_interrupted = turn.cancelled && !turn.is_overdue && code != Code::OK && !turn.cell->output_gate();

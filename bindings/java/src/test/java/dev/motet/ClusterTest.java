@@ -205,7 +205,7 @@ class ClusterTest {
                     throw interrupted;
                 }
             });
-            system.spawn(Props.singleton(one, Singleton.of()), "one").tell(new ActorTest.Text("work"));
+            system.spawn(Props.singleton(one, Singleton.of()), "one").ask(new ActorTest.Text("work"), LONG);
             assertEquals("begun", told.poll(60, TimeUnit.SECONDS));
             system.cluster().down(system.address());
             assertEquals("interrupted", told.poll(60, TimeUnit.SECONDS));
