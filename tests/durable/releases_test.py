@@ -435,9 +435,9 @@ class Changes(unittest.TestCase):
         async def rollback(deployment):
             new, old = await deployment.begin(after, before)
             await new.choose(Plan.gold)
-            await self.fails(old.get(), "has run", "gold")
+            await self.fails(old.get(), "has run", "one of free is expected")
             await deployment.finish()
-            await self.fails(old.get(), "has not run", "gold", timeout=5)
+            await self.fails(old.get(), "has not run", "one of free is expected", timeout=5)
 
         self.simulate(update)
         self.simulate(rollback)

@@ -86,7 +86,7 @@ def test_classes_that_could_not_arrive_are_rejected():
     [
         (list[float], "+json", [1.0, math.nan], ".value[1]: "),
         (dict[int, str], "+json", {1: "a"}, ".value: "),
-        (Any, "+json", {"schema": {"$ref": "#/a"}}, ".value.schema: "),
+        (Any, "+json", {"schema": {"$ref": "#/a"}}, ".value[...]: "),
         (Any, "+json", [motet.Array("u8", (1,), b"a")], ".value[0]: JSON has no arrays"),
         (bytes, "", memoryview(b"abcd")[::2], ".value: "),
     ],

@@ -123,10 +123,10 @@ def test_variables_count_unless_the_program_or_a_test_kit_decides(monkeypatch, c
             return system.address.split("://")[1].split("@")[0]
 
     monkeypatch.setenv("MOTET_SYSTEM__NAME", "variable")
-    monkeypatch.setenv("MOTET_LOG_LEVEL", "debug")
+    monkeypatch.setenv("MOTET_PORT", "tcp://10.0.0.1:80")
     with caplog.at_level(logging.WARNING):
         assert asyncio.run(name()) == "variable"
-    assert "did you mean MOTET_LOG__LEVEL?" in caplog.text
+    assert "MOTET_PORT" in caplog.text
     assert asyncio.run(name(**{"system.name": "program"})) == "program"
     assert TestKit(1).run(name()) == "motet"
 

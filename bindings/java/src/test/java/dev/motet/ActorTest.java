@@ -74,7 +74,7 @@ class ActorTest {
         ActorRef echo = spawn(ECHO);
         MotetException told = failure(echo.ask(new Number(7), LONG, Text.class));
         assertTrue(
-                told.getMessage().contains("Number[value=7]")
+                told.getMessage().contains("a value of Number")
                         && told.getMessage().contains("Text"),
                 told::getMessage);
     }
