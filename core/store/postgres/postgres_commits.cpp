@@ -135,9 +135,9 @@ struct PgBatch {
 
     // It leaves out each change that a later one ends, so the server can first end all old tasks, and then add the new.
     void add_tasks(const Batch &batch) {
-        const auto add = [this](const Task &task) {
+        const auto add = [this](const Task &task, int64_t serial) {
             task_changes.add_row(PgText{task.path}, task.key, unless_empty(task.name), pg_hash_of(task.key), task.count,
-                                 PgText{null_if_empty(task.kind)}, task.serial, task.started, task.due, task.deadline,
+                                 PgText{null_if_empty(task.kind)}, serial, task.started, task.due, task.deadline,
                                  unless_empty(task.group), group_of(task), task.type, task.trace, task.terms,
                                  unless_empty(task.on_failure), task.late, task.data);
         };
@@ -145,11 +145,11 @@ struct PgBatch {
         for (auto each = batch.tasks.rbegin(); each != batch.tasks.rend(); ++each) {
             const Task &task = **each;
             if (!later.contains({task.path, task.key, ""}) && later.emplace(task.path, task.key, task.name).second) {
-                add(task);
+                add(task, task.kind.empty() ? 0 : task.serial);  // with a serial, a cancel would be a check
             }
         }
         for (const TaskChange &task : batch.new_tasks) {
-            add({.path = task->path, .key = task->key, .name = task->name, .serial = task->serial});
+            add({.path = task->path, .key = task->key, .name = task->name}, task->serial);
         }
     }
 
