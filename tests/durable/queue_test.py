@@ -11,7 +11,7 @@ import subprocess
 import sys
 import unittest
 
-from postgres import Postgres
+from postgres import Postgres, wait_until
 
 SQL = pathlib.Path(__file__).resolve().parents[2] / "core/store/postgres/sql"
 SCRIPTS = "schema", "claims", "states", "rows", "task_queues", "tasks", "messages", "write_lock"
@@ -91,6 +91,19 @@ class Queue(unittest.TestCase):
         found = [round(float(self.node.sql(mean.format(query)))) for query in ("CALL motet.exchange", "SELECT waiting")]
         print(self.id(), found)
         return found
+
+    def test_a_rewrite_of_a_table_hides_no_task(self):
+        waiters = "SELECT count(*) FROM pg_locks WHERE NOT granted"
+        for table in "task_notes", "task_queues", "tasks":
+            self.node.exchange()
+            started = self.other.start(1)
+            self.other.sql(f"BEGIN; ALTER TABLE motet.{table} ADD more float DEFAULT random()")
+            self.other.sql(f"ALTER TABLE motet.{table} DROP more")
+            with self.subTest(table), concurrent.futures.ThreadPoolExecutor() as pool:
+                taken = pool.submit(self.node.exchange)
+                wait_until(lambda: self.other.sql(waiters) == "1", "let the exchange wait")
+                self.other.sql("COMMIT")
+                self.assertEqual(taken.result(), started)
 
     def check_a_million(self, groups, barred=""):
         without, _ = self.pages()

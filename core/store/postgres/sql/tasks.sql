@@ -456,6 +456,8 @@ BEGIN
         PERFORM motet.catch_up();
     END IF;
     LOCK motet_private.write_lock IN ROW SHARE MODE;
+    -- This waits for a rewrite of a table, which the STABLE functions below would take for empty; see motet.check_snapshot().
+    PERFORM FROM motet.task_kinds, motet.task_queues, motet.task_notes, motet.tasks WHERE false;
     x := (its_node, now, motet.clock_lead(now), its_nonce, lasts, renews, '{}'::text[], failure_type, motet.era());
     IF leaves THEN
         PERFORM motet.end_tasks(x, ends, ARRAY(SELECT serial FROM motet.tasks WHERE node = its_node));
