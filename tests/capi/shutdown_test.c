@@ -226,14 +226,14 @@ static void what_hangs_is_left_behind(void) {
 }
 
 static int32_t work_slowly(motet_context_t *, const motet_message_t *message, void *) {
-    pause_ms(motet_message_type(message) >= MOTET_TYPE_FIRST_USER ? 10 : 0);
+    pause_ms(motet_message_type(message) >= MOTET_TYPE_FIRST_USER ? 50 : 0);
     return MOTET_OK;
 }
 
 static void a_close_that_loses_messages_fails_and_so_does_the_wait(void) {
     motet_system_t *system = start_system(NULL);
     motet_ref_t *worker = spawn(system, "worker", work_slowly, NULL);
-    for (int job = 0; job < 10000; job++) {
+    for (int job = 0; job < 300; job++) {
         CHECK_CODE(MOTET_OK, tell(worker, motet_system_type(system, "test.Job"), NULL));
     }
     CHECK_ERROR(MOTET_E_TIMEOUT, "/user/worker", motet_system_close(system, 100 * MOTET_MILLISECOND));
