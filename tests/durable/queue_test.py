@@ -94,7 +94,7 @@ class Queue(unittest.TestCase):
 
     def test_a_rewrite_of_a_table_hides_no_task(self):
         waiters = "SELECT count(*) FROM pg_locks WHERE NOT granted"
-        for table in "task_notes", "task_queues", "tasks":
+        for table in "task_kinds", "task_notes", "task_queues", "tasks":
             self.node.exchange()
             started = self.other.start(1)
             self.other.sql(f"BEGIN; ALTER TABLE motet.{table} ADD more float DEFAULT random()")
