@@ -3,6 +3,8 @@
 import asyncio
 import logging
 import os
+import subprocess
+import sys
 import stat
 
 import pytest
@@ -83,3 +85,29 @@ def test_node_without_keys_accepts_only_its_own_user_unless_they_are_turned_off(
     assert (caller.stdout == "hello\n") == is_accepted
     assert ("has no keys, so it accepts only its own user" not in caller.stderr) == is_accepted
     assert any("of the user 12345" in line for line in lines) != is_accepted
+
+
+CALLEE = """
+os.seteuid(12345)
+
+
+async def main():
+    async with motet.System({"cluster.enabled": False, "log.level": "off", "remote.curve.enabled": "off"}) as system:
+        print(system.spawn(lambda context, message: print(message.value, flush=True)).path, flush=True)
+        await asyncio.to_thread(sys.stdin.read)
+
+asyncio.run(main())
+"""
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root, to become another user")
+def test_node_without_keys_sends_nothing_to_another_user():
+    async def main(path):
+        async with motet.System({"cluster.enabled": False, "log.level": "off"}) as node:
+            with pytest.raises(motet.Error, match="belongs to the user 12345"):
+                await node.ref(path).ask(motet.Message("test.Word", "secret"), timeout=60)
+
+    command = [sys.executable, "-c", "import asyncio, concurrent.futures.thread, os, sys, motet" + CALLEE]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as callee:
+        asyncio.run(main(callee.stdout.readline().strip()))
+        assert callee.communicate()[0] == ""

@@ -18,6 +18,10 @@ namespace motet {
 
 bool SocketOwners::Endpoint::is_ipv4() const { return host[0] == 0 && host[1] == 0 && host[2] == htonl(0xffff); }
 
+bool SocketOwners::Endpoint::is_loopback() const {
+    return is_ipv4() ? ntohl(host[3]) >> 24 == IN_LOOPBACKNET : host == std::array<uint32_t, 4>{0, 0, 0, htonl(1)};
+}
+
 Descriptor SocketOwners::open_diagnosis() {
     return Descriptor(socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
 }
@@ -25,7 +29,7 @@ Descriptor SocketOwners::open_diagnosis() {
 // A kernel without the module tcp_diag answers as it does for a missing socket. So it must first find the listener.
 SocketOwners::SocketOwners(int listener, Descriptor diagnosis)
     : listener_(endpoint_of(listener, End::own).value_or(Endpoint())), diagnosis_(std::move(diagnosis)) {
-    if (!diagnose(listener_, {listener_.host, 0}).ok()) {
+    if (!diagnose(diagnosis_.get(), listener_, {listener_.host, 0}).ok()) {
         diagnosis_ = Descriptor();
     }
 }
@@ -51,12 +55,21 @@ Result<uid_t> SocketOwners::of_caller(int connection) const {
     if (!caller || endpoint_of(connection, End::own) != listener_) {
         return Status(Code::CLOSED);
     }
-    return diagnosis_.get() >= 0 ? diagnose(*caller, listener_) : search_tables(*caller, listener_);
+    return diagnosis_.get() >= 0 ? diagnose(diagnosis_.get(), *caller, listener_) : search_tables(*caller, listener_);
+}
+
+Result<uid_t> SocketOwners::of_callee(int connection) {
+    const std::optional<Endpoint> callee = endpoint_of(connection, End::other), own = endpoint_of(connection, End::own);
+    if (!callee || !own || !callee->is_loopback()) {
+        return Status(Code::CLOSED);
+    }
+    Result<uid_t> owner = diagnose(open_diagnosis().get(), *callee, *own);
+    return owner.ok() ? std::move(owner) : search_tables(*callee, *own);
 }
 
 // The kernel has queued its answer when send() returns. If no connection has these addresses, it answers with a
 // listener at the first one. And it shows a socket that its process has closed without an inode, often as one of root.
-Result<uid_t> SocketOwners::diagnose(const Endpoint &own, const Endpoint &other) const {
+Result<uid_t> SocketOwners::diagnose(int diagnosis, const Endpoint &own, const Endpoint &other) {
     struct {
         nlmsghdr head;
         inet_diag_req_v2 body;
@@ -77,8 +90,7 @@ Result<uid_t> SocketOwners::diagnose(const Endpoint &own, const Endpoint &other)
         nlmsghdr head;
         inet_diag_msg body;
     } answer{};  // the attributes behind it are cut off
-    if (send(diagnosis_.get(), &request, sizeof request, 0) < 0 ||
-        recv(diagnosis_.get(), &answer, sizeof answer, MSG_DONTWAIT) < 0) {
+    if (send(diagnosis, &request, sizeof request, 0) < 0 || recv(diagnosis, &answer, sizeof answer, MSG_DONTWAIT) < 0) {
         return Status(Code::IO, std::string("sock_diag: ") + std::strerror(errno));
     }
     if (answer.head.nlmsg_type != SOCK_DIAG_BY_FAMILY || answer.body.id.idiag_dport != other.port ||

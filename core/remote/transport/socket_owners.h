@@ -1,6 +1,6 @@
-// SocketOwners asks the kernel which user has opened a TCP connection from this machine. TCP has no SO_PEERCRED, so it
-// looks up the caller's socket by its two addresses: with sock_diag(7), or in /proc where a sandbox lacks that.
-// Knows: descriptors, addresses. Must never know: ZeroMQ, which users may connect.
+// SocketOwners asks the kernel which user has the other end of a TCP connection on this machine. TCP has no
+// SO_PEERCRED, so it looks up the caller's socket by its two addresses: with sock_diag(7), or in /proc where a sandbox
+// lacks that. Knows: descriptors, addresses. Must never know: ZeroMQ, which users may connect.
 #pragma once
 
 #include <array>
@@ -23,18 +23,23 @@ class SocketOwners {
     // process has its other end any longer), IO (the kernel does not tell).
     Result<uid_t> of_caller(int connection) const;
 
+    // Does the same for a connection that this process has opened, once the other end has answered. It fails with
+    // CLOSED too if that end is not on the loopback interface.
+    static Result<uid_t> of_callee(int connection);
+
   private:
     struct Endpoint {
         std::array<uint32_t, 4> host = {};  // in network order, as the port; IPv4 is mapped to IPv6
         uint16_t port = 0;
 
         bool is_ipv4() const;
+        bool is_loopback() const;
         bool operator==(const Endpoint &) const = default;
     };
     enum class End { own, other };
 
     static std::optional<Endpoint> endpoint_of(int socket, End end);
-    Result<uid_t> diagnose(const Endpoint &own, const Endpoint &other) const;
+    static Result<uid_t> diagnose(int diagnosis, const Endpoint &own, const Endpoint &other);
     static Result<uid_t> search_tables(const Endpoint &own, const Endpoint &other);
 
     Endpoint listener_;

@@ -4,11 +4,14 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <unistd.h>
 #include <utility>
 #include <zmq.hpp>
 
+#include "core/base/user.h"
 #include "core/local/message/wire.h"
 #include "core/remote/transport/socket_info.h"
+#include "core/remote/transport/socket_owners.h"
 
 namespace motet {
 
@@ -46,8 +49,9 @@ ZmqLinks::Loss loss_of(ZmqLinks::Link &link, ZmqLinks::Loss::Cause cause, const 
 
 ZmqLinks::ZmqLinks(zmq::context_t &context, wire::Lane lane, const ZmqTransportSettings &settings,
                    const ZmqCurve *curve, IoLoop &loop, ProcessWatch &processes)
-    : uses_unix_(settings.unix_uid != 0), has_small_frames_(lane != wire::Lane::large), curve_(curve), loop_(loop),
-      processes_(processes), router_(context, settings, "lane-" + std::to_string(static_cast<int>(lane)), kLinkEvents),
+    : uses_unix_(settings.unix_uid != 0), only_own_user_(settings.only_own_user),
+      has_small_frames_(lane != wire::Lane::large), curve_(curve), loop_(loop), processes_(processes),
+      router_(context, settings, "lane-" + std::to_string(static_cast<int>(lane)), kLinkEvents),
       watch_({settings.hello_timeout, settings.max_frame, wire::kLanes}) {
     if (!activity_.is_valid()) {
         throw zmq::error_t();
@@ -136,6 +140,30 @@ bool ZmqLinks::send_notice(const Link &link, UnixNotice::Kind kind) {
     return router_.send(link_route(link.number), make_counted<SharedBytes>(UnixNotice{kind}.write())) == 0;
 }
 
+// Returns whether a reply counts. No message leaves before one does, so none reaches another user who has taken the
+// port of a node. A connection that has ended can receive nothing, and its last reply may say why it has.
+bool ZmqLinks::admits(Now now, Link &link, std::vector<Loss> &losses) {
+    if (!only_own_user_ || link.is_admitted || !link.destination.endpoint.starts_with("tcp:")) {
+        return true;
+    }
+    while (const std::optional<ZmqRouter::Event> event = router_.next_event()) {  // one of them has the descriptor
+        on_event(now, *event, losses);
+    }
+    const Result<uid_t> owner = SocketOwners::of_callee(link.file);
+    const bool counts = owner.ok() ? owner.value() == geteuid() : owner.status().code() == Code::CLOSED;
+    link.is_admitted = counts && link.file >= 0;
+    if (!counts) {
+        const std::string user = owner.ok() ? "the user " + name_of_user(owner.value())
+                                            : "an unknown user (" + owner.status().message() + ')';
+        losses.push_back(
+            loss_of(link, Loss::Cause::refused,
+                    "the program at " + link.destination.endpoint + " belongs to " + user +
+                        ", and this node has no keys, so it accepts only its own user; run both as one user, give both "
+                        "keys, or set remote.curve.enabled = off on both"));
+    }
+    return counts;
+}
+
 // Takes the next step to a Unix socket. Returns whether the reply was a notice, which is not for the users of the link.
 bool ZmqLinks::negotiate(Link &link, Bytes reply) {
     const std::optional<UnixNotice> notice = UnixNotice::read(reply);
@@ -153,10 +181,10 @@ void ZmqLinks::receive(Now now, const std::function<void(ConnectionId user, Byte
     if (activity_.take()) {
         watch_.on_activity(now);
     }
-    const bool drained = router_.receive([this, &each](Bytes route, Bytes frame) {
+    const bool drained = router_.receive([&](Bytes route, Bytes frame) {
         if (const auto found = by_number_.find(link_number(route)); found != by_number_.end()) {
             watch_.on_frame(found->second->file);
-            if (negotiate(*found->second, frame)) {
+            if (!admits(now, *found->second, losses) || negotiate(*found->second, frame)) {
                 return;
             }
             // A copy, because a user may be detached during the call.
@@ -205,12 +233,13 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
             activity_.add(event.value);
         }
         link.file = event.value;
-        link.loss_reported = false;
+        link.is_admitted = link.loss_reported = false;
         link.failures = 0;
     } else if (event.kind == ZMQ_EVENT_DISCONNECTED && link.file == event.value) {
         // The event of an earlier link to the same endpoint has another descriptor.
         watch_.closed(std::exchange(link.file, -1));
         link.local.reset();
+        link.is_admitted = false;
         losses.push_back(loss_of(link, Loss::Cause::closed, "the connection to " + event.endpoint + " was lost"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH && !curve_) {
         losses.push_back(loss_of(link, Loss::Cause::refused,

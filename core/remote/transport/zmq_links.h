@@ -36,6 +36,7 @@ class ZmqLinks {
         uint64_t number = 0;  // in its route
         std::vector<ConnectionId> users;
         int file = -1;                    // of the TCP connection; -1: not connected
+        bool is_admitted = false;         // that connection; see admits()
         bool loss_reported = false;       // since it was last connected
         int failures = 0;                 // of attempts since it was last connected
         bool has_given_up = false;        // the last event was the end of an attempt to connect
@@ -78,11 +79,13 @@ class ZmqLinks {
     void disconnect(Link &link);
     void reconnect(Link &link, std::vector<Loss> &losses);
     bool send_notice(const Link &link, UnixNotice::Kind kind);
+    bool admits(Now now, Link &link, std::vector<Loss> &losses);
     bool negotiate(Link &link, Bytes reply);
     void on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss> &losses);
     void check_links(Now now, std::vector<Loss> &losses);
 
     const bool uses_unix_;
+    const bool only_own_user_;
     // Large frames stay on ZeroMQ: the thread of the transport would copy them, and other frames would wait for that.
     const bool has_small_frames_;
     const ZmqCurve *const curve_;
