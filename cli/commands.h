@@ -115,6 +115,7 @@ struct StateOptions {
     std::string file;
     std::string method;
     std::string status;
+    std::vector<std::string> fields;
     bool hex = false;     // the key is in hexadecimal digits
     bool values = false;  // of stored messages
 };

@@ -134,11 +134,19 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     if (target.key && verb == "purge") {
         throw UsageError("state purge is for all keys of a name; `motet erase` removes all data of one key");
     }
+    if (target.key && verb == "ignore") {
+        throw UsageError("state ignore is for all keys of a name, so leave out the key");
+    }
+    std::string fields;
+    for (const std::string &field : state.fields) {
+        fields += field + ',';
+    }
     const std::string key = target.key.value_or(state.hex ? key_of_digits(state.key) : state.key);
     const std::string command = "state " + verb + command_argument("path", target.path) + command_argument("key", key) +
                                 command_argument("id", state.id) + command_argument("file", file) +
                                 (state.values ? " values=on" : "") + command_argument("to", state.url) +
-                                command_argument("method", state.method) + command_argument("status", state.status);
+                                command_argument("method", state.method) + command_argument("status", state.status) +
+                                command_argument("fields", fields);
     if (verb == "fork" || verb == "copy") {
         return run_when_unused(command, options);
     }

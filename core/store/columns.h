@@ -67,6 +67,10 @@ Receipt receipt_in(const auto &row) {
             .is_awaited = row.flag("is_awaited")};
 }
 
+Takeover::Line line_in(const auto &row, size_t claim) {
+    return {claim, row.bytes("key"), row.number("line"), row.number("count"), row.flag("is_failing")};
+}
+
 // Leaves out the data.
 Task task_in(const auto &row) {
     return {.path = row.bytes("path"),

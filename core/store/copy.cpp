@@ -45,6 +45,7 @@ std::vector<TablePlan> private_plans() {
         {"states", "path:t key:b type:b version:n data:b saved:n", postgres_sql::copy_states},
         {"schemas", "number:- class:t fingerprint:t is_hosted:n json:b", postgres_sql::copy_schemas},
         {"releases", "path:t names:n number:n", postgres_sql::copy_releases},
+        {"ignored_fields", "path:t name:t", postgres_sql::copy_ignored_fields},
         {"messages",
          "path:t key:h count:n id:n due:n part:n backlog:n size:n nonce:n stored:n attempts:n starts:n is_alone:n "
          "is_of_task:n line:n is_discarded:n name:b schedule:b error:b type:b trace:b origin:b sender_path:t "

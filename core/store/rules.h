@@ -42,7 +42,7 @@ std::optional<std::pair<int64_t, int64_t>> parse_public_id(std::string_view text
 inline int64_t backlog_of(std::string_view key) { return static_cast<int64_t>((stable_hash(key) & INT64_MAX) | 1); }
 
 // Returns the number of the line in which the posts of one sender to one key keep their order. It is even and above 0.
-// All posts from outside have the sender without a path.
+// A sender that is not an actor has a path that begins with #.
 inline int64_t line_of(std::string_view key, const ActorId &sender) {
     const uint64_t hash =
         Random::mix(Random::mix(stable_hash(key) + stable_hash(sender.path)) + stable_hash(sender.key));

@@ -384,6 +384,29 @@ struct Release {
     int32_t number = 0;  // 0: the host has none yet
 };
 
+// A field that an operator lets the hosts of a path ignore, although they do not know it. Its name is spelled as in the
+// option retired.
+struct IgnoredField {
+    std::string path;
+    std::string name;
+};
+
+// What a node must know about the partitions that it has just claimed.
+struct Takeover {
+    static constexpr int64_t kMaxCounted = 1'000'000;  // posts of one partition
+
+    // The posts of one line, if no entity has sent them. Parked ones do not count.
+    struct Line {
+        size_t claim = 0;  // its position in the request
+        std::string key;
+        int64_t line = 0;
+        int64_t count = 0;
+        bool is_failing = false;
+    };
+    std::vector<IgnoredField> ignored;  // of all paths, since they are rare
+    std::vector<Line> lines;
+};
+
 // The messages that an operator means: those that meet all conditions.
 struct Selection {
     bool only_parked = false;
@@ -499,6 +522,12 @@ class StoreCommits {
     // kOverdue. Another count ends all earlier claims and backlogs of the path, and moves its messages.
     // new_writer: unless 0, the store gets this writer, with the number 0. No other request may bring the same one.
     virtual Status claim(std::span<const Claim> claims, int64_t new_writer) = 0;
+
+    // Follows claim(), before any commit of these partitions.
+    virtual Result<Takeover> take_over(std::span<const Claim> claims) = 0;
+
+    // Ends the effect of StoreAdmin::ignore() for one field.
+    virtual Status heed(const IgnoredField &field) = 0;
 
     // Returns these claims as they are stored, after each commit that had locked them has ended and is durable.
     virtual Result<Checked> check(std::span<const Claim> claims, int64_t writer) = 0;
@@ -691,6 +720,9 @@ class StoreAdmin {
 
     // No attempt of a paused kind begins. Returns false if that kind has never been started or served.
     virtual Result<bool> pause_kind(const std::string &kind, bool is_paused, const Change &by = {}) = 0;
+
+    // Notes ignored fields, and revokes the claims of their path. Returns false if no node has ever claimed that path.
+    virtual Result<bool> ignore(const std::string &path, std::span<const std::string> names, const Change &by = {}) = 0;
 
     // Returns the paths that have states or messages, in their order. The number of these does not add to its cost.
     virtual Result<std::vector<StoredPath>> list_paths(const PathQuery &query) = 0;

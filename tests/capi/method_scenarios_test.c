@@ -182,6 +182,24 @@ METHOD(relay) {
 }
 METHOD(misfit) { return add(self, 1), motet_value_set_text(out, NULL, "\xff"), MOTET_OK; }
 
+static void be_flaky(motet_request_t *request, const motet_error_t *error, const motet_value_t *value, void *context) {
+    motet_request_free(request);
+    if (motet_context_attempt(context) < 3) {
+        (void)motet_context_fail(context, MOTET_E_FAILED, "flaky");
+    }
+}
+
+static void relay_again(motet_request_t *request, const motet_error_t *error, const motet_value_t *value,
+                        void *context) {
+    motet_request_free(request);
+    (void)motet_context_call(context, in_ledger(motet_value_text(motet_context_in(context), "words")), be_flaky,
+                             context);
+}
+
+METHOD(retell) {
+    return add(self, 2), motet_context_call(context, in_ledger(motet_value_text(in, "words")), relay_again, context);
+}
+
 METHOD(shield) {
     motet_request_t *call = in_ledger(motet_value_text(in, "words"));
     motet_request_catch(call);
@@ -213,6 +231,7 @@ static motet_member_t subject[] = {
     {"hang()", hang},
     {"relay(words: text)", relay},
     {"shield(words: text)", shield},
+    {"retell(words: text)", retell},
     {"misfit() -> text", misfit},
     {"got(outcome: i64)", got},
     {"ended(outcome: any)", ended},
@@ -238,7 +257,7 @@ METHOD(cook) {
         return motet_context_retry_after(context, 30 * SECOND);
     }
     return IS("refuse") ? motet_context_refuse(context, "NoFunds", "none")
-           : IS("fail") ? MOTET_E_FAILED
+           : IS("fail") ? motet_context_call(context, in_ledger("append"), be_flaky, context)
                         : motet_value_set_text(out, "name", "soup");
 }
 
@@ -510,6 +529,9 @@ static const char *send_command(const char *word, const char *words) {
            : IS("rows")   ? wait_for(in_ledger(words))
            : IS("relay")  ? wait_for(with_text(motet_request_new(now.node, "subjects.relay", "ada"), "words", words))
            : IS("shield") ? wait_for(with_text(motet_request_new(now.node, "subjects.shield", "ada"), "words", words))
+           : IS("retell")
+               ? wait_for(with_option(with_text(motet_request_new(now.node, "subjects.retell", "ada"), "words", words),
+                                      "wait", "stored"))
            : IS("misfit") ? wait_for(motet_request_new(now.node, "subjects.misfit", "ada"))
            : IS("ask")    ? ask_untyped("subjects", motet_system_type(now.node, words), payload)
            : IS("store")  ? ask_untyped("subjects", MOTET_TYPE_POST, post)

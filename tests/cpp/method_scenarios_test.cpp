@@ -40,24 +40,6 @@ struct Dish {
     MOTET_FIELDS(name)
 };
 
-struct Cook {
-    Dish cook(const std::string &how) {
-        const motet::Attempt attempt = motet::attempt();
-        const std::size_t id = seen.task_numbers.emplace(attempt.task_id, seen.task_numbers.size() + 1).first->second;
-        note("cook " + std::to_string(id) + "." + std::to_string(attempt.number));
-        if (how == "later" && !std::exchange(seen.has_put_off, true)) {
-            throw motet::RetryAfter(30s);
-        }
-        return how == "refuse" ? throw NoFunds() : how == "fail" ? throw std::runtime_error(how) : Dish{"soup"};
-    }
-    motet::Generator<Dish> recite() {
-        const Dish soup{"soup"}, tea{"tea"};
-        co_yield soup;
-        co_yield tea;
-    }
-    MOTET_METHODS(Cook, "cooks", (cook, how), (recite))
-};
-
 std::string text_of(const motet::Row<std::int64_t> &row) {
     return std::to_string(row.id) + "=" + std::to_string(row.value);
 }
@@ -124,6 +106,27 @@ struct Ledger : motet::Entity {
     MOTET_OPTIONS(Ledger, .followed = {"lines"}, .partitions = 1)
 };
 
+struct Cook {
+    motet::Coroutine<Dish> cook(const std::string &how) {
+        const motet::Attempt attempt = motet::attempt();
+        const std::size_t id = seen.task_numbers.emplace(attempt.task_id, seen.task_numbers.size() + 1).first->second;
+        note("cook " + std::to_string(id) + "." + std::to_string(attempt.number));
+        if (how == "later" && !std::exchange(seen.has_put_off, true)) {
+            throw motet::RetryAfter(30s);
+        }
+        if (how == "fail") {
+            co_await attempt.system.entity<Ledger>("ada").call<&Ledger::run>(std::string("append")).ask();
+        }
+        co_return how == "refuse" ? throw NoFunds() : how == "fail" ? throw std::runtime_error(how) : Dish{"soup"};
+    }
+    motet::Generator<Dish> recite() {
+        const Dish soup{"soup"}, tea{"tea"};
+        co_yield soup;
+        co_yield tea;
+    }
+    MOTET_METHODS(Cook, "cooks", (cook, how), (recite))
+};
+
 struct Subject : motet::Entity {
     std::int64_t total = 0;
     MOTET_FIELDS(total)
@@ -169,6 +172,14 @@ struct Subject : motet::Entity {
         }
     }
 
+    motet::Coroutine<> retell(const std::string &words) {
+        co_await relay(words);
+        co_await relay(words);
+        if (context().attempt() < 3) {
+            throw std::runtime_error("flaky");
+        }
+    }
+
     std::string misfit() { return ++total, "\xff"; }
 
     void got(std::int64_t outcome) { note("got " + std::to_string(outcome)); }
@@ -181,7 +192,8 @@ struct Subject : motet::Entity {
     }
 
     MOTET_METHODS(Subject, "subjects", (run, words), (plus, amount), (count), (hang), (relay, words), (shield, words),
-                  (misfit), (got, outcome), (ended, outcome), (served, outcome), (listed, outcome), (lost, outcome))
+                  (retell, words), (misfit), (got, outcome), (ended, outcome), (served, outcome), (listed, outcome),
+                  (lost, outcome))
     MOTET_OPTIONS(Subject, .partitions = 1)
 };
 
@@ -427,6 +439,8 @@ class Scenario {
             ada.call<&Stored::relay>(words).ask().get();
         } else if (command == "shield") {
             ada.call<&Stored::shield>(words).ask().get();
+        } else if (command == "retell") {
+            ada.call<&Stored::retell>(words).post().get();
         } else if (command == "misfit") {
             ada.call<&Stored::misfit>().ask().get();
         } else if (command == "listed") {

@@ -157,12 +157,12 @@ class Changes(unittest.TestCase):
             await deployment.finish()
             self.assertEqual(await new.add(), 102)
             old = await deployment.replace(deployment.second, Release(Old))
-            self.assertEqual(await old.add(), 3)
+            await self.fails(old.add(), "has not run", "motet state ignore fields seen", timeout=5)
             new = await deployment.replace(deployment.first, Release(New))
-            self.assertEqual(await new.add(), 204)
+            self.assertEqual(await new.add(), 203)
 
         self.simulate(story)
-        self.check(Release(Old), Release(New))
+        self.check(Release(Old), Release(New), rollback=["seen"])
 
     def test_add_a_field_to_a_row_or_nested_record(self):
         def release(Line):
@@ -205,7 +205,7 @@ class Changes(unittest.TestCase):
                 self.assertEqual(await new.get(as_row), Long(3))
                 await new.keep(Long(3, gift=False), as_row)
                 old = await deployment.replace(deployment.first, before)
-                self.assertEqual(await old.get(as_row), Short(3))
+                await self.fails(old.get(as_row), name)
                 await self.fails(old.more(as_row), name)
                 await motet.post(old.more(as_row))
                 await asyncio.sleep(LONG)
@@ -245,11 +245,12 @@ class Changes(unittest.TestCase):
             self.assertEqual(await old.pay(5), Short(5))
             await self.fails(old.pay(0), "today", code=Code.REFUSAL)
             await deployment.finish()
-            self.assertEqual(await old.pay(0), Short(0))
+            await self.fails(old.pay(0), "has not run", "a value in paid", timeout=5)
+            self.assertEqual(await deployment.second.entity(Old, "bob").pay(0), Short(0))
 
         self.simulate(update)
         self.simulate(rollback)
-        self.check(Release(Old), Release(New))
+        self.check(Release(Old), Release(New), rollback=["results.paid"])
 
     def test_add_a_parameter(self):
         async def update(deployment):
@@ -284,7 +285,7 @@ class Changes(unittest.TestCase):
 
         self.simulate(update)
         self.simulate(rollback)
-        self.check(EUROS, CURRENCIES, rollback=["later(currency)", "pay(currency)", "pay(notify)"])
+        self.check(EUROS, CURRENCIES, rollback=["notices", "later(currency)", "pay(currency)", "pay(notify)"])
 
     def test_posts_that_wait_keep_their_order_and_let_calls_pass(self):
         async def story(deployment):
@@ -510,7 +511,7 @@ class Changes(unittest.TestCase):
 
         self.simulate(story)
         self.check(CURRENCIES, retired)
-        self.check(CURRENCIES, EUROS, fails=["later(currency)", "pay(currency)", "pay(notify)"])
+        self.check(CURRENCIES, EUROS, fails=["notices", "later(currency)", "pay(currency)", "pay(notify)"])
 
     def test_change_a_type(self):
         def release(hint, Rows):
@@ -744,7 +745,7 @@ class Changes(unittest.TestCase):
             await motet.call(system.entity(Before, "ada").give(5), idempotency_key="k")
             new = await deployment.replace(system, Release(After))
             self.assertEqual(await motet.call(new.give(5), idempotency_key="k"), "before")
-            self.assertEqual(await motet.call(new.give(5, "JPY"), idempotency_key="k"), "before")
+            await self.fails(new.give(5, "JPY"), code=Code.ALREADY_EXISTS, idempotency_key="k")
 
         self.simulate(story)
 

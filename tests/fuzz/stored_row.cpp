@@ -13,7 +13,7 @@ namespace {
 
 void use_as_post(const store::Message &post) {
     make_envelope(post)->destroy();
-    (void)digest_of(post.type, {});
+    (void)digest_of({post.type, view_of(post.data)}, nullptr);
     fuzz::require(store::row_of(post).partition >= 0, "a row has a partition");
     fuzz::require(!message_id_of(post).empty(), "a post has an id");
     fuzz::require(store::parse_public_id(store::public_id(post)) == std::pair(post.id, post.nonce),
@@ -37,7 +37,7 @@ void use_as_state(const store::State &state) {
         "Account": [{"name": "owner", "type": "text"}, {"name": "entries", "type": {"list": {"record": "Entry"}}}]}})");
     const contract::Releases none;
     (void)describe_erased_fields(schema.value(), state, {"bank.Account", 0, "\x80"}, {"note"}, none);
-    if (const auto kept = find_kept_fields(&schema.value(), state, {"note"}); kept.ok() && kept.value()) {
+    if (const auto kept = find_kept_fields(&schema.value(), state, {}, {"note"}, none); kept.ok() && kept.value()) {
         store::State next{"bank.Account", 0, "\x80"};
         kept.value()->add_to(next);
         fuzz::require(entries_of_map(view_of(next.data)).value().size() == kept.value()->entries.size(),

@@ -477,16 +477,6 @@ TEST(PostReplies, CallerSeesOnlyAPauseWhenTheHostCrashes) {
     }
 }
 
-TEST(PostReplies, DigestComparesArgumentsOnlyBetweenEqualSignatures) {
-    const auto is_same = [](const char *type, CallHashes hashes) {
-        return durable::is_same_digest(durable::digest_of("accounts.pay", {1, 1}), durable::digest_of(type, hashes));
-    };
-    EXPECT_TRUE(is_same("accounts.pay", {1, 1}) && is_same("wallets.pay", {1, 1}));
-    EXPECT_TRUE(is_same("accounts.pay", {2, 2}) && is_same("accounts.pay", {0, 2}));
-    EXPECT_FALSE(is_same("accounts.pay", {1, 2}));
-    EXPECT_FALSE(is_same("accounts.refund", {1, 1}) || is_same("accounts.refund", {2, 1}));
-}
-
 // The store fails often between the commit of a post and its read. A reminder and a new host come between them too.
 TEST(Durable, AskSeesTheConfirmedPost) {
     Notes notes(1, 1, [](Turn &turn) -> std::optional<Code> {

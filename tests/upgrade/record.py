@@ -42,6 +42,7 @@ def write_and_fork(build: pathlib.Path, database: Database) -> None:
         database.wait_for(node, {"messages WHERE is_of_task": 1, "tasks": 2})
         node.stdin.close()
         assert node.wait(PATIENCE) == 0, "shop.py begin has failed"
+    database.operate(build, "state", "ignore", "orders", "frozen")
     database.operate(build, "state", "fork")
     database.operate(build, "tasks", "retry", "engravers")
     # The next node moves a writer into past_writers if it has been gone for a day.
@@ -64,7 +65,7 @@ def write_and_crash(build: pathlib.Path, database: Database) -> None:
             "receipts WHERE is_awaited AND type IS NULL": 1,
             f"backlogs WHERE id = key_backlog AND count = 2 AND due = {AT_CLAIM}": 1,
             f"backlogs WHERE id <> key_backlog AND due = {AT_CLAIM}": 1,
-            "changes": 3,
+            "changes": 4,
             "row_marks": 2,
             "schemas WHERE is_hosted AND class = 'couriers'": 4,
             "tasks": 15,

@@ -45,6 +45,7 @@ COMPARED = {
     "inbox": "",
     "schemas WHERE is_hosted OR class IN ('mailers', 'wallets')": "number recorded",
     "releases": "",
+    "ignored_fields": "",
     "claims": "owner cluster node",
     "row_tables": "builder builder_expires",
     "row_counters": "incarnation writer number saved",

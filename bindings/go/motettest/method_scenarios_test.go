@@ -83,6 +83,9 @@ func (c *chef) Cook(attempt *motet.Attempt, r recipe) (course, error) {
 		c.j.wasPutOff = true
 		return course{}, fmt.Errorf("the oven is full: %w", motet.RetryAfter(30*time.Second))
 	}
+	if r.How == "fail" {
+		_ = motet.DoWith(ledgers.Get(attempt.System(), "ada"), (*ledger).Run, sentence{Words: "append"}).Ask(attempt)
+	}
 	return course{"soup"}, map[string]error{"refuse": errNoFunds, "fail": errors.New("planted")}[r.How]
 }
 
@@ -251,6 +254,13 @@ func (p *player) Shield(ctx *motet.EntityContext, given sentence) error {
 	return nil
 }
 
+func (p *player) Retell(ctx *motet.EntityContext, given sentence) error {
+	if err := errors.Join(p.Relay(ctx, given), p.Relay(ctx, given)); err != nil || ctx.Attempt() >= 3 {
+		return err
+	}
+	return errors.New("flaky")
+}
+
 func (p *player) Misfit(*motet.EntityContext) (string, error) {
 	p.Total++
 	return "\xff", nil
@@ -406,6 +416,8 @@ func (s *methodScenario) send(command, words string) string {
 		return nameOfResult(motet.DoWith(ada, (*player).Relay, sentence{Words: words}).Ask(s.ctx))
 	case "shield":
 		return nameOfResult(motet.DoWith(ada, (*player).Shield, sentence{Words: words}).Ask(s.ctx))
+	case "retell":
+		return nameOfResult(motet.DoWith(ada, (*player).Retell, sentence{Words: words}).Post(s.ctx))
 	case "misfit":
 		return nameOfResult(errorOf(motet.Call(ada, (*player).Misfit).Ask(s.ctx)))
 	case "pay", "plan", "last":

@@ -437,17 +437,6 @@ def test_a_call_sees_the_post_that_a_passivated_instance_has_left(tmp_path):
     asyncio.run(story())
 
 
-def test_a_call_does_not_wait_for_a_backlog():
-    async def story(kit, system, _):
-        counter = spawn(system)
-        await asyncio.gather(*(motet.post(counter.add(1, seconds=0.5), timeout=PATIENCE) for _ in range(100)))
-        asked = kit.now
-        assert await patiently(counter.get()) < 10 and kit.now - asked < 4
-        kit.crash(1)
-
-    simulate(story)
-
-
 @pytest.mark.parametrize(("options", "left"), [({}, 0), ({"passivate_after": 0}, 200)])
 def test_durable_entities_leave_the_memory_when_idle_or_too_many(options, left):
     running = set()

@@ -191,12 +191,13 @@ def test_a_release_without_a_field_keeps_it_in_the_table(tmp_path):
         async with motet.System(MEMBER) as old:
             old.host(Older)
             await old.cluster.wait_up()
+            motet._native.testkit_control(kit._kit, "state ignore path=/user/users fields=email")
             await asyncio.sleep(10)
             await old.entity(Older, "saved").grow()
             assert query(file, "SELECT value->>'email' FROM rows_users") == {"saved", "filled"}
 
     file = tmp_path / "store.db"
-    TestKit(1, file=file).run(story())
+    (kit := TestKit(1, file=file)).run(story())
 
 
 def test_a_duplicate_keeps_no_other_state_out_of_the_table(tmp_path):

@@ -44,6 +44,8 @@ class Cook(motet.Tasks, name="cooks"):
         if how == "later" and "later" not in seen:
             seen["later"] = True
             raise motet.RetryAfter(30)
+        if how == "fail":
+            await attempt.system.entity(Ledger, "ada").run("append")
         if how in ("refuse", "fail"):
             raise NoFunds() if how == "refuse" else RuntimeError(how)
         return Dish("soup")
@@ -186,6 +188,12 @@ class Subject(motet.Entity):
         with contextlib.suppress(motet.Error):
             await self.relay(words)
 
+    async def retell(self, words: str) -> None:
+        for _ in range(2):
+            await self.relay(words)
+        if self.context.attempt < 3:
+            raise RuntimeError("flaky")
+
     async def misfit(self) -> str:
         self.total += 1
         return "\ud800"
@@ -303,6 +311,8 @@ class Scenario:
                 await motet.call(ada.hang(), timeout=300)
             case "relay" | "shield":
                 await getattr(ada, command)(words)
+            case "retell":
+                await motet.post(ada.retell(words))
             case "misfit":
                 await ada.misfit()
             case "pay" | "plan" | "last":

@@ -177,7 +177,7 @@ def test_an_old_release_cannot_erase_a_newer_field_of_a_row(tmp_path):
         lines: motet.RowList[Tagged]
 
         async def fill(self) -> None:
-            for tag in "kept", None, "replaced", "retired":
+            for tag in "kept", None, "unread", "retired":
                 self.lines.append(Tagged("old", tag))
 
         async def all(self) -> list[Tagged]:
@@ -199,15 +199,15 @@ def test_an_old_release_cannot_erase_a_newer_field_of_a_row(tmp_path):
             return system.run(motet.call(getattr(system.entity(cls, "lobby"), method)(*arguments)))
 
     call(Newer, "fill")
-    with pytest.raises(motet.Error, match='row "1" in the lines of chats/lobby .* would erase "lines.tag"') as failure:
-        call(Older, "edit", 1, True)
-    assert failure.value.code == Code.TYPE_MISMATCH
-    with pytest.raises(motet.Error, match='would erase "lines.tag"'):  # it could be a copy of that row
-        call(Older, "edit", 2, True)
+    for number, reads in (1, True), (2, True), (3, False):
+        with pytest.raises(
+            motet.Error, match="lines of chats/lobby cannot be read: it has a value in lines.tag"
+        ) as failure:
+            call(Older, "edit", number, reads)
+        assert failure.value.code == Code.TYPE_MISMATCH
     call(Older, "edit", 2, False)
-    call(Older, "edit", 3, False)
     call(Retiring, "edit", 4, True)
-    assert call(Newer, "all") == [Tagged("old", "kept"), Tagged("new"), Tagged("new"), Tagged("new")]
+    assert call(Newer, "all") == [Tagged("old", "kept"), Tagged("new"), Tagged("old", "unread"), Tagged("new")]
 
 
 def test_misuse_of_rows_says_what_to_do():

@@ -339,7 +339,7 @@ typedef void (*motet_resume_fn)(motet_context_t *context, int32_t code, void *ar
  * there. That function may use the context, and usually frees the request. Call this again for each further item.
  *
  * An error of the request fails the method after the function has returned, and a refusal is passed on to its caller.
- * The request is not a part of the step, so use a post for a change. Since 0.1. */
+ * The request is not a part of the step, so use a post for a change that a failure must undo. Since 0.1. */
 MOTET_API int32_t motet_context_call(motet_context_t *context, motet_request_t *request, motet_result_fn function,
                                      MOTET_NULLABLE void *argument);
 

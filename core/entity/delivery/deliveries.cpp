@@ -52,6 +52,7 @@ Deliveries::Deliveries(System &system, const ClaimGroup &partition, const Actors
     for (const auto &[key, actor] : actors) {
         expected_.emplace(key, Expected{catches_up_until_});
         set_expected(key, true);
+        DurableActor::of(actor.get())->posts().set_counts({});
     }
 }
 
@@ -86,6 +87,7 @@ void Deliveries::opened(DurableActor &actor) {
         expected_.emplace(actor.id.key, Expected{catches_up_until_});
     }
     actor.posts().set_expected(expected_.contains(actor.id.key));
+    actor.posts().set_counts(lines_.of(actor.id.key));
     if (Busy *busy = find_busy(actor.id.key); busy && busy->stage == Busy::Stage::starting) {
         offer(actor.id.key, *busy);
     }
@@ -151,6 +153,9 @@ void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now)
         if (reminder.change != store::Reminder::Change::cancel && left < kSoon) {
             read_at(coarse(now.mono + std::max<store::Millis>(left, 0) * kMillisecond));
         }
+    }
+    if (step.handled && !step.keeps_place) {
+        step.comes_again() ? lines_.stall(actor.id.key, step.handled->line) : lines_.ended(*step.handled);
     }
     Busy *busy = find_busy(actor.id.key);
     if (!busy) {
@@ -393,6 +398,7 @@ void Deliveries::blame(const store::Message &message) {
                         (fate == Fate::is_repeated ? "`motet state discard` can delete it"
                          : fate == Fate::is_parked ? "it is parked"
                                                    : "its sender is told"));
+    fate == Fate::is_repeated ? lines_.stall(key, message.line) : lines_.ended(message);
     if (fate == Fate::is_repeated) {
         const store::Millis due = wall_time(system_) + pause_after(crashes - 1) / kMillisecond;
         attempts_.emplace_back(store::yielding_of(message, message.attempts, error, due)).starts = message.starts;
@@ -422,6 +428,9 @@ void Deliveries::offer(const std::string &key, Busy &busy) {
     DurableActor *actor = find_actor(key);
     busy.stage = actor ? Busy::Stage::offered : Busy::Stage::starting;
     if (actor) {
+        if (busy.has_expected) {
+            lines_.recount(key, busy.waiting);
+        }
         if (const auto expected = expected_.find(key); expected != expected_.end()) {
             expected->second.posts -= std::ranges::count_if(busy.waiting, is_from_outside);
             busy.has_expected = busy.has_expected || expected->second.posts <= 0;
@@ -531,7 +540,19 @@ void Deliveries::forget(const std::string &key) {
 
 // ---- Posts from outside
 
-void Deliveries::expect(const std::string &key, Nanos now) {
+void Deliveries::count_lines(std::span<const store::Takeover::Line> lines) {
+    for (const store::Takeover::Line &each : lines) {
+        lines_.add(each.key, each.line, each.count);
+        if (each.is_failing) {
+            lines_.stall(each.key, each.line);
+        }
+    }
+}
+
+void Deliveries::expect(const std::string &key, int64_t line, Nanos now) {
+    if (line != 0) {
+        lines_.add(key, line, 1);
+    }
     has_unread_posts_ = true;
     if (Busy *busy = find_busy(key)) {
         busy->has_expected = false;
@@ -566,6 +587,9 @@ void Deliveries::end_waits(bool hides_posts, Nanos now) {
                  : (!hides_posts && now >= expected.hidden_until) || now >= expected.until) {
             set_expected(key, false);
         }
+    }
+    if (!hides_posts && last_.quota > 0) {  // a read without a quota has looked at no backlog
+        lines_.drop_if([this](const std::string &key) { return !find_busy(key) && !expected_.contains(key); });
     }
 }
 

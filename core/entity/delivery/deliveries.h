@@ -15,6 +15,7 @@
 
 #include <array>
 
+#include "core/entity/delivery/line_counts.h"
 #include "core/entity/step/durable_actor.h"
 
 namespace motet::durable {
@@ -73,8 +74,12 @@ class Deliveries {
     // ---- Posts from outside
 
     // Notes that a post for this key is stored, before its caller learns that. The mailbox of the actor then waits
-    // until the post has been read, so that the next ask of that caller cannot overtake it.
-    void expect(const std::string &key, Nanos now);
+    // until the post has been read, so that no later ask overtakes it. A backlog ends that wait, except for the calls
+    // of the process with this line. line: 0 if it has none.
+    void expect(const std::string &key, int64_t line, Nanos now);
+
+    // Notes the posts that were stored before the claim.
+    void count_lines(std::span<const store::Takeover::Line> lines);
 
     // Returns whether the actor has got all posts from outside that the store has for this key, and has room for more.
     bool takes_unstored(const std::string &key);
@@ -176,6 +181,12 @@ class Deliveries {
     std::map<std::string, Expected> expected_;  // the keys whose mailboxes wait
     Nanos catches_up_until_;  // the previous owner can have confirmed posts, so each actor waits for the first reads
     bool has_unread_posts_ = true;  // or may have, for a key that is not busy
+
+    LineCounts lines_{[this](const std::string &key, int64_t line, int64_t count) {
+        if (DurableActor *actor = find_actor(key)) {
+            actor->posts().set_count(line, count);
+        }
+    }};
 
     std::set<Nanos> reads_;
     struct LastRead {

@@ -112,6 +112,7 @@ class DurableStrategy final : public SpawnStrategy {
         (void)declare_host(system, props, name.text(), false);
         const auto layout = std::make_shared<Layout>(Layout{parent.tree().local_path() + "/" + name.text(), settings});
         layout->tables = tables_of(layout->path, settings).value();
+        layout->of_class = class_of(system, props);
         Result<Ptr<Cell>> made = system.spawner().create(
             parent, props_for(system, props, std::make_shared<ClaimGroup>(layout, 0)), std::move(name));
         if (made.ok()) {

@@ -45,6 +45,7 @@ std::shared_ptr<const Starter> make_starter(System &system, const PartitionSetti
                                                                    std::max(settings.count, 1), settings.entities,
                                                                    settings.can_run, settings.passivate_after > 0});
         layout->release = settings.release;
+        layout->of_class = actor && actor->class_type != 0 ? system.types().name(actor->class_type) : "";
         // prepare_spawn() has checked them.
         layout->tables = durable::indexed_tables_of(system, layout->path, *durability).value();
         layout->settings.publishes_state =

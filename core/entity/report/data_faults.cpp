@@ -49,6 +49,11 @@ void DataFaults::recheck(const store::ActorId &actor, const store::State *state)
     }
 }
 
+void DataFaults::forget(const std::string &path) {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(states_, [&path](const auto &each) { return each.first.path == path; });
+}
+
 void DataFaults::add_problems(Nanos now, std::vector<Problem> &problems) {
     constexpr Nanos kStateIsShown = 24 * 3600 * kSecond;
     const std::lock_guard lock(mutex_);

@@ -22,6 +22,9 @@ class DataFaults {
     // Takes what the store has for one of them; nullptr: nothing.
     void recheck(const store::ActorId &actor, const store::State *state);
 
+    // Forgets the states of a path, which the program may be able to read now.
+    void forget(const std::string &path);
+
     // Adds the problems that last until now, and forgets the faults that have not happened for long.
     void add_problems(Nanos now, std::vector<Problem> &problems);
 

@@ -7,7 +7,7 @@
 #include "core/entity/step/row_reader.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
-#include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
@@ -124,10 +124,12 @@ std::shared_ptr<Step> reject(Cell &actor, HeldStep &held, const Status &failure,
     step.starts_instance = rejected->starts_instance;
     step.is_rejection = held.is_rejected = true;
     held.is_interrupted = failure.code() == Code::NOT_STORED;
-    held.fail(actor, failure.code(), failure.message());
+    held.has_unfit_state = failure.code() == Code::TYPE_MISMATCH;
+    const Status own(held.has_unfit_state ? Code::FAILED : failure.code(), failure.message());
+    held.fail(actor, own.code(), own.message());
     if (rejected->handled) {
         step.handled = std::make_unique<store::Message>(*rejected->handled);
-        fail_stored(held, failure, layout, wall_time(actor.system()));
+        fail_stored(held, own, layout, wall_time(actor.system()));
     }
     return held.step;
 }
@@ -139,7 +141,7 @@ bool holds_next_step(const Step &step, const Layout &layout) {
         return change.second &&
                std::ranges::any_of(layout.tables[change.first.first]->indexes, &store::Index::is_unique);
     };
-    return !step.new_tasks.empty() ||
+    return !step.new_tasks.empty() || step.awaits_row_checks() ||
            (step.rows && (step.rows->has_long_clear || std::ranges::any_of(step.rows->changes, is_unique)));
 }
 
@@ -228,6 +230,10 @@ bool DurableActor::is_ready() {
         if (posts_.is_expected() && stored_.empty() && !is_mailbox_next_ && !cell_.inbox().skips_messages()) {
             return false;
         }
+        if (receipts_.awaits_store(open_.load()) && !cell_.inbox().set_aside().empty() &&
+            DerivedKey::in(cell_.inbox().peek()->payload())) {
+            return false;
+        }
     }
     if (queue_.is_full(id.path)) {
         if ((has_mail(cell_) || has_message()) && open_.output.await_empty()) {
@@ -254,7 +260,9 @@ bool DurableActor::may_end() {
     return posts_.finish(has_claim) && open_.output.await_empty();
 }
 
-bool DurableActor::has_message() const {
+bool DurableActor::has_message() const { return has_own() || held_calls_.has_due(open_.load()); }
+
+bool DurableActor::has_own() const {
     const std::lock_guard lock(open_.mutex);
     return !ticks_.empty() || (!stored_.empty() && !next_ && !cell_.inbox().skips_messages());
 }
@@ -325,7 +333,8 @@ Inbox::Popped DurableActor::take(Cell &) {
         return kAgain;
     }
     // Before a move, the stored messages stay for the next host.
-    const bool has_turn = inbox.skips_messages() || ((is_mailbox_next_ || has_stream_) && has_mail(cell_));
+    const bool has_turn = held_calls_.release_one(open_.load()) || inbox.skips_messages() ||
+                          ((is_mailbox_next_ || has_stream_) && has_mail(cell_));
     is_mailbox_next_ = false;
     if (const Inbox::Popped own = take_own(has_turn); own.envelope || own.again) {
         return own;
@@ -335,8 +344,40 @@ Inbox::Popped DurableActor::take(Cell &) {
         inbox.put_back(message);
         return kAgain;
     }
-    mail_turn_.on_take(has_turn && message);
-    return {message};
+    if (!message) {
+        mail_turn_.on_take(false);
+        receipts_.clear();
+        return {};
+    }
+    const std::optional<DerivedKey> key = is_tell(*message) ? std::nullopt : DerivedKey::in(message->payload());
+    const bool is_held = held_calls_.hold(message, id.key, open_.load());
+    const std::optional<store::Receipt> *known = key && !is_held ? receipts_.find(key->id, open_.load()) : nullptr;
+    if (key && !is_held && !known) {
+        inbox.put_back(message);
+        is_mailbox_next_ = has_turn;
+        queue_.push({.kind = Request::Kind::lookup,
+                     .cell = Ptr<Cell>(&cell_),
+                     .lookup = receipts_.look_up(cell_, open_.output, open_.load())});
+        return kAgain;
+    }
+    mail_turn_.on_take(has_turn);
+    held_calls_.note_taken();
+    if (known && *known) {
+        repeat_reply(OwnedEnvelope(message), **known);
+        return kAgain;
+    }
+    if (known) {
+        receipts_.forget(key->id);
+    }
+    return is_held ? kAgain : Inbox::Popped{message};
+}
+
+// The step of the receipt can be unconfirmed, so the reply waits behind it.
+void DurableActor::repeat_reply(OwnedEnvelope call, const store::Receipt &receipt) {
+    OwnedEnvelope reply(repeated_reply(receipt, *call, cell_));
+    if (const Code code = open_.send_outside(call->sender(), reply); code != Code::OK) {
+        Ask::fail(*call, Code::OUTCOME_UNKNOWN, code_text(code), &cell_);
+    }
 }
 
 // The items of a stream leave at once, so they must not show the effect of a step that can still be lost. Its handler
@@ -344,7 +385,7 @@ Inbox::Popped DurableActor::take(Cell &) {
 //
 // A post can have been confirmed since the gate was asked, and this message can be the next ask of its caller.
 bool DurableActor::admits(const Envelope &message, bool has_turn) {
-    if (!has_turn && (posts_.is_expected() || has_message())) {
+    if (!has_turn && (posts_.is_expected() || has_own())) {
         return false;
     }
     has_stream_ = is_stream(message.sender()) && !open_.is_settled();
@@ -427,6 +468,8 @@ void DurableActor::conclude(HeldStep &held, const Status &failure) {
         }
         if (step.handled) {
             fail_stored(held, failure, *partition->layout, wall_time(cell_.system()));
+            step.keeps_place = step.fate == Fate::runs_again && held.is_interrupted &&
+                               (!allows_handlers() || cell_.inbox().skips_messages());
         }
         if (step.comes_again() && (step.starts_instance || is_unstored(*step.handled))) {
             takes_more_ = false;
@@ -438,6 +481,14 @@ void DurableActor::conclude(HeldStep &held, const Status &failure) {
             stored_.remove_if([&](const store::Message &each) { return each.line == step.handled->line; });
         }
     }
+    if (step.handled && !step.comes_again()) {
+        held_calls_.note_ended(step.handled->line);
+    }
+    if (held.cause && DerivedKey::in(held.cause->payload())) {
+        add_receipts(held, failure, *partition->layout, wall_time(cell_.system()));
+        receipts_.add(step);
+    }
+    held.keys = nullptr;
     held.bytes += step.bytes;
     awaits_commit_ = holds_next_step(step, *partition->layout);
     if (!step.changes_store()) {
@@ -566,6 +617,7 @@ void DurableActor::cut_off() {
 void DurableActor::close() {
     is_stopping.store(true);
     cut_off();
+    held_calls_.release_all();
     posts_.close();
     HeldSteps lost;
     {
@@ -653,10 +705,10 @@ std::string DurableActor::describe_wait(bool in_detail) const {
            (why.empty() ? "" : ": " + why);
 }
 
-void DurableActor::loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters) {
+void DurableActor::loaded(KnownState state) {
     {
         const std::lock_guard lock(open_.mutex);
-        open_.loaded(std::move(state), std::move(counters));
+        open_.loaded(std::move(state));
     }
     cell_.wake();
 }
@@ -757,8 +809,12 @@ DurableActor::Wait DurableActor::wait() const {
 
 // A read of rows reveals nothing to others.
 Ref DurableActor::ask_target(ActorRef &target) {
-    return dynamic_cast<RowReader *>(&target) || open_.is_settled() ? Ref(&target)
-                                                                    : Ref::adopt(new AskTarget(cell_, target));
+    if (dynamic_cast<RowReader *>(&target)) {
+        return Ref(&target);
+    }
+    const Ref behind = open_.is_settled() ? Ref(&target) : Ref::adopt(new AskTarget(cell_, target));
+    const Ptr<CallKeys> keys = open_.call_keys(partition->layout->settings.remember_ids);
+    return keys ? keys->for_ask_of(*behind) : behind;
 }
 
 }  // namespace motet::durable

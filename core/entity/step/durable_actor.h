@@ -9,6 +9,8 @@
 // Knows: steps. Must never know: the store, claims, other actors.
 #pragma once
 
+#include "core/entity/step/call_receipts.h"
+#include "core/entity/step/held_calls.h"
 #include "core/entity/step/incoming_posts.h"
 #include "core/entity/step/mail_turn.h"
 #include "core/entity/step/open_step.h"
@@ -63,8 +65,7 @@ class DurableActor final : public InputGate, public OutputGate {
 
     // ---- For the writer
 
-    // counters: of its lists, if it has any.
-    void loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters) MOTET_OUTWARD;
+    void loaded(KnownState state) MOTET_OUTWARD;
     bool is_loading() const;
     Output &output() { return open_.output; }
     IncomingPosts &posts() { return posts_; }
@@ -95,9 +96,11 @@ class DurableActor final : public InputGate, public OutputGate {
     using Phase = OpenStep::Phase;
 
     bool is_ready();
+    bool has_own() const;
     Inbox::Popped take_own(bool yields);
     void refuse_own(OwnedEnvelope message, const CallCheck &checked);
     bool admits(const Envelope &message, bool has_turn);
+    void repeat_reply(OwnedEnvelope call, const store::Receipt &receipt);
     bool may_end();
     void end_overdue();
     bool begin_end_hook(TypeId signal);
@@ -121,6 +124,8 @@ class DurableActor final : public InputGate, public OutputGate {
     std::atomic<int64_t> taken_{0};
 
     OpenStep open_;
+    HeldCalls held_calls_{cell_, posts_, open_.output};
+    CallReceipts receipts_;
     std::list<store::Message> stored_ MOTET_GUARDED_BY(open_.mutex);
     bool takes_more_ MOTET_GUARDED_BY(open_.mutex) = false;               // it has dropped none since the last offer()
     std::unique_ptr<store::Message> next_ MOTET_GUARDED_BY(open_.mutex);  // from take() until begin()

@@ -79,6 +79,37 @@ void IncomingPosts::set_expected(bool is_expected) {
     }
 }
 
+int64_t IncomingPosts::count_in(int64_t line) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = lines_.find(line);
+    return found == lines_.end() ? 0 : found->second;
+}
+
+bool IncomingPosts::await_empty(int64_t line) {
+    const std::lock_guard lock(mutex_);
+    const bool is_empty = !lines_.contains(line);
+    awaits_line_ = awaits_line_ || !is_empty;
+    return is_empty;
+}
+
+void IncomingPosts::set_count(int64_t line, int64_t count) {
+    std::unique_lock lock(mutex_);
+    count > 0 ? void(lines_[line] = count) : void(lines_.erase(line));
+    has_lines_.store(!lines_.empty());
+    const bool wakes = count == 0 && std::exchange(awaits_line_, false);
+    lock.unlock();
+    if (wakes) {
+        actor_.wake();
+    }
+}
+
+void IncomingPosts::set_counts(std::map<int64_t, int64_t> by_line) {
+    std::unique_lock lock(mutex_);
+    lines_ = std::move(by_line);
+    lock.unlock();
+    set_count(0, 0);  // no line has this number
+}
+
 bool IncomingPosts::has_more() {
     const std::lock_guard lock(mutex_);
     is_announced_ = !waiting_.empty();

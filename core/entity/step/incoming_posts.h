@@ -36,9 +36,17 @@ class IncomingPosts {
     uint32_t confirmed() const { return confirmed_.load(); }
     uint32_t arrived() const { return arrived_.load(); }
 
+    // The stored posts that calls must wait for; see LineCounts. If await_empty() returns false, the actor gets a
+    // wake-up when a line has become empty.
+    bool has_lines() const { return has_lines_.load(); }
+    int64_t count_in(int64_t line) const;
+    bool await_empty(int64_t line);
+
     // ---- For the writer, which gives each post that it has taken to one of the last four functions
 
     void set_expected(bool is_expected) MOTET_OUTWARD;
+    void set_count(int64_t line, int64_t count) MOTET_OUTWARD;
+    void set_counts(std::map<int64_t, int64_t> by_line) MOTET_OUTWARD;
 
     // Returns whether a post waits. After false, the next one causes a Request::Kind::posts.
     bool has_more();
@@ -60,8 +68,11 @@ class IncomingPosts {
     WriterQueue &queue_;
     std::atomic<uint32_t> confirmed_{0};
     std::atomic<uint32_t> arrived_{0};
+    std::atomic<bool> has_lines_{false};
 
     mutable std::mutex mutex_;
+    std::map<int64_t, int64_t> lines_ MOTET_GUARDED_BY(mutex_);
+    bool awaits_line_ MOTET_GUARDED_BY(mutex_) = false;
     EnvelopeList waiting_ MOTET_GUARDED_BY(mutex_);
     int32_t taken_ MOTET_GUARDED_BY(mutex_) = 0;
     bool is_announced_ MOTET_GUARDED_BY(mutex_) = false;

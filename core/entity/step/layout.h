@@ -63,6 +63,7 @@ struct Layout {
     // Returns INCOMPATIBLE if the members that run the actors do not read the store of this node.
     std::function<Status()> check_post = {};
     std::vector<store::TableRef> tables = {};  // see tables_of()
+    std::string of_class = {};                 // empty if it has no methods
     int64_t release = 0;                       // store::Release::names; 0 unless this node runs it in a cluster
 
     bool has_entities() const { return is_keyed; }

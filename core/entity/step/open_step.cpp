@@ -1,6 +1,7 @@
 #include "core/entity/step/open_step.h"
 
 #include "core/base/assertion.h"
+#include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
 #include "core/entity/step/unknown_fields.h"
 #include "core/local/actor/ask/call.h"
@@ -55,6 +56,23 @@ size_t OpenStep::state_size() const {
     return (state_.value ? state_.value->data.size() : 0) + (state_.rows ? state_.rows->bytes() : 0);
 }
 
+Ptr<CallKeys> OpenStep::call_keys(Nanos remember_ids) {
+    const std::lock_guard lock(mutex);
+    if (held_.empty()) {
+        return nullptr;
+    }
+    HeldStep &held = held_.front();
+    if (!held.keys && held.step->handled) {
+        const store::Message &work = *held.step->handled;
+        const Nanos lasts = std::max(remember_ids, Origin::of(work).lasts * kMillisecond);
+        held.keys = make_counted<CallKeys>(message_id_of(work), lasts);
+    } else if (const auto key = !held.keys && held.cause ? DerivedKey::in(held.cause->payload()) : std::nullopt) {
+        const std::string work = std::string(key->id) + '\0' + id_.path + '\0' + id_.key;
+        held.keys = make_counted<CallKeys>(derived_id(work), key->lasts);
+    }
+    return held.keys;
+}
+
 void OpenStep::keep_rows(const RowRead &read, const store::FoundRows &found) {
     const std::lock_guard lock(mutex);
     if (step() && step()->number == read.step && read.load == load() && found.error.empty()) {
@@ -66,10 +84,11 @@ void OpenStep::keep_rows(const RowRead &read, const store::FoundRows &found) {
 }
 
 // A rejection belongs to the instance, so it lasts until the next one starts.
-void OpenStep::loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters) {
+void OpenStep::loaded(KnownState state) {
     MOTET_ASSERT(phase_ == Phase::loading && output.unconfirmed().empty());  // invariant 1 of DurableActor
     phase_ = Phase::loaded;
-    state_ = {std::move(state), 0, -1, nullptr, std::move(counters), std::move(state_.rejection)};
+    state.rejection = std::move(state_.rejection);
+    state_ = std::move(state);
 }
 
 void OpenStep::unload() {
@@ -141,7 +160,7 @@ OpenStep::Conclusion OpenStep::conclude() {
     Step &step = *held.step;
     MOTET_ASSERT(phase_ == Phase::started && step.load == load());  // invariant 2 of DurableActor
     Conclusion result{std::exchange(failure_, {})};
-    if (std::string error = step.unknown_in_rows ? step.unknown_in_rows->unreadable() : ""; !error.empty()) {
+    if (std::string error = step.row_faults ? step.row_faults->unreadable() : ""; !error.empty()) {
         drop_reason_ = {Code::FAILED, std::move(error)};
         held.has_unfit_state = true;
     }

@@ -18,6 +18,7 @@ struct KnownState {
     std::shared_ptr<const KeptFields> kept;      // each save gets them; nullptr: none
     std::unique_ptr<store::Counter[]> counters;  // of its lists
     Status rejection;                            // why the instance cannot read it
+    std::string unknown_collection;              // in which it has rows, although its class lacks that
     std::unique_ptr<RowCache> rows = nullptr;    // nullptr: it has read none
     bool is_surveyed = false;                    // `kept` is set, and no field seems to be renamed
     bool is_checked = false;                     // a save may replace it
@@ -55,6 +56,10 @@ class OpenStep {
     // Sends a message after the ended steps. Errors: QUEUE_FULL, with which the caller keeps it.
     Code send_outside(const ActorRef *target, OwnedEnvelope &message) MOTET_OUTWARD;
 
+    // Returns the keys for the calls of the open step; nullptr unless its work can be repeated. They last as long as
+    // the id of that work is remembered, since a later call with that id is other work.
+    Ptr<CallKeys> call_keys(Nanos remember_ids);
+
     // Keeps what the store has found for a read, unless its step has ended meanwhile.
     void keep_rows(const RowRead &read, const store::FoundRows &found);
 
@@ -74,8 +79,7 @@ class OpenStep {
     // Returns whether the instance knows steps that are lost.
     bool is_stale() const MOTET_REQUIRES(mutex) { return is_cut_off_ || (phase_ != Phase::started && load() > 0); }
 
-    void loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters)
-        MOTET_REQUIRES(mutex);
+    void loaded(KnownState state) MOTET_REQUIRES(mutex);
 
     // Makes each step void that is still open or queued, until the state has been loaded again.
     void unload() MOTET_REQUIRES(mutex);

@@ -8,6 +8,7 @@
 #include "core/base/hash.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/content_hash.h"
+#include "core/features/contract/contracts.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/post.h"
@@ -17,16 +18,21 @@ namespace motet::durable {
 
 namespace {
 
-// A receipt stays for days, also if no caller ever wants its reply.
-constexpr size_t kMaxRememberedReply = size_t{1} << 20;
-
 std::string name_of_type(TypeId type) { return TypeTable::of_process().name(type); }
 
 std::string string_of(const ByteVector &bytes) { return {bytes.begin(), bytes.end()}; }
 
-// The parts of a digest. A collision of two signatures would refuse a true repetition, so they get the most bits.
-constexpr uint64_t kBitsOfMethod = 0xfffff, kBitsOfArguments = kBitsOfMethod << 20,
-                   kBitsOfSignature = ~uint64_t{0} << 40;
+// Each format has the method in the same bits, so a node of Motet 0.1.0 can still compare that.
+int64_t with_method(std::string_view type, uint64_t rest) {
+    constexpr uint64_t kBits = 0xfffff;
+    return static_cast<int64_t>((Random::mix(stable_hash(type.substr(type.rfind('.') + 1))) & kBits) | (rest & ~kBits));
+}
+
+int64_t digest_in_format_22(std::string_view type, const CallHashes &of_caller) {
+    constexpr uint64_t kOfSignature = ~uint64_t{0} << 40;
+    return with_method(type, (Random::mix(of_caller.arguments) & ~kOfSignature) |
+                                 (Random::mix(of_caller.signature) & kOfSignature));
+}
 
 store::Message make_posted(const store::Message &post) {
     store::Message posted;
@@ -121,16 +127,31 @@ std::string Origin::encode() const {
     return string_of(sink.bytes);
 }
 
-int64_t digest_of(std::string_view type, const CallHashes &of_caller) {
-    const uint64_t method = stable_hash(type.substr(type.rfind('.') + 1));
-    return static_cast<int64_t>((Random::mix(method) & kBitsOfMethod) |
-                                (Random::mix(of_caller.arguments) & kBitsOfArguments) |
-                                (Random::mix(of_caller.signature) & kBitsOfSignature));
+int64_t digest_of(const PostFields &call, const contract::Schema *reader) {
+    return with_method(call.type, contract::hash_of_values(reader, call.payload));
 }
 
-bool is_same_digest(int64_t first, int64_t second) {
-    const auto differs = [=](uint64_t bits) { return (static_cast<uint64_t>(first ^ second) & bits) != 0; };
-    return !differs(kBitsOfMethod) && (differs(kBitsOfSignature) || !differs(kBitsOfArguments));
+// A host accepts unknown fields only if they are retired, or have their defaults.
+int64_t digest_at_host(const PostFields &call, const Contracts &contracts) {
+    const contract::Schema *own = contracts.reader_of(call.type);
+    if (own && own->is_method && contracts.methods().check_arguments(*own, call.payload, nullptr).refusal.ok()) {
+        return with_method(call.type, contract::hash_of_known_values(*own, call.payload));
+    }
+    return digest_of(call, own ? own : contracts.releases().find_host(call.type, call.payload));
+}
+
+bool has_digest(const PostFields &call, int64_t digest, const Contracts &contracts) {
+    const auto is_of_release = [&](const contract::ClassSchema &other) {
+        const contract::Schema *schema = other.schema.get();
+        const CallHashes hashes{stable_hash(schema->canonical), contract::hash_of_content(schema, call.payload)};
+        return digest == digest_in_format_22(call.type, hashes) ||
+               (other.is_hosted && digest == digest_of(call, schema));
+    };
+    const uint64_t arguments = call.arguments != 0 ? call.arguments : contract::hash_of_content(nullptr, call.payload);
+    return digest == digest_at_host(call, contracts) || digest == digest_of(call, contracts.reader_of(call.type)) ||
+           digest == digest_of(call, nullptr) ||
+           digest == digest_in_format_22(call.type, {call.signature, arguments}) ||
+           std::ranges::any_of(contracts.releases().named(call.type), is_of_release);
 }
 
 std::string derived_id(const std::string &input) {

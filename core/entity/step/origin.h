@@ -10,6 +10,13 @@
 #include "core/local/message/post.h"
 #include "core/store/store.h"
 
+namespace motet {
+class Contracts;
+}
+namespace motet::contract {
+struct Schema;
+}
+
 namespace motet::durable {
 
 struct Origin {
@@ -65,11 +72,19 @@ Status unreadable_work(std::string_view column);
 // handler was interrupted.
 inline bool is_unstored(const store::Message &message) { return message.id == 0; }
 
-// A digest tells whether a call repeats another. It has hashes of the method, of the signature that its caller has for
-// that, and of the arguments. Those count only between callers with the same signature, because the next release of a
-// web server can fill a new parameter from the same request. So it does not depend on the release of any host.
-int64_t digest_of(std::string_view type, const CallHashes &of_caller);
-bool is_same_digest(int64_t first, int64_t second);
+// A receipt stays for days, also if no caller ever wants its reply.
+constexpr size_t kMaxRememberedReply = size_t{1} << 20;
+
+// A digest tells whether a call repeats another. It has hashes of the method, and of the values of its arguments as a
+// host reads them. reader: the schema of that host; nullptr if it has none.
+int64_t digest_of(const PostFields &call, const contract::Schema *reader);
+
+// Returns the digest that this node stores.
+int64_t digest_at_host(const PostFields &call, const Contracts &contracts);
+
+// Returns whether a call repeats the one with this digest. A host of another release can have stored that, or one with
+// format 22.
+bool has_digest(const PostFields &call, int64_t digest, const Contracts &contracts);
 
 // Returns a cryptographic hash of the input, as 32 hexadecimal digits.
 std::string derived_id(const std::string &input);

@@ -8,6 +8,7 @@
 #include "core/base/pool_allocator.h"
 #include "core/entity/step/step_spans.h"
 #include "core/entity/step/writer_queue.h"
+#include "core/local/actor/ask/call_keys.h"
 #include "core/local/actor/method_rules.h"
 #include "core/local/actor/monitor/recent_calls.h"
 #include "core/local/actor/monitor/runs.h"
@@ -25,6 +26,7 @@ struct HeldStep {
     OwnedEnvelope cause;         // its message, unless that is a stored one or a signal
     std::vector<Send, PoolAllocator<Send>> sends;
     size_t bytes = 0;              // of all these
+    Ptr<CallKeys> keys;            // of the calls that it has made, if its work can be repeated
     bool has_unfit_state = false;  // the program cannot read the stored state or a row, or would erase a field of one
     bool is_interrupted = false;   // its node has canceled the handler, which says nothing about its message
     bool is_overdue = false;       // it has exceeded its time limit

@@ -21,18 +21,18 @@ const contract::Schema *row_schema_of(const Question &question) {
                                  : nullptr;
 }
 
-// Returns why this release would not read a row as it was written; otherwise notes what a put of it would erase.
+// Returns why this release would not read a row as it was written.
 std::string check_row(const Question &question, const contract::Schema &schema, std::string_view row) {
     const RowRead &read = *question.read;
     if (!contract::has_declared_form(schema, view_of(row))) {
-        if (std::string why = contract::describe_misreading(schema, view_of(row), read.layout->settings.retired_fields);
-            !why.empty()) {
-            return why;
+        const std::vector<std::string> dispensable = read.queue->dispensable(*read.layout);
+        std::string why = contract::describe_misreading(schema, view_of(row), dispensable);
+        if (why.empty()) {
+            why = describe_unknown_values(schema, view_of(row), *read.layout, dispensable,
+                                          Contracts::of(question.message->sender()->system()).releases());
         }
-        if (read.unknown) {
-            const Contracts &contracts = Contracts::of(question.message->sender()->system());
-            read.unknown->note(*read.range.table, schema, row, read.layout->settings.retired_fields,
-                               contracts.releases());
+        if (!why.empty()) {
+            return why;
         }
     }
     const Status fits = contract::check_defaults_of_row(schema, view_of(row));
@@ -103,8 +103,8 @@ bool answer_read(Question &question, const store::FoundRows &found) {
         items.push_back(make_item(id, data));
         if (const std::string why = schema ? check_row(question, *schema, data) : ""; !why.empty()) {
             const std::string error = name() + " cannot be read: " + why;
-            if (read.unknown) {
-                read.unknown->note_unreadable(error);
+            if (read.faults) {
+                read.faults->note_unreadable(error);
             }
             refuse(question, Code::TYPE_MISMATCH, error);
             return true;

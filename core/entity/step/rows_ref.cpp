@@ -11,6 +11,7 @@
 #include "core/entity/step/unknown_fields.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/sql_json.h"
+#include "core/local/actor/ask/ask.h"
 
 namespace motet::durable {
 
@@ -89,6 +90,42 @@ Result<int64_t> RowsRef::last_number() const {
     return counter(open).last;
 }
 
+// A put must not erase a value that this release does not know. So if another one has further fields, the row is read
+// like any other, although the handler does not wait for that; see RowChecks.
+Status RowsRef::check_replaced(std::string_view id, const contract::Schema &schema) const {
+    constexpr Nanos kTimeToRead = 30 * kSecond;
+    System &system = step_.system();
+    const std::vector<std::string> further = Contracts::of(system).releases().further_fields(schema);
+    const auto are_dispensable = [&] {
+        const std::vector<std::string> names = actor_.open_step().queue.dispensable(*actor_.partition->layout);
+        return std::ranges::all_of(further, [&](const std::string &each) { return contract::has_name(names, each); });
+    };
+    if (further.empty() || are_dispensable()) {
+        return {};
+    }
+    Result<Ref> reader = get(id);
+    std::shared_ptr<RowFaults> faults;
+    if (const OpenStep::Access open(actor_.open_step(), step_.number()); reader.ok() && open.step()) {
+        open.step()->checks_rows = true;
+        faults = open.step()->row_faults;
+    }
+    if (!faults) {
+        return std::move(reader.status());
+    }
+    faults->begin_check();
+    const auto done = [faults](Status result, Envelope *page) {
+        const OwnedEnvelope own(page);
+        faults->end_check(result);
+    };
+    const TypeId type = learn_type(schema.name.substr(0, schema.name.rfind('.')) + ".page");
+    Result<Ptr<Ask>> sent =
+        Ask::send(system, *reader.value(), type, {}, AskOptions(kTimeToRead).without_caller(), {}, done);
+    if (!sent.ok()) {
+        faults->end_check(sent.status());
+    }
+    return std::move(sent.status());
+}
+
 // The JSON is made here, so that the writer's thread has no such work, and the step learns of a malformed payload.
 Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes payload) const {
     Result<store::RowId> place = id ? parse(*id, 1)
@@ -108,6 +145,9 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
         return invalid("a row is the MessagePack map {\"value\": X}, but " + json.status().message());
     }
     auto row = std::make_shared<const store::Row>(store::Row{std::move(made.value().data), std::move(json.value())});
+    if (Status begun = id && schema ? check_replaced(*id, *schema) : Status(); !begun.ok()) {
+        return begun;
+    }
 
     const OpenStep::Access open(actor_.open_step(), step_.number());
     Result<StepRows *> rows = writable_rows(open, row->data.size() + row->json.size());
@@ -125,12 +165,6 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
         return invalid("the row " + std::to_string(*number) +
                        (*number > now.last ? " was never appended" : " was cleared") +
                        ", so it cannot be replaced; append a new one");
-    }
-    const UnknownRowFields *unknown = open.step()->unknown_in_rows.get();
-    if (const std::string loss = id && unknown ? unknown->loss() : ""; !loss.empty()) {
-        return open.drop_if_unfit({Code::TYPE_MISMATCH, "the row " + excerpt(*id) + " in the " + table().collection +
-                                                            " of " + name_in_text(actor_.id) +
-                                                            " stays as it is: " + loss});
     }
     rows.value()->changes[{index_, std::move(place.value())}] = std::move(row);
     return {};
@@ -207,6 +241,7 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
     range.key = actor_.id.key;
     read.table = index_;
     read.layout = actor_.partition->layout;
+    read.queue = &actor_.open_step().queue;
     range.most_bytes = Step::kMaxBytes;
 
     const OpenStep::Access open(actor_.open_step(), step_.number());
@@ -216,10 +251,10 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
     Step *step = open.step();
     read.step = step ? step->number : kCurrentStep;
     read.load = step ? step->load : actor_.open_step().load();
-    if (step && !step->unknown_in_rows) {
-        step->unknown_in_rows = std::make_shared<UnknownRowFields>();
+    if (step && !step->row_faults) {
+        step->row_faults = std::make_shared<RowFaults>();
     }
-    read.unknown = step ? step->unknown_in_rows : nullptr;
+    read.faults = step ? step->row_faults : nullptr;
     if (is_list()) {  // this also passes over rows that wait for a vacuum
         range.first = std::max(range.first.value_or(0), store::RowId(counter(open).trimmed + 1));
     }

@@ -33,6 +33,7 @@ class RowsRef {
     store::Counter counter(const OpenStep::Access &open) const {
         return is_list() ? open.counter(index_) : store::Counter();
     }
+    Status check_replaced(std::string_view id, const contract::Schema &schema) const;
     Result<Ref> make_reader(RowRead read) const;
 
     const StepRef step_;

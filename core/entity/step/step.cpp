@@ -40,6 +40,7 @@ void BatchBuilder::add(const store::ActorId &actor, const Step &step, int64_t up
     }
     add_tasks(actor, step);
     batch_.posts.insert(batch_.posts.end(), step.posts.begin(), step.posts.end());
+    batch_.receipts.append_range(step.receipts);
     if (step.handled) {
         add_handled(step);
     }
@@ -92,6 +93,8 @@ void BatchBuilder::add_handled(const Step &step) {
             missed.attempts = attempts;
             missed.error = step.error;
         }
+    } else if (step.keeps_place) {
+        batch_.attempts.push_back({store::row_of(message), store::Attempt::Then::stays, attempts, message.error});
     } else {
         const store::Millis again = batch_.now + pause_after(message.attempts) / kMillisecond;
         batch_.attempts.push_back(store::yielding_of(message, attempts, step.error,

@@ -16,7 +16,7 @@
 
 namespace motet::durable {
 
-class UnknownRowFields;
+class RowFaults;
 
 struct Step {
     static constexpr size_t kMaxBytes = size_t{16} << 20;
@@ -25,21 +25,24 @@ struct Step {
     uint32_t load = 0;                                        // how often its actor had lost its state before
     std::optional<std::shared_ptr<const store::State>> save;  // nullptr deletes the state
     std::vector<store::Post> posts;
-    std::unique_ptr<StepRows> rows;                     // nullptr: it changes none
-    std::shared_ptr<UnknownRowFields> unknown_in_rows;  // nullptr: it has read none
-    std::vector<store::Reminder> reminders;             // in their order
-    std::vector<store::TaskChange> tasks;               // in their order; each comes with a change of a reminder
-    std::vector<store::TaskChange> new_tasks;           // those of `tasks` that must not replace a stored one
-    std::map<std::string, bool> has_task;               // by the names that it has changed; "": it has canceled all
-    std::map<std::string, int32_t> task_starts;         // by name; only counted if it has a handled message
-    std::forward_list<std::string> task_ids;            // for which its handler has asked
-    std::unique_ptr<store::Message> handled;            // the stored message that caused it
-    std::unique_ptr<store::Message> reply;              // to that message; see make_reply()
-    std::optional<Fate> fate;                           // of that message, if it has failed
-    std::string error;                                  // with which it has failed
-    std::string message_id;                             // of that message, once its handler has asked for it
+    std::unique_ptr<StepRows> rows;              // nullptr: it changes none
+    std::shared_ptr<RowFaults> row_faults;       // nullptr: it has read none
+    std::vector<store::Reminder> reminders;      // in their order
+    std::vector<store::TaskChange> tasks;        // in their order; each comes with a change of a reminder
+    std::vector<store::TaskChange> new_tasks;    // those of `tasks` that must not replace a stored one
+    std::map<std::string, bool> has_task;        // by the names that it has changed; "": it has canceled all
+    std::map<std::string, int32_t> task_starts;  // by name; only counted if it has a handled message
+    std::forward_list<std::string> task_ids;     // for which its handler has asked
+    std::unique_ptr<store::Message> handled;     // the stored message that caused it
+    std::unique_ptr<store::Message> reply;       // to that message; see make_reply()
+    std::vector<store::Receipt> receipts;        // of calls with derived idempotency keys; the last is its own
+    std::optional<Fate> fate;                    // of that message, if it has failed
+    std::string error;                           // with which it has failed
+    std::string message_id;                      // of that message, once its handler has asked for it
     bool starts_instance = false;
     bool is_rejection = false;  // it stands for a step that the store has rejected; see DurableActor::lose()
+    bool keeps_place = false;   // the end of its actor has cut it off, so its message neither pauses nor is passed
+    bool checks_rows = false;   // that it replaces; see RowChecks
     bool is_last = false;       // it is that of PostStop
     size_t bytes = 0;
     store::Millis now = 0;  // 0 until its handler needs the time; see StepRef::now()
@@ -49,7 +52,11 @@ struct Step {
 
     bool comes_again() const { return fate && durable::comes_again(*fate); }  // its message does
 
-    bool changes_store() const { return save || handled || rows || !posts.empty() || !reminders.empty(); }
+    bool awaits_row_checks() const { return checks_rows && rows; }
+
+    bool changes_store() const {
+        return save || handled || rows || !receipts.empty() || !posts.empty() || !reminders.empty();
+    }
 };
 
 // Gives a reminder the content of a change that keeps its time. Returns false if the change ends it instead.

@@ -44,6 +44,9 @@ Status StepRef::check_readable(const OpenStep::Access &open) const {
         return unfit(*known.value, unreadable("it has the version " + std::to_string(known.value->version) +
                                               ", but the class has the version " + std::to_string(version)));
     }
+    if (known.value && !known.unknown_collection.empty()) {
+        return unfit(*known.value, unreadable(describe_unknown({known.unknown_collection}, *actor_.partition->layout)));
+    }
     return known.rejection.ok() ? Status() : Status(known.rejection.code(), known.rejection.message());
 }
 
@@ -56,8 +59,10 @@ Status StepRef::survey_fields(OpenStep::Access &open) const {
     }
     const std::shared_ptr<const store::State> loaded = known.value;
     auto kept = open.unlocked([&] {
-        return find_kept_fields(Contracts::of(system()).reader_of(loaded->type), *loaded,
-                                actor_.partition->layout->settings.retired_fields);
+        const Contracts &contracts = Contracts::of(system());
+        const Layout &layout = *actor_.partition->layout;
+        return find_kept_fields(contracts.reader_of(loaded->type), *loaded, layout,
+                                actor_.open_step().queue.dispensable(layout), contracts.releases());
     });
     if (known.value == loaded && !kept.ok()) {
         known.rejection = unfit(*loaded, unreadable(kept.status().message()));
@@ -144,7 +149,8 @@ Status StepRef::check_replacement(const store::State &loaded, const store::State
     const Contracts &contracts = Contracts::of(system());
     const contract::Schema *reader = contracts.reader_of(loaded.type);
     const std::string loss =
-        reader ? describe_erased_fields(*reader, loaded, next, actor_.partition->layout->settings.retired_fields,
+        reader ? describe_erased_fields(*reader, loaded, next,
+                                        actor_.open_step().queue.dispensable(*actor_.partition->layout),
                                         contracts.releases())
                : "";
     return loss.empty() ? Status() : unfit(loaded, "stays as it is: " + loss);

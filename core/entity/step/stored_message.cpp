@@ -6,7 +6,6 @@
 #include "core/entity/step/origin.h"
 #include "core/entity/step/step.h"
 #include "core/entity/step/step_spans.h"
-#include "core/features/contract/content_hash.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/deferral.h"
@@ -26,6 +25,11 @@ TypeId learn_type(std::string_view name) {
         table.release(type.value());
     }
     return type.ok() ? type.value() : 0;
+}
+
+int64_t line_of_process(std::string_view key, const ActorRef *sender) {
+    const std::string path = sender ? sender->path() : "";
+    return store::line_of(key, {"#process", path.substr(0, path.find('/', path.find("://") + 3))});
 }
 
 Status refusal_in(TypeId reply, Bytes payload) {
@@ -119,7 +123,7 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
         const Now now = system.clock().now();
         row.value().stored = (now.wall - (now.mono - call->start())) / kMillisecond;
     }
-    row.value().line = call ? 0 : store::line_of(key, {});
+    row.value().line = call ? 0 : line_of_process(key, post.sender());
     if (fields->id.empty()) {
         return OpenedPost{{std::move(row.value()), ""}};
     }
@@ -128,13 +132,10 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     const Nanos repeats = call ? call->time_left() : 0;
     const Nanos lasts =
         std::max(layout.settings.remember_ids, fields->client != 0 ? std::min(repeats, kLongestOfClient) : repeats);
-    const CallHashes hashes = fields->arguments != 0
-                                  ? CallHashes{fields->signature, fields->arguments}
-                                  : CallHashes{0, contract::hash_of_content(nullptr, fields->payload)};
     Origin origin{.kind = Origin::Kind::caller,
                   .id = std::string(fields->id),
                   .lasts = lasts / kMillisecond,
-                  .digest = digest_of(fields->type, hashes),
+                  .digest = digest_at_host(*fields, contracts),
                   .client = static_cast<int64_t>(fields->client),
                   .seed = call ? seed | 1 : 0};
     row.value().origin = origin.encode();

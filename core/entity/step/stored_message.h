@@ -45,6 +45,9 @@ struct OpenedPost {
 Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,
                              uint64_t seed);
 
+// Returns the line of the posts to a key from the process that has made an ask. A process is known by its address.
+int64_t line_of_process(std::string_view key, const ActorRef *sender);
+
 // Returns the refusal if a reply is one, and otherwise no error. A caller takes a refusal to mean that nothing has
 // happened, so it must undo its step also if the handler has sent it as a reply.
 Status refusal_in(TypeId reply, Bytes payload);

@@ -50,14 +50,51 @@ void KeptFields::add_to(store::State &next) const {
     next.data = std::move(body);
 }
 
+std::string describe_unknown_values(const contract::Schema &reader, Bytes payload, const Layout &layout,
+                                    const std::vector<std::string> &dispensable, const contract::Releases &releases) {
+    constexpr size_t kMostNamed = 10;
+    std::vector<std::string> names;
+    contract::visit_skipped(reader, payload, [&](const contract::Skipped &field) {
+        const std::string name = reader.name_in_class(field.place);
+        if (!field.value.empty() && names.size() < kMostNamed && !contract::has_name(dispensable, name) &&
+            !contract::has_name(names, name) && !releases.is_default(reader.name, field)) {
+            names.push_back(printable(name.substr(0, 200)));
+        }
+    });
+    return names.empty() ? "" : describe_unknown(names, layout);
+}
+
+std::string describe_unknown(const std::vector<std::string> &names, const Layout &layout) {
+    return "it has a value in " + joined(names) +
+           ", which this release does not know. If that field was removed, list it in the option retired. After a "
+           "rollback, `motet state ignore " +
+           (layout.has_entities() ? layout.name() : layout.path) + ' ' + joined(names, " ") +
+           "` lets this release go on";
+}
+
+bool knows_field(const contract::Catalog &own, const Layout &layout, const std::string &name) {
+    const size_t dot = std::min(name.find('.'), name.size());
+    const contract::Schema *state = own.find(layout.of_class);
+    const contract::Schema *row = own.find(layout.of_class + '.' + folded(name.substr(0, dot)) + ".row");
+    return layout.can_run && (row ? contract::has_field_at(*row, "value" + name.substr(dot))
+                                  : state && contract::has_field_at(*state, name));
+}
+
 Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schema *reader, const store::State &stored,
-                                                           const std::vector<std::string> &retired) {
+                                                           const Layout &layout,
+                                                           const std::vector<std::string> &dispensable,
+                                                           const contract::Releases &releases) {
     const Bytes data = view_of(stored.data);
     if (!reader || contract::has_declared_form(*reader, data)) {
         return std::shared_ptr<const KeptFields>();
     }
-    if (std::string renaming = contract::describe_renaming(*reader, data, retired); !renaming.empty()) {
-        return Status(Code::TYPE_MISMATCH, std::move(renaming));
+    const std::vector<std::string> &retired = layout.settings.retired_fields;
+    std::string why = contract::describe_renaming(*reader, data, dispensable);
+    if (why.empty()) {
+        why = describe_unknown_values(*reader, data, layout, dispensable, releases);
+    }
+    if (!why.empty()) {
+        return Status(Code::TYPE_MISMATCH, std::move(why));
     }
     const auto entries = reader->type.kind == contract::Kind::record ? entries_of_map(data) : std::nullopt;
     KeptFields kept;
@@ -74,9 +111,9 @@ Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schem
     return kept.entries.empty() ? nullptr : std::make_shared<const KeptFields>(std::move(kept));
 }
 
-// passed: the unknown fields that the new value has too. act: what would erase the others.
+// passed: the unknown fields that the new value has too.
 static std::string describe_loss(SkippedFields erased, const SkippedFields &passed,
-                                 const std::vector<std::string> &retired, std::string_view act) {
+                                 const std::vector<std::string> &retired) {
     for (const std::string &name : retired) {
         erased.erase(folded(name));
     }
@@ -89,7 +126,7 @@ static std::string describe_loss(SkippedFields erased, const SkippedFields &pass
     if (names.empty()) {
         return {};
     }
-    return "this " + std::string(act) + " would erase " + contract::listed(names) +
+    return "this save would erase " + contract::listed(names) +
            ", which this program does not know. Keep the field, or give a renamed one its former name; if its values "
            "are no longer needed, list it in the option retired of the class";
 }
@@ -102,38 +139,41 @@ std::string describe_erased_fields(const contract::Schema &reader, const store::
         return {};
     }
     return describe_loss(skipped_in(reader, view_of(stored.data), &releases),
-                         skipped_in(reader, view_of(next.data), nullptr), retired, "save");
+                         skipped_in(reader, view_of(next.data), nullptr), retired);
 }
 
-// The payload of a row is {"value": X}. A user knows X by the name of its collection.
-void UnknownRowFields::note(const store::Table &table, const contract::Schema &reader, std::string_view row,
-                            const std::vector<std::string> &retired, const contract::Releases &releases) {
-    SkippedFields named;
-    for (const auto &[key, name] : skipped_in(reader, view_of(row), &releases)) {
-        if (const size_t dot = name.find('.'); dot != std::string::npos) {
-            const std::string whole = table.collection + name.substr(dot);
-            named.emplace(folded(whole), whole);
-        }
-    }
-    if (std::string loss = describe_loss(std::move(named), {}, retired, "put"); !loss.empty()) {
-        const std::lock_guard lock(mutex_);
-        loss_ = std::move(loss);
-    }
-}
-
-std::string UnknownRowFields::loss() const {
-    const std::lock_guard lock(mutex_);
-    return loss_;
-}
-
-void UnknownRowFields::note_unreadable(std::string error) {
+void RowFaults::note_unreadable(std::string error) {
     const std::lock_guard lock(mutex_);
     unreadable_ = std::move(error);
 }
 
-std::string UnknownRowFields::unreadable() const {
+std::string RowFaults::unreadable() const {
     const std::lock_guard lock(mutex_);
     return unreadable_;
+}
+
+void RowFaults::begin_check() {
+    const std::lock_guard lock(mutex_);
+    ++checks_;
+}
+
+void RowFaults::end_check(const Status &result) {
+    const std::lock_guard lock(mutex_);
+    --checks_;
+    if (!result.ok()) {
+        unchecked_ = "a row that it replaces could not be read: " + result.message();
+    }
+}
+
+std::optional<Status> RowFaults::verdict() const {
+    const std::lock_guard lock(mutex_);
+    if (!unreadable_.empty()) {
+        return Status(Code::TYPE_MISMATCH, unreadable_);
+    }
+    if (!unchecked_.empty()) {
+        return Status(Code::NOT_STORED, unchecked_);
+    }
+    return checks_ > 0 ? std::nullopt : std::optional(Status());
 }
 
 }  // namespace motet::durable

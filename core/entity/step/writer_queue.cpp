@@ -150,6 +150,23 @@ bool WriterQueue::has_no_room_for(const std::string &path) const {
     return of_others >= kMaxUnconfirmed;
 }
 
+bool WriterQueue::set_ignored(const std::string &path, std::vector<std::string> names) {
+    const std::lock_guard lock(mutex_);
+    std::vector<std::string> &known = ignored_[path];
+    const bool has_news = std::ranges::any_of(names, [&](auto &name) { return !std::ranges::contains(known, name); });
+    known = std::move(names);
+    return has_news;
+}
+
+std::vector<std::string> WriterQueue::dispensable(const Layout &layout) const {
+    std::vector<std::string> names = layout.settings.retired_fields;
+    const std::lock_guard lock(mutex_);
+    if (const auto found = ignored_.find(layout.path); found != ignored_.end()) {
+        names.insert(names.end(), found->second.begin(), found->second.end());
+    }
+    return names;
+}
+
 StoreReport WriterQueue::report() const {
     const std::lock_guard lock(mutex_);
     StoreReport report = report_;

@@ -22,6 +22,8 @@ struct DestroyEnvelope {
 };
 using OwnedEnvelope = std::unique_ptr<Envelope, DestroyEnvelope>;
 
+class WriterQueue;
+
 // What a step reads: rows, or the progress of a task.
 struct RowRead {
     store::RowRange range;
@@ -32,8 +34,9 @@ struct RowRead {
     StepNumber step = kCurrentStep;  // unless its handler has none
     uint32_t load = 0;               // of its step
     std::string task = {};
-    std::shared_ptr<UnknownRowFields> unknown = nullptr;  // of its step
-    std::shared_ptr<const Layout> layout = nullptr;       // of its actor
+    std::shared_ptr<RowFaults> faults = nullptr;     // of its step
+    std::shared_ptr<const Layout> layout = nullptr;  // of its actor
+    const WriterQueue *queue = nullptr;              // of its node
 };
 
 // An ask that the writer answers: a read of an actor, or a message for the Followers of a partition.
@@ -50,12 +53,15 @@ struct Question {
 void answer(const Question &question, TypeId type, Bytes payload) MOTET_OUTWARD;
 void refuse(const Question &question, Code code, const std::string &why) MOTET_OUTWARD;
 
+struct ReceiptLookup;
+
 struct Request {
     enum class Kind : uint8_t {
         host,  // the cell creates the actors of the partition, when it gets a DurableStart
         open,
         step,
         posts,  // the actor has IncomingPosts
+        lookup,
         close,
         question,  // the cell is the actor that reads, or the parent of the partition
     };
@@ -65,6 +71,7 @@ struct Request {
     std::shared_ptr<ClaimGroup> partition = nullptr;  // for host
     int64_t upload = 0;                               // see store::Save
     std::shared_ptr<Question> question = nullptr;
+    std::shared_ptr<ReceiptLookup> lookup = nullptr;
     bool is_suspect = false;  // the step was in a batch that has failed, and no rehearsal has cleared it
     Nanos patience = 0;       // that its batch gets in addition
 };
@@ -111,6 +118,13 @@ class WriterQueue {
     // set_refusal() returns whether that is news.
     bool set_refusal(const std::string &path, const std::string &text);
     std::map<std::string, std::string> refusals() const;
+
+    // The names of the fields that an operator lets the hosts of a path ignore. set_ignored() returns whether one is
+    // new.
+    bool set_ignored(const std::string &path, std::vector<std::string> names);
+
+    // Returns these, and the retired ones. A value in such a field holds up no key.
+    std::vector<std::string> dispensable(const Layout &layout) const;
 
     void add_unconfirmed(int64_t bytes) { unconfirmed_.fetch_add(bytes, std::memory_order_relaxed); }
     bool is_full(const std::string &path) const {
@@ -162,6 +176,7 @@ class WriterQueue {
     std::vector<std::shared_ptr<const Layout>> unprepared_ MOTET_GUARDED_BY(mutex_);
     std::map<std::string, int64_t> set_aside_ MOTET_GUARDED_BY(mutex_);
     std::map<std::string, std::string> refusals_ MOTET_GUARDED_BY(mutex_);
+    std::map<std::string, std::vector<std::string>> ignored_ MOTET_GUARDED_BY(mutex_);
     std::map<std::pair<std::string, int64_t>, int32_t> releases_ MOTET_GUARDED_BY(mutex_);  // by path and names
     StoreReport report_ MOTET_GUARDED_BY(mutex_);
 };

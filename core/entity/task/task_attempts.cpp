@@ -178,6 +178,8 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
     }
     const std::string name = is_last_attempt(task, attempt.terms) ? name_of_task(task) : "";
     options.last_attempt_of = name;
+    const auto keys = make_counted<CallKeys>(attempt.terms.id, 0);
+    options.inner_keys = keys.get();
     Result<Ptr<Ask>> sent = Ask::send(system_, *attempt.child, learn_type(task.type),
                                       call_of_attempt(call, attempt.terms.id, task.attempts + 1), options, trace, done);
     attempt.ask = sent.ok() ? std::move(sent.value()) : nullptr;

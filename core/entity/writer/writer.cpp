@@ -176,7 +176,8 @@ Status Writer::make_requests() {
         return run_stages({&Writer::settle, &Writer::take_answers, &Writer::recheck, &Writer::exchange_schemas,
                            &Writer::upload, &Writer::commit, &Writer::recall, &Writer::rehearse, &Writer::watch_paths,
                            &Writer::poll, &Writer::move_inbox, &Writer::serve_partitions, &Writer::prepare_tables,
-                           &Writer::serve_readers, &Writer::keep_tables, &Writer::recheck, &Writer::survey});
+                           &Writer::serve_readers, &Writer::review_checks, &Writer::keep_tables, &Writer::recheck,
+                           &Writer::survey});
     } catch (const std::bad_alloc &) {  // states can be large. It may have stopped anywhere, so all begins again
         jobs_.clear();
         committer_.begin_anew(code_text(Code::NO_MEMORY));
@@ -315,6 +316,11 @@ Status Writer::prepare_tables() {
 
 Status Writer::serve_readers() {
     readers_.serve(round_);
+    return {};
+}
+
+Status Writer::review_checks() {
+    committer_.review_checks();
     return {};
 }
 

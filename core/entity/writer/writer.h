@@ -35,7 +35,7 @@ class Writer {
     bool is_open() const { return link_.is_open(); }
 
     // Returns whether steps or posts wait for a commit.
-    bool has_changes() const { return committer_.has_steps() || queue_.has_changes(); }
+    bool has_changes() const { return committer_.has_steps() || committer_.has_unchecked() || queue_.has_changes(); }
 
     // Returns the partitions of other nodes that have got posts since the last call.
     std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }
@@ -74,6 +74,7 @@ class Writer {
     Status try_suspects();
     Status prepare_tables();
     Status serve_readers();
+    Status review_checks();
     Status keep_tables();
     Status recheck();
     Status survey();
@@ -92,7 +93,7 @@ class Writer {
     Fence fence_{system_, link_.store.commits(), link_.report, partitions_, upkeep_};
     Round round_{partitions_, jobs_, fence_.last(), fence_.repairs()};
     PathWatch paths_{system_, link_.store.commits(), link_.report.name};
-    Claimer claimer_{system_, fence_, paths_, upkeep_};
+    Claimer claimer_{system_, queue_, link_.store.commits(), fence_, paths_, upkeep_};
     Loader loader_{system_, partitions_, upkeep_};
     DueMessages messages_{system_, queue_.thresholds, link_.store.commits(), link_.report};
     SchemaRecords schemas_{Contracts::of(system_)};

@@ -16,6 +16,14 @@ namespace motet::contract {
 // result is never 0.
 uint64_t hash_of_content(const Schema *schema, Bytes payload);
 
+// Returns a hash of the values that a reader with this schema gets. Unlike the one above, it takes a field that is left
+// out for its default, and not for zero. It also ignores a rename, the spelling of an enum's member, and whether a
+// float was written as an integer or with more digits than its type has.
+uint64_t hash_of_values(const Schema *schema, Bytes payload);
+
+// Returns that hash without the fields that the schema lacks.
+uint64_t hash_of_known_values(const Schema &schema, Bytes payload);
+
 // Returns a hash that is the same for equal messages, whether or not their schema is known. It ignores all order, and
 // all entries that are empty or zero, so some different messages have the same one too.
 uint64_t loose_hash_of_content(Bytes payload);

@@ -286,6 +286,10 @@ CallHashes Methods::hashes_of(std::string_view type, Bytes payload) const {
     return {schema ? stable_hash(schema->canonical) : 0, hash_of_content(schema, payload)};
 }
 
+uint64_t Methods::hash_of_arguments(std::string_view type, Bytes payload) const {
+    return hash_of_values(contracts_.reader_of(type), payload);
+}
+
 Status Methods::check_result(const Envelope &reply) const {
     const bool may_be_one = reply.type() < TypeTable::kFirstLearned || name_of_type(reply.type()).ends_with(kReply);
     const Schema *schema = may_be_one ? look_up(0, reply.type()).schema : nullptr;

@@ -31,6 +31,7 @@ class Methods final : public MethodRules {
     bool is_call(TypeId type) const override;
     bool is_result(TypeId type) const override { return look_up(0, type).role == Role::result; }
     CallHashes hashes_of(std::string_view type, Bytes payload) const override;
+    uint64_t hash_of_arguments(std::string_view type, Bytes payload) const override;
 
     // Checks that this release understands the arguments of a declared method. sender: nullptr if there is none.
     CallCheck check_arguments(const Schema &method, Bytes payload, const ActorRef *sender) const;

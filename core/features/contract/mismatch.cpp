@@ -174,6 +174,9 @@ class ClassComparison {
                            added != (host_->*same).end()) {
                     add('.' + name + ": the reader lacks this collection, and has " + *added +
                         ", so it does not run; keep the stored name, or retire " + name);
+                } else if (!has(host_->*same, name) && !host_->retires(name)) {
+                    add('.' + name + ": the reader lacks this collection, so keys with rows in it wait, unless " +
+                        name + " is retired");
                 }
             }
         }

@@ -55,7 +55,29 @@ std::set<std::string> with_former_names(const std::vector<ClassSchema> &releases
     return places;
 }
 
+// Adds the fields in a type of another release that the own schema lacks. around: the records that enclose the type.
+void add_further(const Schema &own, const Schema &other, const Type &type, const std::string &outer,
+                 const std::set<size_t> &around, std::vector<std::string> &found) {
+    std::set<size_t> records;
+    add_records_in(type, records);
+    for (const size_t record : records) {
+        std::set<size_t> inner = around;
+        if (!inner.insert(record).second) {
+            continue;
+        }
+        for (const Field &field : other.records[record].fields) {
+            if (const std::string place = outer + field.name; fields_at(own, place).empty()) {
+                found.push_back(own.name_in_class(place));
+            } else {
+                add_further(own, other, field.type, place + '.', inner, found);
+            }
+        }
+    }
+}
+
 }  // namespace
+
+bool has_field_at(const Schema &schema, std::string_view place) { return !fields_at(schema, place).empty(); }
 
 const Hosting *hosting_in(const Catalog &catalog, std::string_view of_class) {
     const Schema *options = catalog.find(std::string(of_class).append(Hosting::kSuffix));
@@ -167,6 +189,7 @@ void Releases::add(ClassSchema found) {
     if (size_t &bytes = bytes_[found.is_hosted]; bytes + schema.json.size() <= kMaxCatalogSize) {
         bytes += schema.json.size();
         known_.emplace(schema.name, std::move(found));
+        further_.clear();
     }
 }
 
@@ -216,6 +239,17 @@ const Schema *Releases::find_host(std::string_view type, Bytes payload) const {
         found = loses ? found : schema.get();
     }
     return found;
+}
+
+std::vector<std::string> Releases::further_fields(const Schema &own) const {
+    const std::lock_guard lock(mutex_);
+    const auto [entry, is_new] = further_.try_emplace(&own);
+    for (auto [each, end] = known_.equal_range(own.name); is_new && each != end; ++each) {
+        if (const auto &[other, is_hosted] = each->second; is_hosted && other->canonical != own.canonical) {
+            add_further(own, *other, other->type, "", {}, entry->second);
+        }
+    }
+    return entry->second;
 }
 
 bool Releases::has_other_host(std::string_view of_class, const Catalog &own) const {

@@ -40,6 +40,9 @@ using Openings = std::map<std::string, bool, std::less<>>;
 // earlier: what was known before, if a catalog is missing now. Its host may still keep a name closed.
 Openings openings_in(const std::set<const Catalog *> &catalogs, const Openings &earlier = {});
 
+// place: see Skipped.
+bool has_field_at(const Schema &schema, std::string_view place);
+
 // A record that has an unknown field and lacks a declared one looks renamed, and its reader would take a default in
 // place of the written value. Returns a clause that says so, or an empty text. A retired field counts as neither, and
 // an unwanted one does not count as unknown.
@@ -64,6 +67,10 @@ class Releases {
     // none. It stays valid as long as this object.
     const Schema *find_host(std::string_view type, Bytes payload) const;
 
+    // Returns the fields that other hosts have had in a type, and that this node's schema of it lacks. They are named
+    // as in the option retired. REQUIRES: that schema lasts as long as this object.
+    std::vector<std::string> further_fields(const Schema &own) const;
+
     // Returns whether a host of a class has had other schemas or options than these.
     bool has_other_host(std::string_view of_class, const Catalog &own) const;
 
@@ -82,6 +89,7 @@ class Releases {
     std::multimap<std::string_view, ClassSchema> known_ MOTET_GUARDED_BY(mutex_);  // by name
     size_t bytes_[2] MOTET_GUARDED_BY(mutex_) = {};                                // by is_hosted
     std::map<uint64_t, std::pair<Nanos, Nanos>> met_ MOTET_GUARDED_BY(mutex_);     // first and last, by a hash
+    mutable std::map<const Schema *, std::vector<std::string>> further_ MOTET_GUARDED_BY(mutex_);  // a cache
     std::atomic<bool> is_wished_{false};
 };
 

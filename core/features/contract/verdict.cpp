@@ -310,7 +310,7 @@ class PayloadComparison {
 
     void add_unknown(const Field &field, const std::vector<const Field *> &missing, const std::string &place) {
         const std::string name = host_ ? reader_.name_in_class(around_.fields + field.name) : "";
-        const bool is_kept = around_.fields.empty() && writes_back();  // at the top of a state
+        const bool is_in_memory = host_ && !host_->is_stored && around_.fields.empty() && writes_back();
         if (host_ && !host_->retires(name) && !missing.empty() && !reader_.is_method) {
             add(Verdict::incompatible, place, [&] {
                 return "the reader lacks this field, and has " + missing.front()->name +
@@ -318,13 +318,9 @@ class PayloadComparison {
                        "retire " +
                        name;
             });
-        } else if (host_ && !host_->retires(name) && !is_kept && (writes_back() || reader_.is_method)) {
+        } else if (host_ && !host_->retires(name) && !is_in_memory && (writes_back() || reader_.is_method)) {
             add(host_->is_stored || !reader_.is_method ? Verdict::incompatible : Verdict::suspect, place, [&] {
-                // A step cannot know what it loses in a row that it has not read.
-                const bool is_row = !reader_.is_method && reader_.name.ends_with(".row");
-                return std::string("the reader lacks this field, so ") +
-                       (is_row ? "a put drops it from a row that its step has not read, and other " : "") +
-                       "work that would lose " +
+                return std::string("the reader lacks this field, so work that meets ") +
                        (field.preset.empty() ? "its value" : "another value than its default") + " waits, unless " +
                        name + " is retired";
             });

@@ -40,6 +40,9 @@ class MethodRules {
     // Returns what this node says about a call with an idempotency key that it makes.
     virtual CallHashes hashes_of(std::string_view type, Bytes payload) const = 0;
 
+    // Returns a hash that is the same for calls whose arguments have the same values.
+    virtual uint64_t hash_of_arguments(std::string_view type, Bytes payload) const = 0;
+
   protected:
     ~MethodRules() = default;
 };

@@ -9,8 +9,7 @@
 
 namespace motet {
 
-// What the node of a caller says about a call with an idempotency key, so that a host can tell a repetition from
-// another call, whatever its own release.
+// What the node of a caller says about a call with an idempotency key. The receipts of format 22 have these hashes.
 struct CallHashes {
     uint64_t signature = 0;  // of the caller's schema of the method; 0: it has none
     uint64_t arguments = 0;  // by that schema; never 0

@@ -29,7 +29,7 @@ namespace {
 
 constexpr std::string_view kStateVerbs =
     "list|export|show|put|erase|finish|messages|parked|retry|discard|backup|migrate|paths|purge|fork|copy|"
-    "kinds|tasks|retry-tasks|cancel-tasks|pause|resume|changes";
+    "kinds|tasks|retry-tasks|cancel-tasks|pause|resume|changes|ignore";
 
 // For each verb: the argument that it needs, and all that it accepts.
 constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
@@ -55,7 +55,8 @@ constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
     {"serials", "serials"},
     {"kind", "kind"},
     {"kind", "kind"},
-    {"", "path|key|after-due|after-id"}};
+    {"", "path|key|after-due|after-id"},
+    {"path", "path|fields"}};
 
 std::string hex_of_key(std::string_view bytes) {
     std::string text(2 * bytes.size(), '\0');
@@ -728,6 +729,11 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     if (command.verb == Verb::put && (command.state.type.empty() || version < -1 || version > 1'000'000)) {
         return invalid("a type, and a version from 0 to 1000000 if there is one");
     }
+    command.fields = split_at_commas(values["fields"]);
+    const auto is_name = [](const std::string &name) { return name.size() <= 200 && printable(name) == name; };
+    if (command.verb == Verb::ignore && (command.fields.empty() || !std::ranges::all_of(command.fields, is_name))) {
+        return invalid("the names of fields, such as frozen or members.banned");
+    }
     if (needed == "id" && !command.id && values["id"] != "all") {
         return invalid("the id of a message or \"all\", and not " + excerpt(values["id"]));
     }
@@ -752,12 +758,13 @@ store::Change StateCommand::change(store::Millis now) const {
                                                         {Verb::discard, "state discard"},
                                                         {Verb::purge, "state purge"},
                                                         {Verb::fork, "state fork"},
+                                                        {Verb::ignore, "state ignore "},
                                                         {Verb::retry_tasks, "tasks retry"},
                                                         {Verb::cancel_tasks, "tasks cancel"},
                                                         {Verb::pause, "tasks pause "},
                                                         {Verb::resume, "tasks resume "}};
     const auto found = std::ranges::find(kWords, verb, &std::pair<Verb, const char *>::first);
-    return {who, found == std::end(kWords) ? "" : found->second + tasks.kind, now};
+    return {who, found == std::end(kWords) ? "" : found->second + tasks.kind + joined(fields, " "), now};
 }
 
 static store::MessageQuery query_of_messages(const StateCommand &command) {
@@ -827,6 +834,14 @@ Status StateCommand::request(store::Store &store, Result<std::string> &outcome) 
     case Verb::fork:
         return answer(store.admin().fork(now, change(now)), [this](const store::Fork &forked) {
             return forked.host.empty() ? describe_fork(*this, forked) : store_in_use(forked.host);
+        });
+    case Verb::ignore:
+        return answer(store.admin().ignore(path, fields, change(now)), [&](bool is_known) -> Result<std::string> {
+            if (!is_known) {
+                return Status(Code::NOT_FOUND,
+                              "no node has hosted " + excerpt(path) + "; `motet state paths` shows the paths");
+            }
+            return done;
         });
     case Verb::kinds:
     case Verb::tasks:

@@ -46,7 +46,8 @@ struct StateCommand {
         cancel_tasks,
         pause,
         resume,
-        changes
+        changes,
+        ignore
     };
 
     // words: what follows "state". Errors: INVALID.
@@ -86,11 +87,12 @@ struct StateCommand {
     store::State state;      // for a put. A negative version keeps the stored one
     std::string schema;      // of that state; empty: unknown
     MigrateCommand migration;
-    bool only_prints = false;      // that migration
-    store::TaskQuery tasks;        // its status, type_ending and most also select messages
-    bool cuts_values = false;      // a list leaves out large payloads, as the view of a key does
-    std::vector<int64_t> serials;  // of tasks
-    const Clock *clock = nullptr;  // nullptr: that of the operating system
+    bool only_prints = false;         // that migration
+    store::TaskQuery tasks;           // its status, type_ending and most also select messages
+    bool cuts_values = false;         // a list leaves out large payloads, as the view of a key does
+    std::vector<int64_t> serials;     // of tasks
+    std::vector<std::string> fields;  // that old code may ignore
+    const Clock *clock = nullptr;     // nullptr: that of the operating system
     int64_t nonce = static_cast<int64_t>(random_number());  // for the ids of the outcomes that it stores
 
   private:

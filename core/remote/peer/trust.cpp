@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "core/local/actor/ask/call_keys.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/fields.h"
@@ -34,8 +35,12 @@ bool Trust::is_open(std::string_view path) const {
 }
 
 // A method takes the id of its task as the idempotency key for a provider, so a client must not choose it.
-constexpr std::string_view kPosesAsTask = "a client sent it with the field $task, which only the attempt of a task has";
-static bool has_task_id(Bytes payload) { return !find_folded_field(payload, "$task").is(Field::Kind::absent); }
+// Nor must it choose a derived key, with which it would get the result of a member's call.
+constexpr std::string_view kPosesAsWork =
+    "a client sent it with the field $task or $once, which only the work of members has";
+static bool has_id_of_work(Bytes payload) {
+    return !find_folded_field(payload, "$task").is(Field::Kind::absent) || DerivedKey::in(payload);
+}
 
 // A message that cannot be read has no name, and so is closed.
 std::string_view Trust::why_closed(TypeId type, Bytes payload, std::string_view path) const {
@@ -73,8 +78,8 @@ std::string_view Trust::why_refused(const Address &client, TypeId type, Bytes pa
     if (!admits(type, path)) {
         return "a client sent it, and its type or its target is not open to clients";
     }
-    if (has_task_id(payload)) {
-        return kPosesAsTask;
+    if (has_id_of_work(payload)) {
+        return kPosesAsWork;
     }
     if (!has_open_sender) {
         return "a client sent it in the name of an actor that is not open to clients";
@@ -100,7 +105,7 @@ std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper
     if (!may_name_all(client, content->type, content->payload)) {
         return "a client sent it, and the message inside has a reference to an actor that is not open to clients";
     }
-    return has_task_id(content->payload) ? kPosesAsTask : std::string_view();
+    return has_id_of_work(content->payload) ? kPosesAsWork : std::string_view();
 }
 
 // The three actors below /system decide themselves what they tell a client.

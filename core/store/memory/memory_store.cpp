@@ -353,6 +353,14 @@ class MemoryCommits final : public StoreCommits {
         return link_.request([&](Store &sql) { return sql.commits().claim(claims, new_writer); }, unanswered);
     }
 
+    Result<Takeover> take_over(std::span<const Claim> claims) override {
+        return link_.request([&](Store &sql) { return sql.commits().take_over(claims); });
+    }
+
+    Status heed(const IgnoredField &field) override {
+        return link_.request([&](Store &sql) { return sql.commits().heed(field); });
+    }
+
     Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
         return link_.request([&](Store &sql) { return sql.commits().check(claims, writer); });
     }
@@ -569,6 +577,10 @@ class MemoryAdmin final : public StoreAdmin {
 
     Result<int64_t> fail_tasks(std::span<const int64_t> serials, const Message &failure, const Change &by) override {
         return link_.request([&](Store &sql) { return sql.admin().fail_tasks(serials, failure, by); });
+    }
+
+    Result<bool> ignore(const std::string &path, std::span<const std::string> names, const Change &by) override {
+        return link_.request([&](Store &sql) { return sql.admin().ignore(path, names, by); });
     }
 
     Result<bool> pause_kind(const std::string &kind, bool is_paused, const Change &by) override {

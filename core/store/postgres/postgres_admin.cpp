@@ -137,6 +137,15 @@ class PostgresAdmin final : public StoreAdmin {
                                [](const PgRow &row) { return row.flag("is_known"); });
     }
 
+    Result<bool> ignore(const std::string &path, std::span<const std::string> names, const Change &by) override {
+        PgArray all(PgType::text);
+        for (const std::string &name : names) {
+            all.add(name);
+        }
+        return connection_.one(postgres_sql::ignore, {path, all, by.who, by.what},
+                               [](const PgRow &row) { return row.flag("is_known"); });
+    }
+
     Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
         return connection_.all(postgres_sql::list_paths, {query.after, query.only_unhosted, query.most},
                                [](const PgRow &row) { return StoredPath{row.bytes("path"), row.bytes("host")}; });

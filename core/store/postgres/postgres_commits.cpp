@@ -343,6 +343,24 @@ class PostgresCommits final : public StoreCommits {
         return result_of(std::move(status), result.finish());
     }
 
+    Result<Takeover> take_over(std::span<const Claim> claims) override {
+        Takeover found;
+        Status status = connection_.run(postgres_sql::list_ignored, {}, [&](const PgRow &row) {
+            found.ignored.push_back({row.bytes("path"), row.bytes("name")});
+        });
+        if (status.ok()) {
+            status = connection_.run(
+                postgres_sql::count_lines, {pg_held(claims), Takeover::kMaxCounted}, [&](const PgRow &row) {
+                    found.lines.push_back(line_in(row, static_cast<size_t>(row.number("place") - 1)));
+                });
+        }
+        return result_of(std::move(status), found);
+    }
+
+    Status heed(const IgnoredField &field) override {
+        return connection_.run(postgres_sql::heed, {field.path, field.name});
+    }
+
     Result<std::vector<Rival>> find_rivals(const RivalQuery &query) override {
         return connection_.all(postgres_sql::find_rivals, {query.path, query.cluster},
                                [](const PgRow &row) { return Rival{row.bytes("node"), row.number("time_left")}; });

@@ -152,6 +152,8 @@ Formats postgres_store_formats() {
     return {.subject = "the store",
             .table = "motet.store_formats",
             .lock = "motet_private.write_lock",
+            .migrations = {{R"(CREATE TABLE motet.ignored_fields (path text COLLATE "C", name text COLLATE "C",
+                               PRIMARY KEY (path, name)))"}},
             .is_in_use = "EXISTS (SELECT FROM motet.nodes WHERE expires > now())",
             .routines = postgres_store_files()};
 }

@@ -208,6 +208,18 @@ class SqliteAdmin final : public StoreAdmin, SqliteTables {
         return file_.finish(is_known);
     }
 
+    Result<bool> ignore(const std::string &path, std::span<const std::string> names, const Change &by) override {
+        begin_revision();
+        const bool is_known = file_.run(sqlite_sql::revoke_claims_of_path, path) > 0;
+        if (is_known) {
+            for (const std::string &name : names) {
+                file_.run(sqlite_sql::ignore, path, name);
+            }
+            note(by, {path, ""});
+        }
+        return file_.finish(is_known);
+    }
+
     Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
         std::vector<StoredPath> page;
         for (std::string path = query.after;

@@ -113,6 +113,28 @@ class SqliteCommits final : public StoreCommits, SqliteTables {
         return file_.finish(std::move(all));
     }
 
+    Result<Takeover> take_over(std::span<const Claim> claims) override {
+        file_.begin_read();
+        Takeover found;
+        for (auto rows = file_.query(sqlite_sql::list_ignored); rows.next();) {
+            found.ignored.push_back({rows.bytes("path"), rows.bytes("name")});
+        }
+        for (size_t at = 0; at < claims.size(); ++at) {
+            for (auto rows =
+                     file_.query(sqlite_sql::count_lines, claims[at].path, claims[at].partition, Takeover::kMaxCounted);
+                 rows.next();) {
+                found.lines.push_back(line_in(rows, at));
+            }
+        }
+        return file_.finish(std::move(found));
+    }
+
+    Status heed(const IgnoredField &field) override {
+        file_.begin_write();
+        file_.run(sqlite_sql::heed, field.path, field.name);
+        return file_.finish();
+    }
+
     Result<std::vector<Rival>> find_rivals(const RivalQuery &query) override {
         std::vector<Rival> rivals;
         for (auto rows = file_.query(sqlite_sql::find_rivals, query.path, query.cluster, query.now); rows.next();) {

@@ -100,9 +100,11 @@ std::unique_ptr<Store> make_sqlite_store(std::shared_ptr<SqliteFile> file) {
 }
 
 Formats sqlite_store_formats() {
-    return {.subject = "the store",
-            .table = "formats",
-            .is_in_use = "EXISTS (SELECT 1 FROM nodes WHERE expires > 1000 * strftime('%s'))"};
+    return {
+        .subject = "the store",
+        .table = "formats",
+        .migrations = {{"CREATE TABLE ignored_fields (path TEXT, name TEXT, PRIMARY KEY (path, name)) WITHOUT ROWID"}},
+        .is_in_use = "EXISTS (SELECT 1 FROM nodes WHERE expires > 1000 * strftime('%s'))"};
 }
 
 }  // namespace motet::store

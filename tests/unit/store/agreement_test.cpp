@@ -382,6 +382,11 @@ class Sequence {
                               k.oldest.path, k.oldest.key, k.failed.path, k.failed.key, k.failed.attempts, k.delayed,
                               k.parked, k.failed.name, k.return_reason);
              }));
+        const Takeover taken = must(store_.commits().take_over(claims_));
+        note("take over", list(taken.ignored, [](auto &each) { return words(each.path, each.name); }),
+             list(taken.lines, [](auto &each) {
+                 return words(static_cast<int64_t>(each.claim), each.key, each.line, each.count, each.is_failing);
+             }));
         const RecordedSchema schema{actor.path, std::to_string(actor.key.size()), now_ % 2 == 0, "{}"};
         std::vector<std::string> schemas;
         for (const RecordedSchema &each : must(queries.exchange_schemas({{schema}, {kPaths[0], kPaths[1]}}))) {
@@ -431,6 +436,11 @@ class Sequence {
         if (const std::vector<StoredMessage> all = messages(); !all.empty() && one_in(3)) {
             const Message &one = all[random_.below(all.size())].message;
             selection = {selection.only_parked, std::pair(one.id, one.nonce)};
+        }
+        if (const std::string name = pick({"frozen", "Lines.note"}); one_in(8)) {
+            note("ignore", must(store_.admin().ignore(actor.path, {&name, 1})));
+        } else if (one_in(8)) {
+            must(store_.commits().heed({actor.path, name}));
         }
         note("retry or discard", must(one_in(2) ? store_.admin().retry(selection) : store_.admin().discard(selection)));
         list_all();

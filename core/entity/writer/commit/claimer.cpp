@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "core/entity/step/unknown_fields.h"
+#include "core/features/contract/contracts.h"
+
 namespace motet::durable {
 
 constexpr Nanos kClaimAgain = 250 * kMillisecond;
@@ -85,18 +88,48 @@ Status Claimer::send(Round &round) {
     constexpr Nanos kMoment = 100 * kMillisecond;
     const Nanos begin = system_.clock().mono();
     Status claimed = fence_.claim(chosen_, round.now);
+    Result<store::Takeover> found = claimed.ok() ? store_.take_over(chosen_) : std::move(claimed);
     if (system_.clock().mono() - begin > kMoment) {
         claims_at_once_ = std::max<size_t>(chosen_.size() / 2, 4);
     } else if (chosen_.size() == claims_at_once_) {
         claims_at_once_ *= 2;
     }
-    for (size_t i = 0; claimed.ok() && i < chosen_.size(); ++i) {
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    const auto &[ignored, lines] = found.value();
+    for (size_t i = 0; i < chosen_.size(); ++i) {
         PartitionWriter &hosted = *round.partitions.find({chosen_[i].path, chosen_[i].partition});
-        hosted.claimed(system_, std::move(chosen_[i]));
-        upkeep_.claimed(*hosted.partition->layout);
+        const Layout &layout = *hosted.partition->layout;
+        if (Status taken = take_ignored(layout, ignored); !taken.ok()) {
+            return taken;
+        }
+        hosted.claimed(system_, std::move(chosen_[i]),
+                       std::ranges::equal_range(lines, i, {}, &store::Takeover::Line::claim));
+        upkeep_.claimed(layout);
         hosted.claim_at = round.now + kClaimAgain;
     }
-    return claimed;
+    return {};
+}
+
+// A release that knows a field ends the operator's permission before it can store a value there. Old code gets such a
+// key only with a later claim, and so learns of that end in time.
+Status Claimer::take_ignored(const Layout &layout, const std::vector<store::IgnoredField> &all) {
+    std::vector<std::string> names;
+    for (const store::IgnoredField &field : all) {
+        if (field.path != layout.path) {
+            continue;
+        }
+        if (!knows_field(Contracts::of(system_).catalog(), layout, field.name)) {
+            names.push_back(field.name);
+        } else if (Status heeded = store_.heed(field); !heeded.ok()) {
+            return heeded;
+        }
+    }
+    if (queue_.set_ignored(layout.path, std::move(names))) {
+        queue_.faults().forget(layout.path);
+    }
+    return {};
 }
 
 }  // namespace motet::durable

@@ -9,8 +9,9 @@ namespace motet::durable {
 
 class Claimer {
   public:
-    Claimer(System &system, Fence &fence, PathWatch &paths, TableUpkeep &upkeep)
-        : system_(system), fence_(fence), paths_(paths), upkeep_(upkeep) {}
+    Claimer(System &system, WriterQueue &queue, store::StoreCommits &store, Fence &fence, PathWatch &paths,
+            TableUpkeep &upkeep)
+        : system_(system), queue_(queue), store_(store), fence_(fence), paths_(paths), upkeep_(upkeep) {}
 
     // Makes at most one request for claims. If their tables need a job, the request follows the answer of the last one.
     Status claim(Round &round);
@@ -20,8 +21,11 @@ class Claimer {
     void decide(bool may_claim, Nanos now);
     void postpone_path(Round &round);
     Status send(Round &round);
+    Status take_ignored(const Layout &layout, const std::vector<store::IgnoredField> &all);
 
     System &system_;
+    WriterQueue &queue_;
+    store::StoreCommits &store_;
     Fence &fence_;
     PathWatch &paths_;
     TableUpkeep &upkeep_;

@@ -24,13 +24,25 @@ static const Layout *class_in_doubt(const Request &step) {
 
 void Committer::add(Request step) {
     awaited_steps_ -= awaited_steps_ > 0 && step.step->handled && is_unstored(*step.step->handled) ? 1 : 0;
+    if (!checks_.take(step)) {
+        enqueue(std::move(step));
+    }
+}
+
+void Committer::enqueue(Request step) {
     if (!aside_.take(step)) {
         steps_.push_back(std::move(step));
     }
 }
 
+void Committer::review_checks() {
+    checks_.review([this](Request step) { enqueue(std::move(step)); },
+                   [this](Request step, const Status &why) { give_up(std::move(step), why); });
+}
+
 Status Committer::commit(Nanos now) {
     MOTET_ASSERT(!open_);
+    review_checks();
     build_batch(now);
     return open_ ? send(now) : Status();
 }

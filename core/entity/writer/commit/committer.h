@@ -4,6 +4,7 @@
 #pragma once
 
 #include "core/entity/writer/commit/fence.h"
+#include "core/entity/writer/commit/row_checks.h"
 #include "core/entity/writer/commit/set_aside.h"
 #include "core/entity/writer/read/readers.h"
 
@@ -29,6 +30,10 @@ class Committer {
 
     void add(Request step);
     bool has_steps() const { return !steps_.empty(); }
+
+    // For the steps that RowChecks holds back. REQUIRES for the second: no batch is open.
+    bool has_unchecked() const { return !checks_.is_empty(); }
+    void review_checks();
 
     SetAside &aside() { return aside_; }
     const SetAside &aside() const { return aside_; }
@@ -66,6 +71,7 @@ class Committer {
         int64_t new_writer = 0;  // for its seal
     };
 
+    void enqueue(Request step);
     void build_batch(Nanos now);
     size_t choose_steps(bool has_changes);
     std::set<const PartitionWriter *> add_changes(store::Batch &batch, int64_t bytes, Nanos now);
@@ -88,6 +94,7 @@ class Committer {
 
     std::deque<Request> steps_;  // that are not confirmed, except those that are set aside
     SetAside aside_;
+    RowChecks checks_;
     std::optional<OpenBatch> open_;
     size_t suspects_ = 0;              // a batch of so many steps has had no answer, so the next ones are smaller
     std::list<Doubt> doubts_;          // in the order of their turns

@@ -7,7 +7,9 @@
 #include "core/entity/step/indexes.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
+#include "core/features/contract/contracts.h"
 #include "core/local/actor/lifecycle/handover.h"
+#include "core/local/message/decode.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -70,12 +72,14 @@ bool PartitionWriter::is_over() const {
 
 bool PartitionWriter::is_idle() const {
     return deliveries && deliveries->is_idle() && unloaded.empty() && posting.empty() && posts_.empty() &&
-           unsettled_.empty();
+           !has_unsettled();
 }
 
-void PartitionWriter::claimed(System &system, store::Claim stored) {
+void PartitionWriter::claimed(System &system, store::Claim stored, std::span<const store::Takeover::Line> lines) {
     MOTET_ASSERT(!claim && !deliveries);
     deliveries.emplace(system, *partition, actors_, parent, wall_time(system), std::exchange(unrecorded_, {}));
+    deliveries->count_lines(lines);
+    unknown_tables.reset();
     claim = std::move(stored);
     is_quiet = false;
     followers.claimed(system.clock().mono());
@@ -91,6 +95,7 @@ void PartitionWriter::lose(Code code, const std::string &why, bool ends) {
     deliveries.reset();
     stop_awaiting_ids();
     ids_.clear();
+    lookups_.clear();
     unloaded.clear();
     fail_asks(why);
     put_back_unstored();
@@ -142,10 +147,11 @@ std::shared_ptr<const Step> PartitionWriter::reject(Cell &cell, const Status &wh
     DurableActor &actor = *DurableActor::of(&cell);
     const Code code = why.code();
     const Status failure(code == Code::INVALID ? Code::FAILED : code,
-                         (code == Code::REFUSAL   ? "ConstraintViolation: "
-                          : code == Code::INVALID ? "a table of " + actor.id.path + " rejects all rows: "
-                          : code == Code::FAILED  ? "the database rejects this step, although it takes others: "
-                                                  : "the database has not taken this step: ") +
+                         (code == Code::REFUSAL         ? "ConstraintViolation: "
+                          : code == Code::INVALID       ? "a table of " + actor.id.path + " rejects all rows: "
+                          : code == Code::TYPE_MISMATCH ? "this step would replace a row, but "
+                          : code == Code::FAILED        ? "the database rejects this step, although it takes others: "
+                                                        : "the database has not taken this step: ") +
                              with_declaration(why.message(), *partition->layout));
     const std::string later = "the store has rejected an earlier step, on which this one has built";
     std::shared_ptr<const Step> step = actor.lose(Code::NOT_STORED, later, failure);
@@ -238,6 +244,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     taken.wants_reply = wants_reply;
     taken.repetition = repetition;
     taken.receipt = std::move(receipt);
+    taken.line = stored.message.line;
     taken.known_until = batch.now + lasts;
     const bool is_new = !stored.once.empty() && ids_.add(key, stored.once);
     if (const store::Receipt *running = is_new ? nullptr : deliveries->find_unstored(key, stored.once)) {
@@ -314,13 +321,14 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
         return incoming.refuse(std::move(taken.post), Code::UNTRUSTED,
                                "another caller has used this idempotency key, and a client gets only its own results");
     }
-    if (!is_same_digest(taken.receipt.digest, known.digest)) {
+    if (taken.receipt.digest != known.digest && !has_digest(decode<PostFields>(taken.post->payload()).value(),
+                                                            known.digest, Contracts::of(taken.actor->system()))) {
         return incoming.refuse(std::move(taken.post), Code::ALREADY_EXISTS,
                                "an earlier call with this idempotency key and another method or other arguments was "
                                "accepted, and counts; use a new key only if this is a new request");
     }
     if (is_stored && known.type.empty()) {
-        deliveries->expect(actor.id.key, now);
+        deliveries->expect(actor.id.key, taken.kind == Taken::Kind::stored && !known.is_awaited ? taken.line : 0, now);
     }
     // A post that waits for its reply is withdrawn if its handler fails. So until then, a repetition is not confirmed.
     if (is_stored && !taken.wants_reply && !(known.type.empty() && known.is_awaited)) {
@@ -334,6 +342,12 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
     incoming.release(std::move(taken.post));
 }
 
+void PartitionWriter::look_up(const Request &request) {
+    if (claim && !DurableActor::of(request.cell.get())->is_void(request.lookup->load)) {
+        lookups_.push_back(request);
+    }
+}
+
 // It asks for one page of ids for each key that lacks some. The caller then sets their size.
 void PartitionWriter::add_unsettled(store::Recall &recall) const {
     recall.claims.push_back(*claim);
@@ -343,6 +357,11 @@ void PartitionWriter::add_unsettled(store::Recall &recall) const {
         const std::string *after = each.kind == Taken::Kind::unstored ? ids_.next_page(actor.key) : nullptr;
         const bool lists = after && listed.insert(actor.key).second;
         recall.ids.push_back({actor, each.receipt.once, lists ? 1 : 0, lists ? *after : ""});
+    }
+    for (const Request &each : lookups_) {
+        for (const std::string &id : std::span(each.lookup->ids).subspan(each.lookup->found.size())) {
+            recall.ids.push_back({DurableActor::of(each.cell.get())->id, id});
+        }
     }
 }
 
@@ -384,6 +403,15 @@ void PartitionWriter::settle(std::span<store::Recalled> &answers, Nanos now) {
     if (!again.empty()) {
         unsettled_.splice(unsettled_.begin(), again);
         put_back_unstored();
+    }
+    for (; !lookups_.empty() && !answers.empty(); answers = answers.subspan(1)) {
+        ReceiptLookup &lookup = *lookups_.front().lookup;
+        lookup.found.push_back(std::move(answers.front().receipt));
+        if (lookup.found.size() == lookup.ids.size()) {
+            lookup.is_done.store(true);
+            lookups_.front().cell->wake();
+            lookups_.pop_front();
+        }
     }
 }
 

@@ -31,6 +31,9 @@ class PartitionWriter {
     std::deque<Ptr<Cell>> posting;   // actors with IncomingPosts
     int32_t started = 0;             // counts the posts that add_changes() has given straight to their actors
 
+    // See unknown_tables_of(). The first load under each claim finds them.
+    std::optional<std::vector<store::TableRef>> unknown_tables;
+
     // A load can look for the idempotency key of the first call, which saves that call a request. awaited_id() is empty
     // if no call waits. loaded() follows each answer. found: nullptr if it has failed.
     std::string awaited_id(const std::string &key) const;
@@ -51,7 +54,7 @@ class PartitionWriter {
     // Returns whether it has its claim, and no pass of the writer has anything to do or to count here.
     bool is_idle() const;
 
-    void claimed(System &system, store::Claim stored);
+    void claimed(System &system, store::Claim stored, std::span<const store::Takeover::Line> lines);
 
     // Gives up the claim; see DurableActor::lose(). ends: the actors stop, and do not restart.
     void lose(Code code, const std::string &why, bool ends);
@@ -87,7 +90,9 @@ class PartitionWriter {
 
     // ---- The posts whose answers depend on what the store remembers of their ids
 
-    bool has_unsettled() const { return !unsettled_.empty(); }
+    // The lookups of actors count as such posts.
+    void look_up(const Request &request);
+    bool has_unsettled() const { return !unsettled_.empty() || !lookups_.empty(); }
     void add_unsettled(store::Recall &recall) const;
 
     // Takes the answers for the first ones from the front of the span.
@@ -114,6 +119,7 @@ class PartitionWriter {
         int64_t repetition = 0;                   // as in PostFields
         store::Receipt receipt;                   // that it would get
         store::Millis known_until = 0;            // at least, if a post with its id has been stored by now
+        int64_t line = 0;                         // of a stored one
         std::unique_ptr<store::Message> message;  // of an unstored one
     };
 
@@ -138,6 +144,7 @@ class PartitionWriter {
     std::vector<store::Attempt> unrecorded_;  // from the loss of a claim until the next one
     std::list<Taken> posts_;                  // of the open batch
     std::list<Taken> unsettled_;
+    std::deque<Request> lookups_;
     // By key: the actors with IncomingPosts that are not in `posting`, and the id of their first post.
     std::map<std::string, std::pair<Ptr<Cell>, std::string>> awaiting_ids_;
 };

@@ -16,8 +16,8 @@ void Partitions::take(const Request &request) {
             host(DurableActor::of(request.cell.get())->partition).posting.push_back(request.cell);
         }
     } else if (PartitionWriter *hosted = find(*request.cell)) {
-        MOTET_ASSERT(request.kind == Request::Kind::close);
-        change(*hosted).close(*request.cell);
+        MOTET_ASSERT(request.kind == Request::Kind::close || request.lookup);
+        request.lookup ? change(*hosted).look_up(request) : change(*hosted).close(*request.cell);
     }
 }
 

@@ -4,6 +4,7 @@
 
 #include "core/base/text.h"
 #include "core/entity/report/actor_names.h"
+#include "core/entity/writer/read/unknown_collections.h"
 #include "core/local/actor/system.h"
 
 namespace motet::durable {
@@ -130,6 +131,21 @@ void Loader::send(Round &round, std::span<const Waiter> waiters, bool is_the_onl
     round.jobs.add(Lane::callers, std::move(query), ask, take_answer, jobs_.token());
 }
 
+// Only a key with a state can have rows.
+void Loader::finish(PartitionWriter &hosted, DurableActor &actor, KnownState state) {
+    if (!hosted.unknown_tables) {
+        hosted.unknown_tables = unknown_tables_of(actor);
+    }
+    if (!state.value || hosted.unknown_tables->empty()) {
+        return actor.loaded(std::move(state));
+    }
+    const auto waiting = std::make_shared<KnownState>(std::move(state));
+    find_unknown_rows(actor, *hosted.unknown_tables, [&actor, waiting](std::string collection) {
+        waiting->unknown_collection = std::move(collection);
+        actor.loaded(std::move(*waiting));
+    });
+}
+
 Status Loader::take(const Query &query, std::span<const Waiter> waiters, Result<Answer> answer) {
     const Nanos now = system_.clock().mono();
     const size_t loaded = answer.ok() ? answer.value().states.size() : 0;
@@ -160,7 +176,7 @@ Status Loader::take(const Query &query, std::span<const Waiter> waiters, Result<
         auto counters = wanted.lists.empty() ? nullptr : std::make_unique<store::Counter[]>(wanted.lists.size());
         std::copy_n(found.begin(), std::min(found.size(), wanted.lists.size()), counters.get());
         if (!upkeep_.delays_load(cell)) {
-            actor.loaded(std::move(answer.value().states[at]), std::move(counters));
+            finish(*hosted, actor, {.value = std::move(answer.value().states[at]), .counters = std::move(counters)});
         }
     }
     if (has_left_some_ || loaded < waiters.size()) {

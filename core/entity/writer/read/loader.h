@@ -40,6 +40,7 @@ class Loader {
     std::vector<Waiter> take_waiters(Round &round, size_t most);
     void send(Round &round, std::span<const Waiter> waiters, bool is_the_only);
     static Result<Answer> ask(store::StoreQueries &store, const Query &query);
+    static void finish(PartitionWriter &hosted, DurableActor &actor, KnownState state);
     Status take(const Query &query, std::span<const Waiter> waiters, Result<Answer> answer);
 
     System &system_;

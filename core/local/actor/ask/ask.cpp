@@ -81,22 +81,25 @@ Ptr<Ask> Ask::make(System &system, Kind kind, const ActorRef &target, TypeId typ
     if (!options.last_attempt_of.empty()) {
         ask->last_attempt_of = std::make_unique<const std::string>(options.last_attempt_of);
     }
+    ask->inner_keys_ = Ptr<CallKeys>(options.inner_keys);
     ask->has_caller = kind == Kind::question && options.has_caller;
     return ask;
 }
 
 Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, TypeId type, Bytes payload, const AskOptions &options,
                            const TraceContext &trace, AskDone done) {
-    Ptr<Ask> ask = make(system, Kind::question, target, type, options, 0, std::move(done));
+    const auto [receiver, keys] = CallKeys::open(target);
+    Ptr<Ask> ask = make(system, Kind::question, *receiver, type, options, 0, std::move(done));
     Envelope *question = Envelope::make(type, payload, ask.get(), trace);
-    return post(std::move(ask), options, question);
+    return post(std::move(ask), options, question, keys);
 }
 
 Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, Message &message, const AskOptions &options,
                            const TraceContext &trace, AskDone done) {
-    Ptr<Ask> ask = make(system, Kind::question, target, message.type(), options, 0, std::move(done));
+    const auto [receiver, keys] = CallKeys::open(target);
+    Ptr<Ask> ask = make(system, Kind::question, *receiver, message.type(), options, 0, std::move(done));
     Envelope *question = Envelope::share(message, ask.get(), trace);
-    return post(std::move(ask), options, question);
+    return post(std::move(ask), options, question, keys);
 }
 
 Result<Ptr<Ask>> Ask::adopt(System &system, ActorRef &target, TypeId type, const AskOptions &options, Nanos elapsed,
@@ -229,9 +232,15 @@ void Ask::follow(Until until) {
 }
 
 // Sends the message. It is nullptr if there was no memory for it.
-Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *question) {
+Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *question, CallKeys *keys) {
     if (!question) {
         return Status(Code::NO_MEMORY, "memory for an ask of " + ask->target_->public_path());
+    }
+    if (const Ask *outer = keys ? nullptr : from(options.within)) {
+        keys = outer->inner_keys_.get();
+    }
+    if (keys && !ask->is_stream() && (ask->key_ = keys->lease(*ask->target_, *question))) [[unlikely]] {
+        question = ask->key_->sign(question);
     }
     std::unique_ptr<Envelope, void (*)(Envelope *)> held(question, [](Envelope *left) { left->destroy(); });
     if (ask->system_->recorder().records(question->trace()) && ask->has_caller &&
@@ -302,6 +311,9 @@ AskDone Ask::take_done(Code state, std::string_view error) {
     }
     if (repeater_) [[unlikely]] {
         repeater_->stop();
+    }
+    if (key_) [[unlikely]] {
+        key_->end(result() == Code::OK || result() == Code::REFUSAL);
     }
     if (span_) [[unlikely]] {
         finish_with_outcome(*system_, std::move(span_), result(), error);
@@ -453,6 +465,9 @@ static Status check_result(const Ask &ask, const Envelope &reply) {
 Code Ask::deliver(Envelope *envelope) noexcept {
     if (is_stream() && envelope->type() != types::failure) {
         return end_stream(envelope);
+    }
+    if (key_) [[unlikely]] {
+        envelope = key_->take_reply(envelope);
     }
     if (envelope->type() == types::failure && repeats_after(*envelope, *this, type_, repeater_.get())) {
         envelope->destroy();

@@ -14,6 +14,7 @@
 #include "core/base/lock_check.h"
 #include "core/base/pool_allocator.h"
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/call_keys.h"
 #include "core/local/actor/ask/post_repeater.h"
 #include "core/local/actor/ask/stream_window.h"
 #include "core/local/actor/system.h"
@@ -44,6 +45,9 @@ struct AskOptions {
 
     // Names the task whose last attempt this is, for the log of its handler; mostly empty.
     std::string_view last_attempt_of = {};
+
+    // For the calls that its handler makes within it, if it is a run of work that can be repeated.
+    CallKeys *inner_keys = nullptr;
 
     // For a stream; see motet_stream_open(). on_item takes each item, on any thread, and rarely one after the end.
     std::function<void(Envelope *)> on_item;
@@ -198,7 +202,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
                          Nanos elapsed, AskDone done);
     Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, AskDone done,
         std::unique_ptr<Reader> reader, Ref within);
-    static Result<Ptr<Ask>> post(Ptr<Ask> ask, const AskOptions &options, Envelope *question);
+    static Result<Ptr<Ask>> post(Ptr<Ask> ask, const AskOptions &options, Envelope *question, CallKeys *keys = nullptr);
     Status open(const AskOptions &options);
     void follow(Until until);
     void close(Code state, Status status, Envelope *envelope) noexcept MOTET_OUTWARD;
@@ -222,6 +226,8 @@ class Ask final : public ActorRef, public Call, public Pooled {
     const TypeId type_;
     const Ref target_;
     Ptr<PostRepeater> repeater_;  // of a post that wants a reply; constant once the ask is open
+    Ptr<CallKeys> inner_keys_;    // this and the next are constant then too
+    std::unique_ptr<CallKeys::Lease> key_;
     std::unique_ptr<Span> span_;  // of the caller. The thread that ends the ask takes it
     mutable std::mutex mutex_;
     AskDone done_ MOTET_GUARDED_BY(mutex_);  // empty once it has ended

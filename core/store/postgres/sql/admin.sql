@@ -410,6 +410,25 @@ BEGIN
     COMMIT;
 END $$;
 
+CREATE PROCEDURE motet.ignore(its_path text, names text[], by_whom text, command text, OUT is_known bool)
+LANGUAGE plpgsql AS $$
+BEGIN
+    CALL motet.enter();
+    PERFORM motet.hold_commits();
+    UPDATE motet.claims SET owner = 0 WHERE path = its_path;
+    is_known := FOUND;
+    INSERT INTO motet.ignored_fields (path, name) SELECT its_path, unnest(names) WHERE is_known ON CONFLICT DO NOTHING;
+    PERFORM motet.record(by_whom, command, its_path) WHERE is_known;
+    COMMIT;
+END $$;
+
+CREATE PROCEDURE motet.heed(its_path text, its_name text) LANGUAGE plpgsql AS $$
+BEGIN
+    CALL motet.enter();
+    DELETE FROM motet.ignored_fields WHERE (path, name) = (its_path, its_name);
+    COMMIT;
+END $$;
+
 CREATE PROCEDURE motet.discard(only_parked bool, its_id bigint, its_nonce bigint, its_path text, its_key bytea,
     by_whom text, command text, OUT changed bigint) LANGUAGE plpgsql AS $$
 DECLARE

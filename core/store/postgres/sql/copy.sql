@@ -21,6 +21,9 @@ INSERT INTO motet.schemas (class, fingerprint, is_hosted, json) SELECT class, fi
 -- name: copy_releases()
 INSERT INTO motet.releases (path, names, number) SELECT path, names, number FROM copied;
 
+-- name: copy_ignored_fields()
+INSERT INTO motet.ignored_fields (path, name) SELECT path, name FROM copied;
+
 -- name: copy_messages()
 INSERT INTO motet.messages (path, key, hash, count, id, due, part, backlog, size, nonce, stored, attempts, starts,
     is_alone, is_of_task, line, is_discarded, name, label, schedule, error, type, data, trace, origin, sender_path,

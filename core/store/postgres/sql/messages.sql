@@ -478,6 +478,22 @@ BEGIN
     PERFORM motet.check_snapshot('{motet.receipts}');
 END $$;
 
+-- Counts the posts in each line that is not that of an entity. `place` is the position of a claim, from 1. It steps from
+-- backlog to backlog, so that reminders cost nothing.
+CREATE FUNCTION motet.count_lines(claims motet.held[], most bigint)
+RETURNS TABLE (place bigint, key bytea, line bigint, count bigint, is_failing bool) LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    RETURN QUERY SELECT c.ordinality, p.key, p.line, count(*), bool_or(p.has_failed)
+        FROM unnest(claims) WITH ORDINALITY c, LATERAL (
+            SELECT m.* FROM (SELECT 0::bigint AS id UNION ALL
+                SELECT id FROM motet.backlogs WHERE (path, part) = (c.path, c.part) AND due > 0) b, LATERAL (
+                SELECT o.key, o.line, o.sender_path, o.error IS NOT NULL AS has_failed FROM motet.messages o
+                WHERE (path, part, backlog, due) = (c.path, c.part, b.id, motet.due_of_post()) OFFSET 0) m LIMIT most) p
+        WHERE p.sender_path IS NULL AND p.line IS NOT NULL GROUP BY 1, 2, 3 ORDER BY 1, 2, 3;
+    PERFORM motet.check_snapshot('{motet.messages, motet.backlogs}');
+END $$;
+
 -- Returns one row for each partition, and then one that has only the number of parked messages.
 CREATE FUNCTION motet.survey(wanted motet.part[], last_due bigint, most_counted bigint, most_searched bigint, most_parked bigint)
 RETURNS TABLE (outside_backlogs bigint, in_backlogs bigint, backlogs bigint, bytes bigint, since bigint,

@@ -33,6 +33,15 @@ SELECT * FROM motet.rivals(:path, :cluster);
 -- name: change_cluster(held, cluster)
 CALL motet.change_cluster(:held, :cluster);
 
+-- name: list_ignored()
+SELECT path, name FROM motet.ignored_fields WHERE motet.check_snapshot('{motet.ignored_fields}') ORDER BY path, name;
+
+-- name: count_lines(claims, most)
+SELECT * FROM motet.count_lines(:claims, :most);
+
+-- name: heed(path, name)
+CALL motet.heed(:path, :name);
+
 -- name: list_clears()
 SELECT path, key, name, kind, through, spared FROM motet.row_clears JOIN motet.row_tables USING (name)
 WHERE motet.check_snapshot('{motet.row_clears, motet.row_tables}') ORDER BY name, key;
@@ -206,6 +215,9 @@ CALL motet.abort_tasks(:serials::text::bigint[], :type, :data, :now, :nonce, :wh
 
 -- name: pause_kind(kind, is_paused, who, what)
 CALL motet.pause_kind(:kind, :is_paused, :who, :what, NULL);
+
+-- name: ignore(path, names, who, what)
+CALL motet.ignore(:path, :names, :who, :what, NULL);
 
 -- name: list_paths(after, only_unhosted, most)
 -- motet.paths() finds the paths that have claims. The search for the others looks only between those, because the index

@@ -105,6 +105,20 @@ SELECT min(path) AS path FROM (SELECT min(path) AS path FROM claims WHERE path >
 -- name: has_data(path)
 SELECT EXISTS (SELECT 1 FROM states WHERE path = :path) OR EXISTS (SELECT 1 FROM messages WHERE path = :path);
 
+-- Fields that old code may ignore
+
+-- name: list_ignored()
+SELECT path, name FROM ignored_fields ORDER BY path, name;
+
+-- name: ignore(path, name)
+INSERT OR IGNORE INTO ignored_fields (path, name) VALUES (:path, :name);
+
+-- name: heed(path, name)
+DELETE FROM ignored_fields WHERE path = :path AND name = :name;
+
+-- name: revoke_claims_of_path(path)
+UPDATE claims SET owner = 0 WHERE path = :path;
+
 -- Edits by an operator
 
 -- name: suspend_claim(path, part)

@@ -17,6 +17,14 @@ UPDATE messages SET due = 1 WHERE path = :path AND part = :part AND backlog = 0 
 -- name: wake_backlogs(path, part)
 UPDATE backlogs INDEXED BY due_backlogs SET due = 1 WHERE path = :path AND part = :part AND due = 9223372036854775806;
 
+-- name: count_lines(path, part, most)
+-- It steps from backlog to backlog, so that reminders cost nothing.
+SELECT key, line, count(*) AS count, max(error IS NOT NULL) AS is_failing FROM (
+    SELECT m.key, line, sender_path, error
+    FROM (SELECT 0 AS id UNION ALL SELECT id FROM backlogs INDEXED BY due_backlogs WHERE path = :path AND part = :part) b
+    CROSS JOIN messages m INDEXED BY due ON m.path = :path AND m.part = :part AND backlog = b.id AND m.due = 0 LIMIT :most)
+WHERE sender_path IS NULL AND line IS NOT NULL GROUP BY key, line ORDER BY key, line;
+
 -- Reads
 
 -- name: messages_between(path, part, backlog, first, last)

@@ -63,12 +63,14 @@ TEST(ErasedFields, AreFoundAtEachDepthAndCanBeRetired) {
 }
 
 // Returns the state after a save of `next`, as JSON; or the error of the read.
-std::string after_save(const std::string &stored, const std::string &next,
-                       const std::vector<std::string> &retired = {}) {
+std::string after_save(const std::string &stored, const std::string &next, const std::vector<std::string> &retired = {},
+                       std::vector<std::string> ignored = {}) {
     const std::string type = "T";
     const contract::Schema reader = contract::schema_of(R"({'name': 'T', 'type': {'record': 'T'},
         'records': {'T': [{'name': 'balance', 'type': 'int', 'default': 0, 'was': ['cents']}]}})");
-    const auto kept = find_kept_fields(&reader, state_from_json(stored, type), retired);
+    const Layout layout{.path = "/user/accounts", .settings = {.retired_fields = retired}, .is_keyed = true};
+    ignored.insert(ignored.end(), retired.begin(), retired.end());
+    const auto kept = find_kept_fields(&reader, state_from_json(stored, type), layout, ignored, contract::Releases());
     if (!kept.ok()) {
         return kept.status().message();
     }
@@ -84,9 +86,16 @@ std::string after_save(const std::string &stored, const std::string &next,
 
 TEST(KeptFields, SurviveASaveUnlessTheyAreRetired) {
     const std::string stored = "{'tags': [{'a': [1]}, 2], 'balance': 1, 'note': null}";
-    EXPECT_EQ(after_save(stored, "{'balance': 2}"), "{balance:2,tags:[{a:[1]},2],note:null}");
+    EXPECT_EQ(after_save(stored, "{'balance': 2}", {}, {"tags"}), "{balance:2,tags:[{a:[1]},2],note:null}");
     EXPECT_EQ(after_save(stored, "{'balance': 2}", {"Tags"}), "{balance:2,note:null}");
-    EXPECT_EQ(after_save(stored, "{'balance': 2, 'Tags': 0}"), "{balance:2,Tags:0,note:null}");
+    EXPECT_EQ(after_save(stored, "{'balance': 2, 'Tags': 0}", {}, {"tags"}), "{balance:2,Tags:0,note:null}");
+}
+
+TEST(KeptFields, WithAValueMakeTheStateUnreadableUntilEachIsIgnored) {
+    const std::string stored = "{'balance': 1, 'frozen': true, 'limit': 5, 'note': null}";
+    EXPECT_TRUE(after_save(stored, "{}").contains("`motet state ignore accounts frozen limit`"));
+    EXPECT_TRUE(after_save(stored, "{}", {}, {"Frozen"}).contains("`motet state ignore accounts limit`"));
+    EXPECT_EQ(after_save(stored, "{'balance': 2}", {"limit"}, {"frozen"}), "{balance:2,frozen:true,note:null}");
 }
 
 TEST(KeptFields, ThatLookLikeARenameMakeTheStateUnreadable) {
@@ -94,7 +103,7 @@ TEST(KeptFields, ThatLookLikeARenameMakeTheStateUnreadable) {
         after_save("{'amount': 5}", "{}").find(R"("amount", which this program does not know, and lacks "balance")"),
         std::string::npos);
     EXPECT_EQ(after_save("{'amount': 5}", "{'balance': 1}", {"amount"}), "{balance:1}");
-    EXPECT_EQ(after_save("{'cents': 5, 'new': 1}", "{'balance': 5}"), "{balance:5,new:1}");
+    EXPECT_EQ(after_save("{'cents': 5, 'new': 1}", "{'balance': 5}", {}, {"new"}), "{balance:5,new:1}");
     EXPECT_EQ(after_save("{}", "{'balance': 1}"), "{balance:1}");
 }
 

@@ -236,7 +236,7 @@ TEST(Mismatch, RollbackNamesEachNewFieldOfARow) {
     const std::vector<Mismatch> found = compare_releases(release(0), release(kAdded));
     ASSERT_EQ(found.size(), kAdded);
     EXPECT_TRUE(lines_of({found[0]})
-                    .starts_with("rollback a.lines.row.value.new0: the reader lacks this field, so a put drops it"))
+                    .starts_with("rollback a.lines.row.value.new0: the reader lacks this field, so work that meets"))
         << found[0].text;
 }
 

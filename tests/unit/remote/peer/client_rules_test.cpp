@@ -186,5 +186,10 @@ TEST_F(ClientRules, RefuseACallThatPosesAsATask) {
     EXPECT_EQ(outcome(Carrier::tell, kRuleRows[0], wrapped_in("motet.Post", posing)), "refused");
 }
 
+TEST_F(ClientRules, RefuseACallWithADerivedKey) {
+    const ClientMessage posing{message_of_row(kRuleRows[0], 0).type, "\x81\xa5$once\x92\xa4$key\x01"};
+    EXPECT_EQ(outcome(Carrier::tell, kRuleRows[0], posing), "refused");
+}
+
 }  // namespace
 }  // namespace motet

@@ -54,6 +54,9 @@ class MethodScenariosTest {
             taskIds.add(attempt.taskId());
         }
         log.add("cook " + (taskIds.indexOf(attempt.taskId()) + 1) + "." + attempt.number());
+        if (how.equals("fail")) {
+            attempt.system().entity(Ledger.class, "ada").run("append");
+        }
         if (how.equals("later") && !wasPutOff) {
             wasPutOff = true;
             throw new RetryAfter(Duration.ofSeconds(30));
@@ -134,6 +137,8 @@ class MethodScenariosTest {
         void relay(String words);
 
         void shield(String words);
+
+        void retell(String words);
 
         String misfit();
 
@@ -256,6 +261,14 @@ class MethodScenariosTest {
                 relay(words);
             } catch (MotetException handled) {
                 // The method succeeds.
+            }
+        }
+
+        public void retell(String words) {
+            relay(words);
+            relay(words);
+            if (context().attempt() < 3) {
+                throw new IllegalStateException("flaky");
             }
         }
 
@@ -444,6 +457,9 @@ class MethodScenariosTest {
                 ActorRef.of(ada).as(Subject.class, Duration.ofMinutes(5)).hang();
             case "relay" -> ada.relay(words);
             case "shield" -> ada.shield(words);
+            case "retell" ->
+                Invocation.await(
+                        Invocation.ofVoid(ada, subject -> subject.retell(words)).post());
             case "misfit" -> ada.misfit();
             case "pay", "plan", "last" -> {
                 Message raw = new Message("tills." + command, words.isEmpty() ? Map.of() : Map.of("currency", words));

@@ -1,0 +1,328 @@
+"""A repetition is exact: the calls of work that runs again take effect once, and a key confirms only its own call."""
+
+import asyncio
+import contextlib
+import enum
+import itertools
+import sqlite3
+from dataclasses import dataclass
+from typing import Annotated
+
+import pytest
+
+import motet
+from motet._binding import Post
+from motet.testkit import TestKit
+
+SETTINGS = {"cluster.url": "sqlite:test.db", "log.level": "off"}
+
+
+class Empty(motet.Refusal): ...
+
+
+class Wallet(motet.Entity, name="wallets"):
+    spent: int = 0
+    is_open: bool = True
+
+    async def withdraw(self, amount: int) -> int:
+        self.spent += amount
+        return self.spent
+
+    async def read(self) -> int:
+        return self.spent
+
+    async def open(self, is_open: bool) -> None:
+        self.is_open = is_open
+
+    async def try_take(self) -> bool:
+        self.spent += self.is_open
+        return self.is_open
+
+    async def take(self) -> None:
+        if not await self.try_take():
+            raise Empty()
+
+    async def reset(self) -> None:
+        self.spent = 0
+
+    async def dump(self) -> bytes:
+        self.spent += 1
+        return bytes(2 << 20)
+
+    async def pass_on(self, refuses: bool) -> None:
+        await self.context.entity(Wallet, "ada").withdraw(1)
+        if refuses:
+            raise Empty()
+
+
+def run(script, way="post", attempts=3, store=None, disturb=None):
+    """Runs script(system) as work that fails until its last attempt. Returns its results, and what Ada has spent."""
+    results = []
+
+    async def attempt(system):
+        results.append(None)
+        results[-1] = await script(system)
+        if len(results) < attempts:
+            raise RuntimeError("not yet")
+
+    class Worker(motet.Tasks, name="workers"):
+        async def work(self) -> None:
+            await attempt(motet.attempt().system)
+
+    class Order(motet.Entity, name="orders"):
+        async def work(self) -> None:
+            await attempt(self.context.system)
+
+        async def nothing(self) -> None: ...
+
+        async def start(self, way: str) -> None:
+            if way == "task":
+                self.context.start_task("work", motet.task(Worker).work())
+            elif way == "reminder":
+                self.context.remind("work", self.work(), after=1)
+            else:
+                self.context.post(self.nothing(), done=self.work())
+
+    async def story():
+        async with motet.System(SETTINGS) as system:
+            system.host(Order)
+            system.serve(Worker, limit=1)
+            bank = motet.System(SETTINGS)
+            bank.host(Wallet)
+            order = system.entity(Order, "a")
+            if way == "keyed call":
+                for _ in range(attempts):
+                    with contextlib.suppress(motet.Error):
+                        await motet.call(order.work(), idempotency_key="k")
+            else:
+                await (motet.post(order.work()) if way == "post" else order.start(way))
+            if disturb:
+                bank = await disturb(kit, results)
+            await asyncio.sleep(300)
+            async with bank:
+                return results, await system.entity(Wallet, "ada").read()
+
+    kit = TestKit(1, file=store)
+    return kit.run(story())
+
+
+@pytest.mark.parametrize("way", ["post", "reminder", "outcome", "keyed call", "task"])
+def test_each_equal_call_of_repeated_work_takes_effect_once(way):
+    async def script(system):
+        ada = system.entity(Wallet, "ada")
+        return [await ada.withdraw(30), await ada.withdraw(30), await ada.withdraw(5)]
+
+    assert run(script, way) == ([[30, 60, 65]] * 3, 65)
+
+
+def test_calls_can_run_at_once_and_in_another_order():
+    amounts = [1, 1, 10, 100] * 200
+
+    async def script(system):
+        amounts.reverse()
+        await asyncio.gather(*(motet.call(system.entity(Wallet, "ada").withdraw(each)) for each in amounts))
+
+    assert run(script)[1] == sum(amounts)
+
+
+def test_a_read_is_fresh_and_leaves_nothing_unless_a_change_follows_it(tmp_path):
+    async def script(system):
+        ada, bob = system.entity(Wallet, "ada"), system.entity(Wallet, "bob")
+        before = await ada.read()
+        await ada.withdraw(30)
+        after = await bob.read()
+        await motet.call(bob.withdraw(1), idempotency_key=f"after {after}")
+        return before, after
+
+    assert run(script, store=tmp_path / "store.db") == ([(0, 0), (0, 1), (0, 2)], 30)
+    with contextlib.closing(sqlite3.connect(tmp_path / "store.db")) as store:
+        keys = store.execute("SELECT key FROM receipts WHERE CAST(once AS TEXT) LIKE '$%'").fetchall()
+    assert keys == [(b"ada",)] * 2
+
+
+@pytest.mark.parametrize("way", ["post", "keyed call", "task"])
+def test_a_call_without_an_effect_gets_none_in_a_later_run(way):
+    async def script(system):
+        await system.entity(Wallet, "ada").reset()
+        return await system.entity(Wallet, "ada").withdraw(30)
+
+    assert run(script, way) == ([30] * 3, 30)
+
+
+@pytest.mark.parametrize("reads", [0, 31])
+def test_a_later_run_takes_the_branch_that_has_had_an_effect(reads):
+    async def script(system):
+        ada, bob = system.entity(Wallet, "ada"), system.entity(Wallet, "bob")
+        await ada.open(False)
+        try:
+            await ada.take()
+            return "ada"
+        except Empty:
+            await asyncio.gather(*(motet.call(system.entity(Wallet, str(each)).read()) for each in range(reads)))
+            await bob.take()
+            await ada.open(True)
+            return "bob"
+
+    assert run(script) == (["bob"] * 3, 0)
+
+
+@pytest.mark.parametrize("tries", [1, 31, 32, 33, 100])
+@pytest.mark.parametrize("method", ["try_take", "take"])
+def test_tries_in_vain_do_not_shift_the_call_that_has_succeeded(method, tries):
+    async def script(system):
+        ada = system.entity(Wallet, "ada")
+        await motet.call(ada.open(False), idempotency_key="close")
+        for done in itertools.count(1):
+            with contextlib.suppress(Empty):
+                if await getattr(ada, method)() is not False:
+                    return "taken"
+            if done == tries:
+                await motet.call(ada.open(True), idempotency_key="open")
+
+    assert run(script) == (["taken"] * 3, 1)
+
+
+@pytest.mark.parametrize("refuses", [False, True])
+def test_the_calls_of_a_callee_count_once_too(refuses):
+    async def script(system):
+        for _ in range(2):
+            with pytest.raises(Empty) if refuses else contextlib.nullcontext():
+                await system.entity(Wallet, "bob").pass_on(refuses)
+        return "done"
+
+    assert run(script) == (["done"] * 3, 2)
+
+
+def test_a_task_posts_once():
+    async def script(system):
+        for _ in range(2):
+            await motet.post(system.entity(Wallet, "ada").withdraw(30))
+
+    assert run(script, "task")[1] == 60
+
+
+def test_a_detached_call_of_a_task_takes_effect_in_each_attempt():
+    async def script(system):
+        with motet.detached():
+            await system.entity(Wallet, "ada").withdraw(1)
+
+    assert run(script, "task")[1] == 3
+
+
+def test_a_result_that_is_too_large_to_keep_fails_the_repetition():
+    async def script(system):
+        try:
+            return len(await system.entity(Wallet, "ada").dump())
+        except motet.Error as error:
+            return error.code
+
+    assert run(script, attempts=2) == ([2 << 20, motet.Code.TOO_LARGE], 1)
+
+
+def test_the_next_host_of_a_callee_knows_the_call():
+    async def crash(kit, results):
+        while not any(results):
+            await asyncio.sleep(0.01)
+        kit.crash(2)
+        bank = motet.System(SETTINGS)
+        bank.host(Wallet)
+        return bank
+
+    results, spent = run(lambda system: system.entity(Wallet, "ada").withdraw(30), attempts=8, disturb=crash)
+    assert (results[-1], spent) == (30, 30)
+
+
+class Speed(enum.Enum):
+    SLOW = "slow"
+    FAST = "fast"
+
+
+@dataclass
+class Note:
+    text: str = "none"
+
+
+class Till(motet.Entity, name="tills"):
+    async def pay(self, cents: int, fee: int = 5, rate: motet.Float32 = 1, note: Note | None = None) -> int:
+        return cents
+
+
+class NextTill(motet.Entity, name="tills"):
+    async def pay(
+        self,
+        amount: Annotated[int, motet.field(was="cents")],
+        fee: int = 5,
+        rate: motet.Float32 = 1,
+        note: Note | None = None,
+        speed: Speed = Speed.SLOW,
+    ) -> int:
+        return amount
+
+
+def repeat(first, second, then=Till):
+    """Returns whether the key of the first arguments confirms the second ones."""
+
+    async def pay(release, arguments):
+        async with motet.System(SETTINGS) as host, motet.System(SETTINGS) as caller:
+            host.host(release)
+            call = Post("k", motet.Message("tills.pay", arguments))
+            await caller.entity("tills", "ada").ask(call, timeout=60)
+            await asyncio.sleep(5)
+
+    async def story():
+        await pay(Till, first)
+        try:
+            await pay(then, second)
+        except motet.Error as error:
+            assert error.code is motet.Code.ALREADY_EXISTS
+            return False
+        return True
+
+    return TestKit(1).run(story())
+
+
+@pytest.mark.parametrize(
+    "first, second, is_same",
+    [
+        ({"cents": 10}, {"Cents": 10, "fee": 5, "rate": 1.0, "note": None}, True),
+        ({"cents": 10, "rate": 2}, {"rate": 2.0, "cents": 10}, True),
+        ({"cents": 10, "rate": 0.1}, {"cents": 10, "rate": 0.10000000149011612}, True),
+        ({"cents": 10, "note": {}}, {"cents": 10, "note": {"text": "none"}}, True),
+        ({"cents": 10}, {"cents": 5000}, False),
+        ({"cents": 10}, {"cents": 10, "fee": 0}, False),
+        ({"cents": 10, "fee": 7}, {"cents": 7, "fee": 10}, False),
+        ({"cents": 10}, {"cents": 10, "note": {}}, False),
+        ({"cents": 10, "note": {}}, {"cents": 10, "note": {"text": ""}}, False),
+    ],
+)
+def test_a_key_compares_the_values_that_the_method_gets(first, second, is_same):
+    assert repeat(first, second) is is_same
+
+
+@pytest.mark.parametrize(
+    "second, is_same",
+    [({"amount": 10, "speed": "SLOW"}, True), ({"cents": 10}, True), ({"amount": 10, "speed": "FAST"}, False)],
+)
+def test_a_key_outlives_a_release(second, is_same):
+    assert repeat({"cents": 10}, second, then=NextTill) is is_same
+
+
+@dataclass
+class LongNote:
+    text: str = "none"
+    lines: int = 1
+
+
+class LaterTill(motet.Entity, name="tills"):
+    async def pay(self, cents: int, note: LongNote | None = None) -> int:
+        return cents
+
+
+def test_a_key_ignores_the_default_of_a_field_that_only_a_caller_has():
+    async def story():
+        async with motet.System(SETTINGS) as host, motet.System(SETTINGS) as caller:
+            host.host(Till)
+            assert await motet.call(caller.entity(LaterTill, "ada").pay(10, LongNote()), idempotency_key="k") == 10
+            assert await motet.call(host.entity(Till, "ada").pay(10, note=Note()), idempotency_key="k") == 10
+
+    TestKit(1).run(story())

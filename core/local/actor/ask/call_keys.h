@@ -1,0 +1,111 @@
+// Work that Motet repeats makes its calls again. CallKeys gives each call of one run the idempotency key that it has
+// had in the earlier runs, so that it takes effect once. docs/internals/store.md has the design.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/lock_check.h"
+#include "core/local/message/actor_ref.h"
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+// The name of the first entry in a call that has such a key, and in its reply.
+constexpr std::string_view kOnce = "$once";
+
+struct DerivedKey {
+    std::string_view id;
+    Nanos lasts = 0;  // for how long its receiver remembers it; 0: as long as any other key
+
+    // Returns nothing unless a call has one.
+    static std::optional<DerivedKey> in(Bytes call);
+};
+
+// The reply to a call that has changed nothing. Later calls carry it, and the first that changes something stores it.
+struct PassiveReply {
+    std::string_view path;
+    Bytes key;
+    std::string_view id;
+    std::string_view type;
+    Bytes data;
+
+    auto fields(auto use) { return use(path, key, id, type, data); }
+
+    // REQUIRES: the call has a DerivedKey.
+    static std::vector<PassiveReply> in(Bytes call);
+};
+
+// Return a reply with the mark that it is stored, or that its caller must carry it for this actor.
+ByteVector marked_as_stored(Bytes reply);
+ByteVector marked_as_passive(Bytes reply, std::string_view path, std::string_view key);
+
+// Any thread can use it.
+class CallKeys final : public RefCounted {
+    using Place = std::pair<uint64_t, uint32_t>;  // a series of equal calls, and a number in it
+
+    struct Carried {
+        Place place;
+        ByteVector encoded;    // a PassiveReply
+        int32_t carriers = 0;  // the calls that may have stored it
+    };
+
+  public:
+    // work: an id that is the same in each run.
+    CallKeys(std::string work, Nanos lasts) : work_(std::move(work)), lasts_(lasts) {}
+
+    // The key of one call. Equal calls are numbered. A call whose reply no later run can get passes its key on to the
+    // next equal one, so the keys do not depend on how often a run has tried in vain.
+    class Lease {
+      public:
+        // Take an envelope, and return the one that replaces it.
+        [[nodiscard]] Envelope *sign(Envelope *question) const;
+        [[nodiscard]] Envelope *take_reply(Envelope *reply);
+
+        // Must come before the caller learns of the end. is_certain: a handler has answered.
+        void end(bool is_certain);
+
+      private:
+        friend class CallKeys;
+        Ptr<CallKeys> keys_;
+        Place place_;
+        std::string id_;
+        bool is_post_ = false;
+        std::vector<std::shared_ptr<Carried>> carried_;
+        bool is_stored_ = false;  // the mutex of the keys guards this and the next
+        ByteVector passive_reply_;
+    };
+
+    // Returns nullptr unless the question is the call of a method, and has no key.
+    std::unique_ptr<Lease> lease(const ActorRef &target, const Envelope &question);
+
+    // Returns whether a call has had an effect, or may have.
+    bool may_have_effect() const;
+
+    // Returns a ref that stands for the target of one ask, which then gets its key from here.
+    Ref for_ask_of(ActorRef &target);
+
+    // Returns the target and the keys of such a ref; any other ref as it is, without keys.
+    static std::pair<const ActorRef *, CallKeys *> open(const ActorRef &ref);
+
+  private:
+    void carry(Carried reply) MOTET_REQUIRES(mutex_);
+    void free(Place place) MOTET_REQUIRES(mutex_);
+
+    const std::string work_;
+    const Nanos lasts_;
+    mutable std::mutex mutex_;
+    std::unordered_map<uint64_t, uint32_t> counts_ MOTET_GUARDED_BY(mutex_);  // of the numbers that each series has had
+    std::set<Place> unused_ MOTET_GUARDED_BY(mutex_);                         // among these
+    std::deque<std::shared_ptr<Carried>> carried_ MOTET_GUARDED_BY(mutex_);   // the oldest first
+    int64_t with_effect_ MOTET_GUARDED_BY(mutex_) = 0;  // the calls that have had one, or may have
+};
+
+}  // namespace motet

@@ -1,0 +1,15 @@
+PRAGMA application_id = 1299149933;
+PRAGMA user_version = 10183007;
+BEGIN TRANSACTION;
+CREATE TABLE clients (cluster TEXT, key TEXT, address TEXT, expires INTEGER, PRIMARY KEY (cluster, key));
+INSERT INTO "clients" VALUES('shop','9cef83a1c1c0d672162a5d48d3d8cb9ae0fcca8b693a0ceaf8fc62fb5dc2d46f','motet.ipc://shop@node-260173870446715',1799513978983688418);
+CREATE TABLE clusters (name TEXT PRIMARY KEY, founded INTEGER, version INTEGER) WITHOUT ROWID;
+INSERT INTO "clusters" VALUES('shop',1799513937493,1799513948527);
+CREATE TABLE formats (format INTEGER PRIMARY KEY, needs INTEGER NOT NULL, motet_version TEXT NOT NULL);
+INSERT INTO "formats" VALUES(22,22,'0.2.0');
+CREATE TABLE members (cluster TEXT, uid INTEGER, address TEXT, since INTEGER, beat INTEGER, wait INTEGER,
+    evicted INTEGER, unreachable BLOB, key TEXT, PRIMARY KEY (cluster, uid)) WITHOUT ROWID;
+INSERT INTO "members" VALUES('shop',175446148233347,'motet.ipc://shop@node-175446148233347',1799513948527,3,3650000000,0,X'','773f266e6bb35afe19fd77ac694312856f94886fe34ab3d49a4748b3fcc8a323');
+CREATE TABLE operators (key TEXT PRIMARY KEY, member TEXT, expires INTEGER, who TEXT) WITHOUT ROWID;
+INSERT INTO "operators" VALUES('6aec51f31f138f177f29fdb390def8a588a579848fdc4c7324e8cf26c803fc62','motet.ipc://shop@node-175446148233347',1799513979331376617,'user root');
+COMMIT;
