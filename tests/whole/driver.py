@@ -6,6 +6,7 @@ It judges nothing. After the last event it brings all work to an end, so that th
 import asyncio
 import contextlib
 import copy
+import dataclasses
 import json
 import re
 
@@ -48,8 +49,9 @@ class Driver:
                 each.cancel()
         for host in self.lives:
             await self.world.stop(host, crashes=True)
-        with contextlib.suppress(motet.Error):
-            await self.caller.close(timeout=0.1)
+        for caller in self.callers:
+            with contextlib.suppress(motet.Error):
+                await caller.close(timeout=0.1)
         return history
 
     def carry_out(self, event: Event):
@@ -70,6 +72,7 @@ class Driver:
             self.history.lives.append(Life(self.caller.address, "new", self.now()))
         else:
             self.caller = motet.System(settings | {"cluster.client.enabled": options.caller == "client"})
+        self.callers = [self.caller, motet.System(settings)] if options.has_second_caller else [self.caller]
         for host, release in enumerate(options.hosts):
             if {life.release for life in self.history.lives} - {release}:
                 await self.await_first_host()
@@ -155,6 +158,9 @@ class Driver:
                 await self.insist("cancel-tasks serials=" + ",".join(serials))
         elif kind == "drop":
             command.item = await self.drop_a_post()
+        elif kind == "ignore":  # which reloads all partitions of the class
+            await self.insist("ignore path=/user/left fields=mark")
+            self.history.faults.append(Fault("ignore", command.begin, self.now()))
         else:
             await self.insist(f"{kind} id=all")
         command.end = self.now()
@@ -200,8 +206,8 @@ class Driver:
 
     # The caller
 
-    def entity(self, key: str):
-        return self.world.releases["new"].entity(self.caller, key)
+    def entity(self, key: str, process: int = 0):
+        return self.world.releases["new"].entity(self.callers[process % len(self.callers)], key)
 
     async def send(self, item: Item):
         """Repeats a request that has an idempotency key, as the docs tell a user to."""
@@ -220,7 +226,7 @@ class Driver:
                 "INSERT INTO inbox (entity, key, method, arguments, background) "
                 f"VALUES ('{name}', '{key}', 'step', '{arguments}', {item.way == 'background'})"
             )
-        call = call_of(self.entity(item.key), item)
+        call = call_of(self.entity(item.key, item.process), item)
         match item.way:
             case "call":
                 return await call
@@ -328,6 +334,15 @@ class Driver:
             if each.item and each.code in ("OK", "No") and each.begin > last_restore
         ]
         await asyncio.gather(*(self.send(each) for each in answered[::2] if each.way in ("keyed", "outside")))
+        await asyncio.gather(*(self.misuse_key(each) for each in answered[1::4] if each.way in ("keyed", "outside")))
+
+    async def misuse_key(self, item: Item):
+        self.history.misused_at = min(self.history.misused_at, self.now())
+        try:
+            await self.transmit(dataclasses.replace(item, bytes=item.bytes + 1))
+            self.history.misuses[item.id] = "OK"
+        except motet.Error as error:
+            self.history.misuses[item.id] = error.code.name
 
     async def collect(self) -> History:
         history = self.history
@@ -342,6 +357,7 @@ class Driver:
             for rows in "seats", "prices":
                 for key, value in await self.world.query(f"SELECT key, value FROM rows_{name}_{rows} ORDER BY key, id"):
                     history.lists.setdefault(f"{name}/{key} {rows}", []).append(json.loads(value)["name"])
+        history.payments = [int(value) for (value,) in await self.world.query("SELECT value FROM rows_right_payments")]
         latest = {(run.place, run.item, run.method, run.node, run.begin): run for run in self.world.runs()}
         history.runs = sorted(map(self.cut_at_death, latest.values()), key=lambda run: run.begin)
         return copy.deepcopy(history)

@@ -30,19 +30,19 @@ ROUND, STORM = 90, 15
 
 FEATURES = [
     # What the work does.
-    *"posts reminders schedules tasks tells streams cancels wipes tags claims refills peeks inbox".split(),
-    *"slow large bursts large_refills duplicates".split(),
+    *"posts reminders schedules tasks tells streams cancels wipes tags claims refills peeks pays inbox".split(),
+    *"slow large bursts large_refills duplicates floods".split(),
     # How it goes wrong.
     *"refusals failing_calls failing_posts failing_reminders failing_tasks".split(),
     *"failing_outcomes_of_tasks hanging_methods hanging_tasks put_offs timeouts".split(),
     # Old and new hosts run side by side, and some work needs a new one.
-    *"releases new_calls new_posts new_reminders new_tasks".split(),
+    *"releases new_calls new_posts new_reminders new_tasks marks".split(),
     # The faults. With "lasting", that of one host can stay through the calm.
     *HOST_FAULTS,
     *STORE_FAULTS,
     "lasting",
     # The setting.
-    *"operator client followers hooks quota small_options small_thresholds slow_commits".split(),
+    *"operator client processes followers hooks quota small_options small_thresholds slow_commits".split(),
 ]
 
 #: For each way, the word for it in the names of features. A call with an idempotency key can be stored like a post.
@@ -89,6 +89,7 @@ class Author:
             # A client may not send large messages, and a follower of a deleted state gets an error.
             caller="client" if has("client", 0.5) and not has("large") else one_of("member", "member", "host"),
             follows=has("followers") and not has("wipes"),
+            has_second_caller=has("processes"),
             partitions=one_of(1, 2, 8),
             attempts=one_of(2, 5, 11),
             publish_state=one_of(False, True),
@@ -155,6 +156,8 @@ class Author:
             events.append(Event(at + self.one_of(0.004, 0.1, 1), command, lasts=lasts))
         ways = ["read", "call", "keyed", "keyed", "outside"] + ["tell"] * self.has("tells")
         ways += ["inbox", "inbox", "background"] * self.has("inbox")
+        if self.has("floods", 0.1):
+            events += self.make_flood(at)
         for _ in range(self.one_of(1, 1, 3, 8)):
             at, key, way = at + self.one_of(0, 0, 0.001, 0.02), self.one_of(*self.options.keys), self.one_of(*ways)
             if way == "read":
@@ -163,14 +166,29 @@ class Author:
                 events.append(Event(at, "send", self.make_item(way, key, at)))
         return events
 
+    def make_flood(self, at: float) -> list[Event]:
+        """Returns seconds of posts from outside for one key, and calls that must wait for those of their process."""
+        key = self.one_of(*self.options.keys)
+        posts = [Item(next(self.ids), "outside", key, process=self.any_process(), takes=0.3) for _ in range(20)]
+        calls = [Item(next(self.ids), "call", key, process=self.any_process()) for _ in range(2)]
+        return [Event(at + 0.5 * (each in calls), "send", each) for each in posts + calls]
+
+    def any_process(self) -> int:
+        return int(self.has("processes", 0.5))
+
     def make_item(self, way: str, key: str, at: float, depth: int = 0, cause: Item | None = None) -> Item:
         """at: roughly when it will run. cause: the item that issues it, or whose outcome it is."""
         item = Item(next(self.ids), way, key)
         item.is_new = self.draws_new_method(way, cause)
+        item.marks = item.is_new and way != "task" and self.has("marks", 0.5)
+        item.process = self.any_process() if way in ("call", "keyed", "outside") else 0
         if way not in OUTCOMES and self.has("large", 0.03):
             item.bytes = 20_000 if way in FROM_SQL else self.one_of(20_000, 300_000, 1_500_000)
         if way == "reminder" and self.has("schedules", 0.1):
-            return dataclasses.replace(item, name="schedule", every=self.one_of(7, 30))
+            return dataclasses.replace(item, marks=False, name="schedule", every=self.one_of(7, 30))
+        # Only work that can be repeated pays, in one direction. A wipe would delete the payments.
+        may_pay = way not in ("call", "tell") and (way == "task" or key.startswith("left")) and not self.has("wipes")
+        item.pays = may_pay and self.has("pays", 0.3)
         if way in OUTCOMES:  # that of a post travels as a post
             self.add_trouble(item, "posts" if cause.way == "post" else "outcomes_of_tasks", at)
         else:
@@ -205,6 +223,7 @@ class Author:
         one_of = self.one_of
         task.name, task.group = one_of(*[str(task.id)] * 3, "a", "b"), one_of("", "g", "h")
         task.takes = one_of(20, 45) if self.has("slow", 0.1) else one_of(0.01, 0.01, 0.3, 2)
+        task.pays = task.pays and task.takes < 45  # or a slow till would use up the time of its attempt
         task.attempts, task.delay = one_of(1, 3, 11), one_of(0, 0, 0, 5)
         if self.has("timeouts", 0.3):
             task.timeout = one_of(1, 10, 60)

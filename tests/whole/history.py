@@ -84,6 +84,7 @@ class Entry:
     outcome: str
     tags: dict[str, str] | None = None
     drifts: bool = False  # the step has found a value in a field that a load would have changed
+    mark: int = 0  # the field of the new release, as the step has found it; -1 in the old one
 
 
 @dataclass
@@ -133,6 +134,9 @@ class History:
     end: float = 0
     stops: dict[str, int] = field(default_factory=dict)  # the field that each `post_stop` increments, by key
     lists: dict[str, list[str]] = field(default_factory=dict)  # the names at the end, such as in "left/0 seats"
+    payments: list[int] = field(default_factory=list)  # the item of each
+    misused_at: float = FOREVER
+    misuses: dict[int, str] = field(default_factory=dict)  # the code for other arguments under the key of an item
     left: list[str] = field(default_factory=list)  # the work that was still in the store at the end
     unready: list[str] = field(default_factory=list)  # the hosts that were not ready at the end
     counts: dict[str, dict[str, int]] = field(default_factory=dict)  # of runs, in the metrics of each host at the end

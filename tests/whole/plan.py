@@ -27,7 +27,9 @@ NOUNS |= {"inbox": "row of the inbox", "background": "background row"}
 
 HOST_FAULTS = ("restart", "crash", "split", "link", "lossy", "laggy", "unlisted")
 STORE_FAULTS = ("store_away", "store_faults", "old_members", "restore")
-COMMANDS = ("retry", "discard", "pause", "cancel", "drop")
+COMMANDS = ("retry", "discard", "pause", "cancel", "drop", "ignore")
+#: The key that gets the payments of items, and how many equal ones each run makes.
+TILL, PAYMENTS = "right/0", 2
 
 
 @dataclass(eq=False)
@@ -40,6 +42,7 @@ class Item:
 
     # How it is sent.
     is_new: bool = False  # to a method that only the new release has
+    process: int = 0  # of the caller: 1 is the second one
     bytes: int = 0  # of a further argument
     name: str = ""  # of a reminder or task
     delay: float = 0
@@ -58,6 +61,8 @@ class Item:
     claims: str = ""  # a seat, which is unique within the class
     refills: int = 0  # clears a list with a unique index, and appends so many of the same values again
     peeks: bool = False  # awaits a call of another entity
+    pays: bool = False  # awaits calls that change another entity. A task can do that too
+    marks: bool = False  # sets a field that only the new release has
     then: list[Item] = field(default_factory=list)
     takes: float = 0
 
@@ -112,6 +117,7 @@ class Options:
     hosts: list[str]  # the release of each at the beginning, "old" or "new"
     keys: list[str]
     caller: str = "member"  # or "client", or "host" for one more host of the new release, which no fault hits
+    has_second_caller: bool = False  # one more member, which only posts and calls
     follows: bool = False  # the caller follows the journal and the state of each key
 
     has_hooks: bool = False

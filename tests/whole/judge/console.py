@@ -98,8 +98,10 @@ def each_run_is_counted_once(facts: Facts):
 def console_is_quiet_when_all_is_well(facts: Facts):
     spans = troubles(facts)
     for look in facts.history.looks:
-        for kind in look.kinds:
+        for kind, text in look.problems:
             facts.seen.add(f"the console shows {kind}")
+            if kind == "lost" and look.at >= facts.history.misused_at and (not text or "ALREADY_EXISTS" in text):
+                continue
             clears = CONSOLE_CLEARS + CONSOLE_LOOKS_BACK.get(kind, 0)
             if not any(begin <= look.at <= end + clears for begin, end in spans):
                 yield f"shows {kind} when all is well", look

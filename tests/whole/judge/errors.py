@@ -40,6 +40,8 @@ def is_due(facts: Facts, item: Item, request: Request) -> bool:
             return bool(item.bytes) or any(has_backlog(facts, item.key, at) for at in moments)
         case "UNHANDLED" if any(facts.lacks_release(item, at) for at in (request.begin, request.end)):
             return True
+        case "TYPE_MISMATCH" if facts.may_be_marked(item.key, request.end) and facts.lacks_release(item, request.end):
+            return "mark" in request.error
         case "UNTRUSTED" if item.is_new and facts.options.caller == "client":  # until a release has opened its method
             return all(life.begin + 2 > request.begin for life in facts.history.lives if life.release == "new")
     return facts.is_harmed(request.begin, request.end)

@@ -98,11 +98,19 @@ class Facts:
 
     def lacks_release(self, item: Item, at: float) -> bool:
         """A key can be on any host, but a task needs only one server that has its method."""
-        if not item.is_new:
+        if not item.is_new and (item.way == "task" or not self.may_be_marked(item.key, at)):
             return False
         if item.way == "task":
             return all(life.release == "old" for life in self.servers(at))
         return any(life.release == "old" and life.begin <= at < life.end for life in self.history.lives)
+
+    def may_be_marked(self, key: str, at: float) -> bool:
+        """Returns whether the state of a key can have a value in the field of the new release."""
+        runs = (run for each in self.items_at[key] if each.marks for run in self.runs[each.id])
+        return any(run.how == "returned" and run.end <= at for run in runs)
+
+    def process(self, item: Item) -> int:
+        return item.process if self.options.has_second_caller else 0
 
     def _running(self, place: str, at: float) -> list[Run]:
         return [run for run in self.runs_at[place] if run.begin <= at < run.end]
@@ -138,14 +146,17 @@ class Facts:
         if item.way == "tell":
             begin = self.issued(item)
             is_safe = not self.is_harmed(begin, self.last_end(item) or FOREVER)
-            return bool(requests) and is_safe and not item.is_new
+            may_wait = any(self.lacks_release(item, at) for at in (begin, self.last_end(item) or begin + SETTLE))
+            return bool(requests) and is_safe and not item.is_new and not may_wait
         return item.way in ("outside", *FROM_SQL) and bool(requests)
 
     def sender(self, item: Item) -> str | None:
         """Returns whose order the item has to keep."""
         if item.way == "post":
             return self.parents[item.id].key
-        return item.way if item.way in ("outside", *FROM_SQL) else None
+        if item.way == "outside":
+            return f"process {self.process(item)}"
+        return item.way if item.way in FROM_SQL else None
 
     def _unfinished(self, key: str, at: float) -> list[Item]:
         """Returns the posts and outcomes that wait for a key or for their next attempt, the oldest first."""

@@ -1,4 +1,5 @@
-"""No key returns to an older release while the newer one keeps half of its greatest share of the hosts.
+"""Old code runs only keys that it understands, and no key returns to an older release while the newer one keeps half of
+its greatest share of the hosts.
 
 The judge cannot see the moment at which a host joins or is removed. So it computes the least and the most that a share
 can have been, and demands the rule only where it holds for both.
@@ -12,6 +13,21 @@ from history import Life
 
 from judge.facts import Facts
 from judge.promises import SETTLE
+
+
+def old_code_heeds_new_fields(facts: Facts):
+    for key, journal in facts.journals.items():
+        mark = 0
+        for entry in journal:
+            if mark and entry.mark < 0:
+                if not any(each.begin <= entry.at and key.startswith("left") for each in facts.commands("ignore")):
+                    yield "old code has run a key that has a value in a new field", entry
+            elif entry.mark not in (mark, -1):
+                yield "a new field has lost its value", entry
+            item = facts.items[entry.item]
+            mark = item.id if item.marks else 0 if item.wipes else mark
+            if item.marks and any(life.release == "old" and life.end > entry.at for life in facts.history.lives):
+                facts.seen.add("a new field gets a value beside old code")
 
 
 def keys_move_forward(facts: Facts):
@@ -63,4 +79,4 @@ def joined_by(life: Life) -> float:
     return 0 if life.begin < -5 else life.begin + SETTLE
 
 
-CHECKS = [keys_move_forward]
+CHECKS = [old_code_heeds_new_fields, keys_move_forward]

@@ -4,8 +4,9 @@ A store that goes back may lose the steps since its snapshot, and all other rule
 """
 
 import itertools
+from collections import Counter
 
-from plan import ATTEMPT_TIMEOUT, FOREVER, FROM_SQL, OUTCOMES, Item
+from plan import ATTEMPT_TIMEOUT, FOREVER, FROM_SQL, OUTCOMES, PAYMENTS, TILL, Item
 
 from judge.facts import Facts, grouped
 from judge.promises import PATIENCE
@@ -93,9 +94,10 @@ def senders_keep_their_order(facts: Facts):
 
 
 def posts_from_outside_come_first(facts: Facts):
-    """Once the caller knows that its post is stored, its later posts follow it.
+    """Once a process knows that its post is stored, its later posts follow it.
 
-    So do its calls with an idempotency key, unless the post waits for a failure or a release, or behind one that does.
+    So do its calls, and the posts and keyed calls of the other process. But these pass a post that waits for a failure
+    or a release, or behind one that does.
     """
 
     def leaves_the_line(post: Item) -> float:
@@ -104,19 +106,46 @@ def posts_from_outside_come_first(facts: Facts):
         return max([facts.last_end(post) or FOREVER, *drops])
 
     def is_held_up(post: Item, at: float) -> bool:
-        troubled = (each for each in facts.items_at[post.key] if facts.is_bad(each) or each.is_new)
-        return any(each.way == "outside" and facts.issued(each) <= at <= leaves_the_line(each) + 2 for each in troubled)
+        line = (each for each in facts.items_at[post.key] if facts.sender(each) == facts.sender(post))
+        troubled = (each for each in line if facts.is_bad(each) or each.is_new or facts.may_be_marked(each.key, at))
+        return any(facts.issued(each) <= at <= leaves_the_line(each) + 2 for each in troubled)
 
     for journal in facts.journals.values():
         items = [facts.items[each.item] for each in journal]
-        items = [each for each in items if each.way in ("outside", "keyed") and facts.keeps_its_place(each)]
+        items = [each for each in items if each.way in ("outside", "keyed", "call") and facts.keeps_its_place(each)]
         for ahead, behind in itertools.combinations(items, 2):
             stored = [
                 each.end for each in facts.requests[behind.id] if each.code == "OK" and not facts.may_be_lost(each)
             ]
+            is_own = facts.process(ahead) == facts.process(behind)
             if behind.way == "outside" and stored and stored[0] < facts.issued(ahead):
-                if ahead.way == "outside" or not is_held_up(behind, facts.issued(ahead)):
+                if ahead.way == "call" and not is_own:
+                    facts.seen.add("a call passes the post of another process")
+                elif (ahead.way == "outside" and is_own) or not is_held_up(behind, facts.issued(ahead)):
                     yield f"a {ahead.noun} has overtaken a post from outside", (ahead.id, behind.id)
+
+
+def awaited_calls_count_once(facts: Facts):
+    """However often work runs, each of its equal calls takes effect once. A run that is too quick for a timeout has
+    made them all, unless a fault or a release was in the way."""
+    counts = Counter(facts.history.payments)
+    for item in (each for each in facts.items.values() if each.pays and not facts.was_restored):
+        runs = facts.runs[item.id]
+        if len(runs) > 1 and counts[item.id]:
+            facts.seen.add("work that has paid runs again")
+        if counts[item.id] > PAYMENTS:
+            yield f"a call of a {item.noun} has taken effect again", item.id
+        for run in runs if counts[item.id] < PAYMENTS else ():
+            is_quick = run.how == "returned" and run.end < run.begin + 3
+            if is_quick and not facts.is_disturbed(run.begin, run.end) and not facts.may_be_marked(TILL, run.end):
+                yield f"a call of a {item.noun} is lost", item.id
+
+
+def keys_confirm_only_their_calls(facts: Facts):
+    for id, code in facts.history.misuses.items():
+        facts.seen.add("an idempotency key is misused")
+        if code != "ALREADY_EXISTS":
+            yield f"other arguments under a used idempotency key end with {code}", id
 
 
 def rows_of_the_inbox_keep_their_order(facts: Facts):
@@ -297,6 +326,8 @@ CHECKS = [
     nothing_is_early,
     senders_keep_their_order,
     posts_from_outside_come_first,
+    awaited_calls_count_once,
+    keys_confirm_only_their_calls,
     rows_of_the_inbox_keep_their_order,
     failures_are_told_or_parked,
     outcomes_are_true,

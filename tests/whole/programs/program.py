@@ -11,7 +11,7 @@ import datetime
 from collections.abc import AsyncIterator, Callable
 
 from history import Run
-from plan import ATTEMPT_TIMEOUT, Item, Plan
+from plan import ATTEMPT_TIMEOUT, PAYMENTS, TILL, Item, Plan
 
 import motet
 
@@ -33,6 +33,7 @@ class Step:
     outcome: str
     tags: dict[str, str] | None
     drifts: bool
+    mark: int
 
 
 @dataclasses.dataclass
@@ -73,7 +74,7 @@ def given(**options):
 
 
 class Release:
-    """The classes of one release. Only the new one has the methods `novel`, and lets callers follow `seats`."""
+    """The classes of one release. Only the new one has `mark` and `novel`, and lets callers follow `seats`."""
 
     def __init__(self, stage: Stage, is_new: bool):
         self.stage, self.items, self.options = stage, stage.plan.items, stage.plan.options
@@ -114,6 +115,10 @@ class Release:
             tags: motet.RowMap[str]
             seats: motet.RowList[Seat]
             prices: motet.RowList[Seat]
+            payments: motet.RowList[int]
+
+            async def pay(self, item: int) -> None:
+                self.payments.append(item)
 
             async def step(self, item: int, load: str) -> int:
                 return await release.perform(self, item, load)
@@ -133,6 +138,7 @@ class Release:
                 yield await self.read()
 
             if is_new:
+                mark: int = 0
 
                 async def novel(self, item: int, load: str) -> int:
                     return await release.perform(self, item, load)
@@ -164,6 +170,7 @@ class Release:
         """Makes all changes of the item before it can go wrong, so that a failure has something to undo."""
         item, context = self.items[id], cell.context
         async with self._running(item, context.system, context.call_id or ""):
+            mark = getattr(cell, "mark", -1)
             if item.wipes:
                 await wipe(cell)
             if item.cancels_reminder:
@@ -181,17 +188,27 @@ class Release:
             if item.peeks:
                 with contextlib.suppress(motet.Error):
                     await motet.call(self.entity(context.system, "right/0").read(), timeout=5)
+            await self.pay(context.system, item)
+            if item.marks:
+                cell.mark = id
             for child in item.then:
                 self._issue(cell, child)
             cell.count += 1
             drifts, cell.last = bool(cell.last and cell.last.utcoffset()), context.now.astimezone(ZONE)
-            cell.journal.append(Step(cell.count, id, self.stage.time_of(context.now), len(load), outcome, tags, drifts))
+            at = self.stage.time_of(context.now)
+            cell.journal.append(Step(cell.count, id, at, len(load), outcome, tags, drifts, mark))
         return cell.count
 
     async def work(self, id: int) -> int:
         attempt = motet.attempt()
         async with self._running(self.items[id], attempt.system, attempt.task_id):
+            await self.pay(attempt.system, self.items[id])
             return id
+
+    async def pay(self, system: motet.System, item: Item) -> None:
+        with contextlib.suppress(motet.Error):
+            for _ in range(PAYMENTS * item.pays):
+                await motet.call(self.entity(system, TILL).pay(item.id), timeout=5)
 
     async def linger(self, cell, name: str, method: str, seconds: float) -> None:
         key, node = f"{name}/{cell.context.key}", cell.context.system.address

@@ -75,7 +75,8 @@ class Simulated(World):
 
     async def disturb(self, fault: Event):
         kit, node = self._kit, self._nodes[fault.host]
-        others = [each for each in range(1, len(self._nodes) + 2) if each != node]  # the caller is one of them
+        callers = 1 + self.stage.plan.options.has_second_caller
+        others = [each for each in range(1, len(self._nodes) + callers + 1) if each != node]
         match fault.kind:
             case "split":
                 await self._hurt_links(fault, node, others, kit.block)

@@ -33,6 +33,8 @@ type (
 		Journal       motet.RowList[Step]
 		Tags          motet.RowMap[string]
 		Seats, Prices motet.RowList[Seat]
+		Payments      motet.RowList[int64]
+		Novelties
 
 		class string `msgpack:"-"`
 	}
@@ -45,6 +47,7 @@ type (
 		Outcome      string
 		Tags         *map[string]string
 		Drifts       bool
+		Mark         int64
 	}
 	Seat    struct{ Name string }
 	Summary struct {
@@ -56,9 +59,10 @@ type (
 		Item int64
 		Load string
 	}
-	Pause  struct{ Seconds float64 }
-	Done   struct{ Item, Outcome int64 }
-	Failed struct {
+	Payment struct{ Item int64 }
+	Pause   struct{ Seconds float64 }
+	Done    struct{ Item, Outcome int64 }
+	Failed  struct {
 		Item    int64
 		Outcome motet.Failure
 	}
@@ -116,6 +120,22 @@ func (c *Cell) Failed(ctx *motet.EntityContext, failed Failed) error {
 	return c.perform(ctx, items[failed.Item], "", failed.Outcome.Code.String()+" "+failed.Outcome.Error)
 }
 
+func (c *Cell) Pay(ctx *motet.EntityContext, payment Payment) error {
+	c.Payments.Append(ctx, payment.Item)
+	return nil
+}
+
+func pay(ctx context.Context, system *motet.System, item *Item) {
+	for count := 0; item.Pays && count < 2; count++ {
+		limited, cancel := context.WithTimeout(ctx, 5*time.Second)
+		err := motet.DoWith(cells["right"].Get(system, "0"), (*Cell).Pay, Payment{item.ID}).Ask(limited)
+		cancel()
+		if err != nil {
+			return
+		}
+	}
+}
+
 func (c *Cell) Read(ctx *motet.EntityContext) (Summary, error) {
 	tags, err := c.allTags(ctx)
 	return Summary{c.Count, c.Stops, tags}, err
@@ -154,7 +174,10 @@ func (c *Cell) PostStop(ctx *motet.EntityContext) error {
 func (*Worker) Step(attempt *motet.Attempt, work Work) (int64, error) {
 	item := items[work.Item]
 	return item.ID, noted(Run{Place: "workers", Item: item.ID, Node: attempt.System().Address(), ID: attempt.TaskID()},
-		func(run *Run) error { return end(attempt, item, run) })
+		func(run *Run) error {
+			pay(attempt, attempt.System(), item)
+			return end(attempt, item, run)
+		})
 }
 
 func (c *Cell) linger(ctx *motet.EntityContext, method string, takes float64) {
@@ -170,7 +193,7 @@ func (c *Cell) linger(ctx *motet.EntityContext, method string, takes float64) {
 // Here and below, the errors of changes are not checked, because Motet drops the whole step after one.
 func (c *Cell) perform(ctx *motet.EntityContext, item *Item, load, outcome string) error {
 	return noted(Run{Place: item.Key, Item: item.ID, Node: ctx.System().Address(), ID: ctx.CallID()}, func(run *Run) error {
-		step := Step{Item: item.ID, At: timeOf(ctx.Now()), Bytes: int64(len(load)), Outcome: outcome}
+		step := Step{Item: item.ID, At: timeOf(ctx.Now()), Bytes: int64(len(load)), Outcome: outcome, Mark: c.mark()}
 		if item.Wipes {
 			if err := c.wipe(ctx); err != nil {
 				return err
@@ -203,6 +226,10 @@ func (c *Cell) perform(ctx *motet.EntityContext, item *Item, load, outcome strin
 			limited, cancel := context.WithTimeout(ctx, 5*time.Second)
 			motet.Call(entity(ctx, "right/0"), (*Cell).Read).Ask(limited)
 			cancel()
+		}
+		pay(ctx, ctx.System(), item)
+		if item.Marks {
+			c.setMark(item.ID)
 		}
 		for _, child := range item.Then {
 			c.issue(ctx, child)

@@ -19,6 +19,7 @@ type Item struct {
 	Delay, Every, Timeout float64
 
 	Wipes, Looks, Peeks bool
+	Pays, Marks         bool
 	CancelsReminder     string `json:"cancels_reminder"`
 	CancelsTask         string `json:"cancels_task"`
 	ClearsTags          bool   `json:"clears_tags"`

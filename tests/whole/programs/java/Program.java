@@ -29,7 +29,8 @@ public class Program {
             long bytes,
             String outcome,
             @Nullable Map<String, String> tags,
-            boolean drifts) {}
+            boolean drifts,
+            long mark) {}
 
     record Seat(String name) {}
 
@@ -50,6 +51,8 @@ public class Program {
         void done(long item, Long outcome);
 
         void failed(long item, Failure outcome);
+
+        void pay(long item);
 
         Summary read();
 
@@ -116,6 +119,7 @@ public class Program {
             Attempt attempt = Attempt.current();
             attempt.interruptOnCancel();
             try (var run = new Stage.Run("workers", item, attempt.system().address(), "", attempt.taskId())) {
+                payFor(attempt.system(), new Stage.Item(item));
                 end(new Stage.Item(item), run);
                 return item;
             }
@@ -125,7 +129,16 @@ public class Program {
     @EntityOptions(
             followed = {"journal", "state", "seats"},
             openToClients = {"step", "novel", "stream", "read", "follow.journal", "follow.state", "follow.seats"})
-    abstract static class NewCellEntity<T extends Cell> extends CellEntity<T> {}
+    abstract static class NewCellEntity<T extends Cell> extends CellEntity<T> {
+        long mark;
+
+        @Override
+        long exchangeMark(long next) {
+            long found = mark;
+            if (next != 0) mark = next;
+            return found;
+        }
+    }
 
     @EntityOptions(
             indexes = {"seats: unique name", "prices: unique name"},
@@ -147,6 +160,16 @@ public class Program {
         final RowMap<String> tags = new RowMap<>();
         final RowList<Seat> seats = new RowList<>();
         final RowList<Seat> prices = new RowList<>();
+        final RowList<Long> payments = new RowList<>();
+
+        /** Returns the field of the new release, and sets it unless the next value is 0. */
+        long exchangeMark(long next) {
+            return -1;
+        }
+
+        public void pay(long item) {
+            payments.append(item);
+        }
 
         public long step(long item, String load) {
             return perform(new Stage.Item(item), load, "");
@@ -198,6 +221,7 @@ public class Program {
             var context = context();
             try (var run =
                     new Stage.Run(item.text("key"), item.id(), context.system().address(), "", context.callId())) {
+                long mark = exchangeMark(0);
                 if (item.has("wipes")) wipe();
                 if (item.has("cancels_reminder")) context.cancelReminder(item.text("cancels_reminder"));
                 if (item.has("cancels_task")) context.cancelTask(item.text("cancels_task"));
@@ -209,9 +233,12 @@ public class Program {
                     prices.append(new Seat(context.key() + "-" + number));
                 }
                 if (item.has("peeks")) peek();
+                payFor(context.system(), item);
+                if (item.has("marks")) exchangeMark(item.id());
                 item.items("then").forEach(this::issue);
                 last = context.now();
-                journal.append(new Step(++count, item.id(), Stage.timeOf(last), load.length(), outcome, seen, false));
+                journal.append(
+                        new Step(++count, item.id(), Stage.timeOf(last), load.length(), outcome, seen, false, mark));
                 end(item, run);
                 return count;
             }
@@ -288,6 +315,16 @@ public class Program {
 
         private Map<String, String> allTags() {
             return tags.range("", 100).stream().collect(Collectors.toMap(Row::id, Row::value));
+        }
+    }
+
+    private static void payFor(ActorSystem system, Stage.Item item) {
+        try {
+            for (int count = 0; item.has("pays") && count < 2; count++) {
+                system.entity(cells.get("right"), "0", Duration.ofSeconds(5)).pay(item.id());
+            }
+        } catch (MotetException ignored) {
+            // The judge sees what is missing.
         }
     }
 
