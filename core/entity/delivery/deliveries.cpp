@@ -247,7 +247,8 @@ store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const P
 }
 
 bool Deliveries::is_full(const store::Message &message) const {
-    return !full_.empty() && (full_.contains(store::backlog_of(message.actor.key)) || full_.contains(message.line));
+    return !last_.full.empty() &&
+           (last_.full.contains(store::backlog_of(message.actor.key)) || last_.full.contains(message.line));
 }
 
 // Plans to move misplaced rows into their backlogs. A read that meets many of them has probably seen only the first, so
@@ -270,7 +271,7 @@ void Deliveries::plan_gathers(const store::Due &due, const PathLoad &load) {
 }
 
 void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
-    full_ = {due.full.begin(), due.full.end()};
+    last_.full = {due.full.begin(), due.full.end()};
     hold_crowding(due);
     for (; !too_large_.empty() && load.bytes < kMaxLargeOfPath; too_large_.pop_front()) {
         const auto &[key, size] = too_large_.front();

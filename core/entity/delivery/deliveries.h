@@ -169,7 +169,6 @@ class Deliveries {
     BusyKeys held_;    // which reads leave out because of their backlogs
     std::vector<std::string> suspects_;
     std::deque<std::pair<std::string, int64_t>> too_large_;  // with the size of the first message
-    std::set<int64_t> full_;
     int64_t bytes_ = 0;
     int64_t seen_ = 0;  // see store::Read
 
@@ -197,6 +196,7 @@ class Deliveries {
         int32_t gathered = 0;
         bool has_more = false;
         bool has_started_actors = true;
+        std::set<int64_t> full;  // the backlogs that have reached their limit
     } last_;
 
     std::vector<store::Attempt> attempts_;

@@ -227,7 +227,7 @@ bool DurableActor::is_ready() {
         if (!ticks_.empty() || open_.step() || open_.phase() != Phase::started || open_.is_stale()) {
             return !ticks_.empty();
         }
-        if (posts_.is_expected() && stored_.empty() && !is_mailbox_next_ && !cell_.inbox().skips_messages()) {
+        if (posts_.is_expected() && stored_.empty() && !mail_turn_.is_next && !cell_.inbox().skips_messages()) {
             return false;
         }
         if (receipts_.awaits_store(open_.load()) && !cell_.inbox().set_aside().empty() &&
@@ -334,8 +334,8 @@ Inbox::Popped DurableActor::take(Cell &) {
     }
     // Before a move, the stored messages stay for the next host.
     const bool has_turn = held_calls_.release_one(open_.load()) || inbox.skips_messages() ||
-                          ((is_mailbox_next_ || has_stream_) && has_mail(cell_));
-    is_mailbox_next_ = false;
+                          ((mail_turn_.is_next || has_stream_) && has_mail(cell_));
+    mail_turn_.is_next = false;
     if (const Inbox::Popped own = take_own(has_turn); own.envelope || own.again) {
         return own;
     }
@@ -354,7 +354,7 @@ Inbox::Popped DurableActor::take(Cell &) {
     const std::optional<store::Receipt> *known = key && !is_held ? receipts_.find(key->id, open_.load()) : nullptr;
     if (key && !is_held && !known) {
         inbox.put_back(message);
-        is_mailbox_next_ = has_turn;
+        mail_turn_.is_next = has_turn;
         queue_.push({.kind = Request::Kind::lookup,
                      .cell = Ptr<Cell>(&cell_),
                      .lookup = receipts_.look_up(cell_, open_.output, open_.load())});
@@ -536,7 +536,7 @@ void DurableActor::end(Code code, std::string_view text) {
             }
             step = held->step;
             is_repeated = will_repeat_ = step && step->comes_again() && !step->starts_instance && !waits;
-            is_mailbox_next_ =
+            mail_turn_.is_next =
                 step && step->handled && mail_turn_.is_due(posts_, mail, !stored_.empty(), cell_.system().clock());
             if (partition->layout->passivates && !is_stopping.load(std::memory_order_relaxed)) {
                 queue_.residents().use(residence, id.key.size() + open_.state_size());

@@ -109,10 +109,9 @@ class DurableActor final : public InputGate, public OutputGate {
 
     // Only the turns of the actor use these.
     bool has_asked_for_load_ = false;
-    bool is_mailbox_next_ = false;  // stored messages and others take turns
-    bool has_stream_ = false;       // which waits until all steps are stored
-    bool awaits_commit_ = false;    // see holds_next_step()
-    bool has_failed_ = false;       // its last handler has, or was cut short, so its fields may hold a dropped change
+    bool has_stream_ = false;     // which waits until all steps are stored
+    bool awaits_commit_ = false;  // see holds_next_step()
+    bool has_failed_ = false;     // its last handler has, or was cut short, so its fields may hold a dropped change
 
     LoadTime load_time_;
     MailTurn mail_turn_;

@@ -13,6 +13,8 @@ namespace motet::durable {
 
 class MailTurn {
   public:
+    bool is_next = false;  // stored messages and the mailbox take turns
+
     // The actor has got stored messages. This and is_due() need its lock.
     void on_offer(const IncomingPosts &posts) { arrived_before_ = posts.arrived(); }
 

@@ -787,6 +787,18 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
     return {};
 }
 
+static Status ignore_fields(const StateCommand &command, store::Store &store, store::Millis now,
+                            const std::string &done, Result<std::string> &outcome) {
+    const auto describe = [&](bool is_known) -> Result<std::string> {
+        if (!is_known) {
+            return Status(Code::NOT_FOUND,
+                          "no node has hosted " + excerpt(command.path) + "; `motet state paths` shows the paths");
+        }
+        return done;
+    };
+    return describe_in(outcome, store.admin().ignore(command.path, command.fields, command.change(now)), describe);
+}
+
 Status StateCommand::request(store::Store &store, Result<std::string> &outcome) const {
     const store::ActorId actor{path, key.value_or("")};
     const std::string done = json ? "{\"ok\":true}" : "";
@@ -836,13 +848,7 @@ Status StateCommand::request(store::Store &store, Result<std::string> &outcome) 
             return forked.host.empty() ? describe_fork(*this, forked) : store_in_use(forked.host);
         });
     case Verb::ignore:
-        return answer(store.admin().ignore(path, fields, change(now)), [&](bool is_known) -> Result<std::string> {
-            if (!is_known) {
-                return Status(Code::NOT_FOUND,
-                              "no node has hosted " + excerpt(path) + "; `motet state paths` shows the paths");
-            }
-            return done;
-        });
+        return ignore_fields(*this, store, now, done, outcome);
     case Verb::kinds:
     case Verb::tasks:
     case Verb::retry_tasks:
