@@ -3,9 +3,9 @@
 import asyncio
 import logging
 import os
+import stat
 import subprocess
 import sys
-import stat
 
 import pytest
 from conftest import LOCAL, script
