@@ -226,7 +226,7 @@ store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const P
     read.most_ahead = load.bytes < kMaxAheadOfPath ? kMaxAheadOfKey : 0;
     read.full_at = partition_.layout->settings.max_backlog;
     last_.time = now;
-    last_.quota = last_.most = last_.rows_in_memory = 0;
+    last_.quota = last_.rows_in_memory = 0;
     read.seen = seen_;
     if (system_.guardians().closing()) {
         return read;
@@ -242,7 +242,6 @@ store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const P
         read.busy.push_back(key);
         last_.rows_in_memory += busy.rows;
     }
-    last_.most = read.most;
     return read;
 }
 
@@ -258,9 +257,9 @@ void Deliveries::plan_gathers(const store::Due &due, const PathLoad &load) {
     const int64_t share = kMaxGathered / load.readers;
     const auto &[path, partition] = partition_.id;
     if (due.strays > 0) {
-        const int64_t more = 2 * due.strays >= last_.most ? 8 * int64_t{std::max(last_.most, last_.gathered)} : 0;
-        gathers_.push_back(
-            {path, partition, last_.rows_in_memory + last_.most + static_cast<int32_t>(std::min(more, share))});
+        const int32_t met = last_.quota + 1;  // at most
+        const int64_t more = 2 * due.strays >= met ? 8 * int64_t{std::max(met, last_.gathered)} : 0;
+        gathers_.push_back({path, partition, last_.rows_in_memory + met + static_cast<int32_t>(std::min(more, share))});
     }
     last_.gathered = gathers_.empty() ? 0 : gathers_.front().most;
     for (const int64_t backlog : due.mixed) {

@@ -191,7 +191,6 @@ class Deliveries {
     struct LastRead {
         Nanos time = 0;
         int32_t quota = 0;  // of new keys, for each of the three kinds of messages
-        int32_t most = 0;
         int32_t rows_in_memory = 0;
         int32_t gathered = 0;
         bool has_more = false;
