@@ -391,6 +391,7 @@ class Copy(OnPostgres):
         database.executescript(
             "DELETE FROM nodes;"  # or the copy would first wait until the heartbeat has expired
             "INSERT INTO past_writers VALUES (7, 1);"
+            "INSERT INTO ignored_fields (path, name) VALUES ('/user/orders', 'frozen');"
             "INSERT INTO inbox (entity, key, method) VALUES ('invoices', 'ada', 'send');"
             "CREATE INDEX by_mail ON rows_orders (value->>'mail'); ALTER TABLE rows_orders ADD extra;"
             "UPDATE messages SET due = 9223372036854775807, backlog = 0 WHERE name = 'later';"
