@@ -9,21 +9,22 @@ import motet
 from motet.testkit import TestKit
 
 SETTINGS = {"cluster.url": "sqlite:test.db", "log.level": "off"}
-
-
-hosts_in_order = []
+has_begun = asyncio.Event()  # the first run of add_when_moved
 
 
 class Counter(motet.Entity, name="counters", partitions=1):
     count: int = 0
 
     async def add(self, seconds: float) -> None:
-        await asyncio.sleep(1 / (1 / seconds))
+        if seconds == 0:
+            raise RuntimeError("a bug")
+        await asyncio.sleep(seconds)
         self.count += 1
 
     async def add_when_moved(self) -> None:
-        if self.context.system is not hosts_in_order[-1]:
-            await asyncio.sleep(1000)
+        if not has_begun.is_set():
+            has_begun.set()
+            await asyncio.Event().wait()
         self.count += 1
 
     async def read(self) -> int:
@@ -33,7 +34,6 @@ class Counter(motet.Entity, name="counters", partitions=1):
 def host():
     system = motet.System(SETTINGS)
     system.host(Counter)
-    hosts_in_order.append(system)
     return system
 
 
@@ -133,9 +133,8 @@ def test_failing_posts_hold_up_only_the_later_posts_of_their_process():
 
 def test_a_post_that_a_move_has_interrupted_keeps_its_place():
     async def story(kit, hosts, own, other):
-        hosts_in_order.append(None)
         await motet.post(own.add_when_moved())
-        await asyncio.sleep(1)
+        await has_begun.wait()
         read = asyncio.ensure_future(motet.call(own.read(), timeout=200))
         hosts.append(host())
         with contextlib.suppress(motet.Error):
