@@ -1,6 +1,7 @@
 // SocketOwners asks the kernel which user has the other end of a TCP connection on this machine. TCP has no
-// SO_PEERCRED, so it looks up the caller's socket by its two addresses: with sock_diag(7), or in /proc where a sandbox
-// lacks that. Knows: descriptors, addresses. Must never know: ZeroMQ, which users may connect.
+// SO_PEERCRED, so it looks up that socket by its two addresses: with sock_diag(7), or in /proc where a sandbox lacks
+// that.
+// Knows: descriptors, addresses. Must never know: ZeroMQ, which users may connect.
 #pragma once
 
 #include <array>
