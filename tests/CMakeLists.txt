@@ -48,7 +48,7 @@ target_link_libraries(test_allocations PRIVATE motet_warnings)
 
 # The thread sanitizer checks only tests with threads. Simulations, decoders and pure state machines are not built with it.
 set(single_threaded ON)
-set(without_threads base/config/ remote/detect/ local/message/ cluster/membership/ cluster/state/ "entity/(follow|handover|partition|placement)/"
+set(without_threads base/config/ remote/detect/ local/message/ cluster/membership/ cluster/state/ durable/follow/ sharding/
     "cluster/downing/(downing|resolver)_" "features/contract/(exchange|soundness|verdict)_"
     "features/map/(counters|crdts|entries|last_changes|quorums|replica)_")
 if(MOTET_SANITIZE STREQUAL "thread")
@@ -64,7 +64,7 @@ function(add_unit_tests target)
     target_compile_options(${target} PRIVATE -O0)
     link_first(${target} motet_core)
 endfunction()
-foreach(module base local remote cluster features entity node capi)
+foreach(module base local remote cluster features durable sharding node capi)
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${module}/*.cpp)
     if(NOT single_threaded)
         list(JOIN without_threads "|" left_out)

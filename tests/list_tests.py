@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes the tests of a GoogleTest program as a file for CTest: list_tests.py PROGRAM OUTPUT [PROPERTY VALUE ...]
 
-The name of a test begins with the path of its source in tests/, as in unit/entity/placement/share/Share.Weights. So
+The name of a test begins with the path of its source in tests/, as in unit/sharding/placement/share/Share.Weights. So
 the name of a feature selects its tests in all programs. They run in the root of the repository.
 """
 

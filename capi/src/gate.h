@@ -2,7 +2,7 @@
 // Knows: the gate of this thread. Must never know: why it holds messages back.
 #pragma once
 
-#include "core/entity/step/step_ref.h"
+#include "core/durable/step/step_ref.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/flow/answer.h"
 #include "core/local/actor/gates.h"

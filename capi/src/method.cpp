@@ -8,7 +8,7 @@
 #include "capi/src/step.h"
 #include "capi/src/value.h"
 #include "core/classes/method_run.h"
-#include "core/entity/step/rows_ref.h"
+#include "core/durable/step/rows_ref.h"
 #include "core/node/modules.h"
 
 using motet::Code;

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "capi/src/objects.h"
-#include "core/entity/step/step_ref.h"
+#include "core/durable/step/step_ref.h"
 #include "core/local/message/signals.h"
 
 namespace motet::capi {

@@ -2,9 +2,9 @@
 
 #include "capi/src/send.h"
 #include "core/classes/task_options.h"
-#include "core/entity/instance/kept_fields.h"
-#include "core/entity/step/rows_ref.h"
-#include "core/entity/step/stored_message.h"
+#include "core/durable/step/rows_ref.h"
+#include "core/durable/step/stored_message.h"
+#include "core/sharding/instance/kept_fields.h"
 
 using motet::Code;
 using motet::Status;

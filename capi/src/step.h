@@ -5,7 +5,7 @@
 
 #include "capi/src/guard.h"
 #include "capi/src/objects.h"
-#include "core/entity/step/step_ref.h"
+#include "core/durable/step/step_ref.h"
 
 namespace motet::capi {
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <vector>
 
@@ -183,17 +184,15 @@ LogOverrides Logger::overrides() const {
 }
 
 size_t Logger::category_of(std::string_view file) {
-    auto found = kLogCategories.end() - 1;
-    for (int up = 0; up < 2 && found == kLogCategories.end() - 1; ++up) {
-        file = file.substr(0, file.rfind('/'));
-        const std::string_view folder = file.substr(file.rfind('/') + 1);
-        const bool is_durable = folder == "step" || folder == "delivery" || folder == "writer" || folder == "durable";
-        found = std::find(kLogCategories.begin(), found,
-                          is_durable           ? "store"
-                          : folder == "entity" ? "partition"
-                                               : folder);
+    auto folders = file.substr(std::min(file.rfind("core/"), file.size())) | std::views::split('/');
+    for (const auto part : folders | std::views::drop(1) | std::views::take(2)) {
+        const std::string_view folder(part);
+        const std::string_view name = folder == "durable" ? "store" : folder == "sharding" ? "partition" : folder;
+        if (const std::optional<size_t> category = find_log_category(name)) {
+            return *category;
+        }
     }
-    return static_cast<size_t>(found - kLogCategories.begin());
+    return kLogCategories.size() - 1;
 }
 
 void Logger::log(LogLevel level, std::string_view text, const char *file) {

@@ -25,9 +25,8 @@ enum class LogLevel { debug, info, warning, error, off };
 constexpr std::array<std::string_view, 5> kLogLevelNames = {"debug", "info", "warning", "error", "off"};
 std::optional<LogLevel> parse_log_level(std::string_view name);
 
-// The category of a line is the folder of the source file that logs it, or the folder above that one. The last category
-// stands for all other folders. In core/entity, the folders of durable actors have the category store, and the others
-// partition.
+// The category of a line follows from the source file that logs it: it is the first or second folder below core/.
+// core/durable has the category store, and core/sharding has partition. The last category stands for all other folders.
 constexpr std::array<std::string_view, 9> kLogCategories = {"actor",  "client", "cluster", "map",   "partition",
                                                             "remote", "router", "store",   "system"};
 

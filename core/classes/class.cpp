@@ -2,11 +2,11 @@
 
 #include "core/base/text.h"
 #include "core/classes/method_run.h"
-#include "core/entity/instance/kept_fields.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/payload_check.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/path.h"
+#include "core/sharding/instance/kept_fields.h"
 
 namespace motet::classes {
 

@@ -1,7 +1,7 @@
 #include "core/classes/method_run.h"
 
 #include "core/base/text.h"
-#include "core/entity/step/rows_ref.h"
+#include "core/durable/step/rows_ref.h"
 #include "core/features/contract/payload_check.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/message/fields.h"

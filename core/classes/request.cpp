@@ -4,7 +4,7 @@
 #include "core/base/text.h"
 #include "core/classes/declarations.h"
 #include "core/classes/task_options.h"
-#include "core/entity/step/rows_ref.h"
+#include "core/durable/step/rows_ref.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/payload_check.h"
 #include "core/local/actor/entity_ref.h"

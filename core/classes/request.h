@@ -13,7 +13,7 @@
 #include <string>
 
 #include "core/classes/value.h"
-#include "core/entity/step/step_ref.h"
+#include "core/durable/step/step_ref.h"
 #include "core/local/actor/ask/stream.h"
 #include "core/local/actor/context.h"
 

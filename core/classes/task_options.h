@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "core/entity/step/step_ref.h"
+#include "core/durable/step/step_ref.h"
 
 namespace motet::classes {
 

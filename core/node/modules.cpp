@@ -1,7 +1,6 @@
 #include "core/node/modules.h"
 
-#include "core/entity/durable/properties.h"
-#include "core/entity/properties.h"
+#include "core/durable/properties.h"
 #include "core/features/load/load_actor.h"
 #include "core/features/map/properties.h"
 #include "core/features/router/properties.h"
@@ -9,6 +8,7 @@
 #include "core/features/topic/topics.h"
 #include "core/local/actor/spawn/properties.h"
 #include "core/remote/peer/placement.h"
+#include "core/sharding/properties.h"
 
 namespace motet {
 

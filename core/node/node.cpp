@@ -11,7 +11,7 @@
 #include "core/base/trace/span_file.h"
 #include "core/base/version.h"
 #include "core/cluster/driver/cluster.h"
-#include "core/entity/durable/durables.h"
+#include "core/durable/durables.h"
 #include "core/features/client/client_contact.h"
 #include "core/features/client/cluster_client.h"
 #include "core/features/client/receptionist.h"

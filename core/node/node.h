@@ -12,7 +12,6 @@
 #include "core/base/trace/exporter.h"
 #include "core/cluster/driver/cluster.h"
 #include "core/cluster/table/table_keys.h"
-#include "core/entity/partition/partition_host.h"
 #include "core/local/actor/system.h"
 #include "core/local/shutdown/coordinated_shutdown.h"
 #include "core/node/console/console.h"
@@ -21,6 +20,7 @@
 #include "core/node/manage/metric.h"
 #include "core/node/termination.h"
 #include "core/remote/peer/remoting.h"
+#include "core/sharding/partition/partition_host.h"
 
 namespace motet {
 

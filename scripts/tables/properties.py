@@ -59,7 +59,11 @@ class Property:
 
 
 def read():
-    tables = "".join(path.read_text() for path in sorted(ROOT.glob("core/**/properties.def"), reverse=True))
+    order = ["remote", "local", "features", "sharding", "durable"]
+    paths = sorted(ROOT.glob("core/**/properties.def"), reverse=True)
+    tables = "".join(
+        path.read_text() for path in sorted(paths, key=lambda p: order.index(p.relative_to(ROOT).parts[1]))
+    )
     rows = []
     for own, text in re.findall(r"^MOTET_PROPERTY(_TEXT)?\((.*)\)$", tables, re.MULTILINE):
         key, *columns, _, meaning = arguments(text)

@@ -1,7 +1,7 @@
 // Packets of the membership protocol.
 #include "core/cluster/state/codec.h"
-#include "core/entity/placement/participation.h"
-#include "core/entity/placement/share.h"
+#include "core/sharding/placement/participation.h"
+#include "core/sharding/placement/share.h"
 #include "tests/fuzz/fuzz.h"
 
 MOTET_FUZZER(cluster_packet, data, size) {

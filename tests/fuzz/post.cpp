@@ -1,8 +1,8 @@
 // A motet.Post, which any client may send, on its way to the row that stores it.
 #include "core/local/message/post.h"
 
-#include "core/entity/step/origin.h"
-#include "core/entity/step/stored_message.h"
+#include "core/durable/step/origin.h"
+#include "core/durable/step/stored_message.h"
 #include "core/features/contract/content_hash.h"
 #include "core/local/message/decode.h"
 #include "core/node/simulate/simulation.h"

@@ -1,5 +1,5 @@
 // The schedule of a reminder, after the present (4 bytes, in seconds) and the due time of its row (8 bytes).
-#include "core/entity/schedule/schedule.h"
+#include "core/durable/schedule/schedule.h"
 
 #include "core/local/message/wire_bytes.h"
 #include "tests/fuzz/fuzz.h"

@@ -1,12 +1,12 @@
 // Bodies of messages that the engine reads: failures, dead letters, requests to routers, and messages of a cluster and
 // its clients.
-#include "core/entity/placement/share.h"
 #include "core/features/client/protocol.h"
 #include "core/features/router/hash_key.h"
 #include "core/features/router/protocol.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/fields.h"
 #include "core/local/message/signals.h"
+#include "core/sharding/placement/share.h"
 #include "tests/fuzz/fuzz.h"
 
 MOTET_FUZZER(signal, data, size) {

@@ -1,8 +1,8 @@
 // Rows of a store, as an array in the binary format of PostgreSQL. A row can come from another release, a damaged
 // backup or a hand-written UPDATE. Each is used as a post and as a state.
-#include "core/entity/step/origin.h"
-#include "core/entity/step/stored_message.h"
-#include "core/entity/step/unknown_fields.h"
+#include "core/durable/step/origin.h"
+#include "core/durable/step/stored_message.h"
+#include "core/durable/step/unknown_fields.h"
 #include "core/local/message/fields.h"
 #include "core/store/postgres/postgres_values.h"
 #include "core/store/rules.h"

@@ -60,6 +60,11 @@ class CheckLayers(unittest.TestCase):
                 "core/local/actor/mailbox/ may not include core/local/actor/ask/",
             ),
             (
+                "core/durable/step/bad.h",
+                '#include "core/sharding/handover/handover.h"\n',
+                "layer 17 may not include layer 25",
+            ),
+            (
                 "core/local/actor/turn.cpp",
                 "void end_step();\n",
                 "turn.cpp:1: step: the loop of the actor must not know this feature",

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "core/cluster/membership/membership.h"
-#include "core/entity/placement/participation.h"
 #include "core/node/simulate/network.h"
 #include "core/node/simulate/scheduler.h"
+#include "core/sharding/placement/participation.h"
 
 namespace motet {
 

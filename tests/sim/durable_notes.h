@@ -6,10 +6,10 @@
 
 #include <msgpack.hpp>
 
-#include "core/entity/durable/durables.h"
-#include "core/entity/step/durable_actor.h"
-#include "core/entity/step/step_ref.h"
-#include "core/entity/step/stored_message.h"
+#include "core/durable/durables.h"
+#include "core/durable/step/durable_actor.h"
+#include "core/durable/step/step_ref.h"
+#include "core/durable/step/stored_message.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/future.h"
 #include "core/local/actor/context.h"

@@ -1,7 +1,7 @@
 // Rows and followers for the entities of durable_notes.h.
 #pragma once
 
-#include "core/entity/step/rows_ref.h"
+#include "core/durable/step/rows_ref.h"
 #include "core/local/actor/ask/stream.h"
 #include "core/local/message/follow.h"
 #include "tests/sim/durable_notes.h"

@@ -1,7 +1,7 @@
 // An operator replaces or erases one key while simulated nodes run.
 #include <sstream>
 
-#include "core/entity/durable/discard.h"
+#include "core/durable/discard.h"
 #include "core/store/rules.h"
 #include "tests/sim/durable_rows.h"
 #include "tests/sim/seeds.h"

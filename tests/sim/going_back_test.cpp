@@ -1,5 +1,5 @@
 // A store that goes back under running nodes, as after a failover to an asynchronous standby.
-#include "core/entity/report/store_report.h"
+#include "core/durable/report/store_report.h"
 #include "core/features/contract/contracts.h"
 #include "tests/sim/durable_rows.h"
 #include "tests/sim/seeds.h"

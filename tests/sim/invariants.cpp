@@ -4,7 +4,7 @@
 #include <bit>
 
 #include "core/cluster/state/reachability.h"
-#include "core/entity/placement/allocation.h"
+#include "core/sharding/placement/allocation.h"
 
 namespace motet {
 

@@ -5,7 +5,6 @@
 
 #include <ranges>
 
-#include "core/entity/instance/kept_fields.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
@@ -16,6 +15,7 @@
 #include "core/local/message/decode.h"
 #include "core/node/modules.h"
 #include "core/node/simulate/simulation.h"
+#include "core/sharding/instance/kept_fields.h"
 #include "tests/sim/seeds.h"
 
 namespace motet {

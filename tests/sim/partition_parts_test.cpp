@@ -3,7 +3,6 @@
 
 #include <msgpack.hpp>
 
-#include "core/entity/directory/entity_directory.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
@@ -12,9 +11,10 @@
 #include "core/local/message/body.h"
 #include "core/node/modules.h"
 #include "core/node/simulate/simulation.h"
+#include "core/sharding/directory/entity_directory.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/entity/placement/share_request.h"
 #include "tests/unit/local/actor/fixture.h"
+#include "tests/unit/sharding/placement/share_request.h"
 
 namespace motet {
 namespace {

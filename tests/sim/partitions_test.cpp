@@ -1,7 +1,6 @@
 // Partitions on simulated nodes that leave, crash, restart and lose contact.
 #include <gtest/gtest.h>
 
-#include "core/entity/instance/entity_parent.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
@@ -10,11 +9,12 @@
 #include "core/local/message/decode.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
+#include "core/sharding/instance/entity_parent.h"
 #include "tests/sim/fencing_tokens.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/entity/placement/share_request.h"
 #include "tests/unit/local/actor/fixture.h"
+#include "tests/unit/sharding/placement/share_request.h"
 
 namespace motet {
 namespace {

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <set>
 
-#include "core/entity/durable/discard.h"
-#include "core/entity/step/origin.h"
+#include "core/durable/discard.h"
+#include "core/durable/step/origin.h"
 #include "tests/sim/durable_notes.h"
 
 namespace motet::durable_test {

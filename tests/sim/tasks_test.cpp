@@ -1,6 +1,6 @@
 // Tasks on simulated nodes, with handlers that are slow, broken or lost.
 #include "core/base/text.h"
-#include "core/entity/step/rows_ref.h"
+#include "core/durable/step/rows_ref.h"
 #include "core/features/contract/contracts.h"
 #include "tests/sim/durable_notes.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/entity/durable/durables.h"
+#include "core/durable/durables.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
 #include "core/node/console/key_viewer.h"

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/entity/partition/report.h"
 #include "core/local/actor/monitor/recent_calls.h"
 #include "core/local/actor/monitor/report.h"
+#include "core/sharding/partition/report.h"
 
 namespace motet::console {
 

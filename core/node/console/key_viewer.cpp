@@ -4,7 +4,7 @@
 #include <future>
 
 #include "core/base/text.h"
-#include "core/entity/durable/durables.h"
+#include "core/durable/durables.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "core/base/log.h"
-#include "core/entity/partition/report.h"
-#include "core/entity/report/store_report.h"
+#include "core/durable/report/store_report.h"
 #include "core/local/actor/monitor/report.h"
 #include "core/node/console/history.h"
+#include "core/sharding/partition/report.h"
 
 namespace motet::console {
 

@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "core/entity/durable/durables.h"
+#include "core/durable/durables.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"

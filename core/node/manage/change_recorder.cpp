@@ -5,7 +5,7 @@
 #include "core/base/config/cluster_use.h"
 #include "core/base/text.h"
 #include "core/base/thread.h"
-#include "core/entity/report/actor_names.h"
+#include "core/durable/report/actor_names.h"
 #include "core/local/actor/system.h"
 #include "core/store/rules.h"
 

@@ -1,8 +1,8 @@
 #include "core/node/manage/drain_command.h"
 
 #include "core/base/text.h"
-#include "core/entity/partition/partition_host.h"
 #include "core/local/actor/system.h"
+#include "core/sharding/partition/partition_host.h"
 
 namespace motet {
 

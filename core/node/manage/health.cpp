@@ -1,6 +1,6 @@
 #include "core/node/manage/health.h"
 #include "core/cluster/state/available_nodes.h"
-#include "core/entity/durable/durables.h"
+#include "core/durable/durables.h"
 #include "core/features/client/client_contact.h"
 
 #include <algorithm>

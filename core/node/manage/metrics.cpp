@@ -12,14 +12,14 @@
 #include "core/base/process_usage.h"
 #include "core/base/version.h"
 #include "core/cluster/membership/ignored.h"
-#include "core/entity/durable/durables.h"
-#include "core/entity/partition/report.h"
+#include "core/durable/durables.h"
 #include "core/features/map/maps.h"
 #include "core/features/router/pools.h"
 #include "core/features/ticket/tickets.h"
 #include "core/features/topic/topics.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/node/manage/problems.h"
+#include "core/sharding/partition/report.h"
 
 namespace motet {
 

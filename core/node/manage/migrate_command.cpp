@@ -4,9 +4,9 @@
 #include <thread>
 
 #include "core/base/text.h"
-#include "core/entity/step/indexes.h"
-#include "core/entity/writer/upkeep/index_upkeep.h"
-#include "core/entity/writer/upkeep/table_upkeep.h"
+#include "core/durable/step/indexes.h"
+#include "core/durable/writer/upkeep/index_upkeep.h"
+#include "core/durable/writer/upkeep/table_upkeep.h"
 #include "core/features/contract/catalog.h"
 #include "core/local/actor/path.h"
 #include "core/store/definitions.h"

@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "core/base/text.h"
-#include "core/entity/durable/durables.h"
-#include "core/entity/report/actor_names.h"
+#include "core/durable/durables.h"
+#include "core/durable/report/actor_names.h"
 
 namespace motet {
 

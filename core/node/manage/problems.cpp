@@ -5,8 +5,8 @@
 
 #include "core/base/machine.h"
 #include "core/base/text.h"
-#include "core/entity/partition/report.h"
 #include "core/features/contract/contracts.h"
+#include "core/sharding/partition/report.h"
 
 namespace motet {
 

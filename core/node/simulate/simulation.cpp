@@ -1,7 +1,7 @@
 #include "core/node/simulate/simulation.h"
 
 #include "core/base/config/cluster_use.h"
-#include "core/entity/durable/durables.h"
+#include "core/durable/durables.h"
 #include "core/store/memory/memory_store.h"
 
 namespace motet {

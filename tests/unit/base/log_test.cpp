@@ -29,6 +29,13 @@ TEST(Log, FolderOfTheCallerSelectsTheLevel) {
     EXPECT_EQ(queue->take(0).value()->category, "actor");
     EXPECT_EQ(queue->take(0).value()->category, "system");
     EXPECT_FALSE(queue->take(0).ok());
+    for (const auto &[file, category] : {std::pair{"core/durable/task/task_runner.cpp", "store"},
+                                         {"core/durable/writer/commit/committer.cpp", "store"},
+                                         {"core/sharding/handover/handover.cpp", "partition"},
+                                         {"core/features/map/replica.cpp", "map"}}) {
+        log.error("written", file);
+        EXPECT_EQ(queue->take(0).value()->category, category) << file;
+    }
 }
 
 TEST(Log, AdmitsSomeLinesOfEachKindAndThenCounts) {

@@ -1,10 +1,10 @@
 // The tables of properties of all modules: their values, and the properties that each one needs. Time is simulated.
 #include <gtest/gtest.h>
 
-#include "core/entity/placement/allocation_strategy.h"
 #include "core/node/modules.h"
 #include "core/node/simulate/simulation.h"
 #include "core/remote/peer/placement.h"
+#include "core/sharding/placement/allocation_strategy.h"
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {

@@ -34,7 +34,7 @@
 extern "C" {
 #endif
 
-/* The messages of callers, whose fields are in core/entity/durable/messages.def. A Post is a call that is stored, with
+/* The messages of callers, whose fields are in core/durable/messages.def. A Post is a call that is stored, with
  * or without an idempotency key. Its reply is a Posted, or the result if it wants that. A Follow opens a stream. */
 #define MOTET_TYPE_POST 70
 #define MOTET_TYPE_POSTED 71

@@ -1,0 +1,102 @@
+#include "core/durable/step/call_receipts.h"
+
+#include "core/durable/step/origin.h"
+#include "core/durable/step/stored_message.h"
+#include "core/local/actor/ask/call_keys.h"
+#include "core/local/actor/next_message.h"
+#include "core/store/rules.h"
+
+namespace motet::durable {
+
+// An unconfirmed step knows better than the store.
+const std::optional<store::Receipt> *CallReceipts::find(std::string_view id, uint32_t load) {
+    if (load != load_) {
+        return nullptr;
+    }
+    if (lookup_ && lookup_->is_done.load()) {
+        for (size_t at = 0; at < lookup_->found.size(); ++at) {
+            known_.try_emplace(std::move(lookup_->ids[at]), std::move(lookup_->found[at]));
+        }
+        lookup_ = nullptr;
+    }
+    const auto found = known_.find(id);
+    return found == known_.end() ? nullptr : &found->second;
+}
+
+std::shared_ptr<ReceiptLookup> CallReceipts::look_up(Cell &actor, const Output &output, uint32_t load) {
+    constexpr size_t kMostIds = 512;
+    known_.clear();
+    for (const std::shared_ptr<const Step> &step : output.unconfirmed()) {
+        add(*step);
+    }
+    lookup_ = std::make_shared<ReceiptLookup>();
+    lookup_->load = load_ = load;
+    (void)take_waiting_messages(actor, [&ids = lookup_->ids](const Envelope &message) {
+        if (const auto key = ids.size() < kMostIds ? DerivedKey::in(message.payload()) : std::nullopt) {
+            ids.emplace_back(key->id);
+        }
+        return false;
+    });
+    return lookup_;
+}
+
+void CallReceipts::add(const Step &step) {
+    for (const store::Receipt &receipt : step.receipts) {
+        if (receipt.actor == step.receipts.back().actor) {
+            known_[receipt.once] = receipt;
+        }
+    }
+}
+
+void add_receipts(HeldStep &held, const Status &failure, const Layout &layout, store::Millis now) {
+    const std::optional<DerivedKey> key = held.cause ? DerivedKey::in(held.cause->payload()) : std::nullopt;
+    if (!key || !(failure.ok() || failure.code() == Code::REFUSAL)) {
+        return;
+    }
+    const auto reply =
+        std::ranges::find(held.sends, held.cause->sender(), [](auto &each) { return each.target.get(); });
+    if (reply == held.sends.end() || !reply->target) {
+        return;
+    }
+    const Envelope &sent = *reply->message;
+    const auto replace_reply = [&](const ByteVector &marked) {
+        reply->message.reset(Envelope::certain(sent.type(), marked, sent.sender(), sent.trace()));
+    };
+    if (!held.step->changes_store() && !(held.keys && held.keys->may_have_effect())) {
+        return replace_reply(marked_as_passive(sent.payload(), held.id->path, held.id->key));
+    }
+    const store::Millis expires = now + (key->lasts > 0 ? key->lasts : layout.settings.remember_ids) / kMillisecond;
+    const auto add = [&](store::ActorId actor, std::string_view id, std::string_view type, Bytes data) {
+        constexpr int32_t kNoPartition = -1;  // the writer has no call that waits for such a receipt
+        held.step->bytes += data.size() + store::kRowSize;
+        held.step->receipts.push_back({.actor = std::move(actor),
+                                       .once = std::string(id),
+                                       .expires = expires,
+                                       .type = std::string(type),
+                                       .data = {data.begin(), data.end()},
+                                       .partition = kNoPartition});
+    };
+    for (const PassiveReply &each : PassiveReply::in(held.cause->payload())) {
+        add({std::string(each.path), {each.key.begin(), each.key.end()}}, each.id, each.type, each.data);
+    }
+    if (sent.payload().size() > kMaxRememberedReply) {
+        const store::Message error =
+            make_failure(Code::TOO_LARGE, "the call has taken effect in an earlier attempt of its caller, but only a "
+                                          "result of up to 1 MiB is kept");
+        add(*held.id, key->id, error.type, view_of(error.data));
+    } else {
+        add(*held.id, key->id, TypeTable::of_process().name(sent.type()), sent.payload());
+    }
+    replace_reply(marked_as_stored(sent.payload()));
+}
+
+Envelope *repeated_reply(const store::Receipt &receipt, const Envelope &call, const Cell &actor) {
+    const TypeId type = learn_type(receipt.type);
+    const ByteVector unusable = encode_failure(
+        Code::FAILED, "the call has taken effect, but its host cannot use the name of the type of its result");
+    return Envelope::certain(type != 0 ? type : types::failure,
+                             marked_as_stored(type != 0 ? view_of(receipt.data) : Bytes(unusable)), &actor,
+                             call.trace());
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,19 @@
+// Turns the indexes that a class declares, such as "logins: unique lower(device)", into those of its tables.
+// Knows: their syntax, the schemas of the class. Must never know: how an index is built.
+#pragma once
+
+#include "core/durable/step/step_rows.h"
+
+namespace motet::durable {
+
+// Returns the result of tables_of() with the indexes. One on the state adds the table of the state. Errors: BAD_VALUE.
+Result<std::vector<store::TableRef>> indexed_tables_of(System &system, const std::string &path, Durability settings);
+
+using FindSchema = std::function<const contract::Schema *(std::string_view type)>;
+Result<std::vector<store::TableRef>> indexed_tables_of(const FindSchema &find, const std::string &path,
+                                                       Durability settings);
+
+// Adds its declaration to an error of the database that names a declared index.
+std::string with_declaration(const std::string &error, const Layout &layout);
+
+}  // namespace motet::durable
