@@ -28,9 +28,9 @@ if(NOT MOTET_ARCHITECTURE STREQUAL CMAKE_HOST_SYSTEM_PROCESSOR)
     set(CMAKE_STRIP ${binutils}strip)
 endif()
 
-# The runtime library of zig is a single object. A binary that needs one of its functions, such as the division of 128-bit integers,
-# also gets its memcpy and its stack canary instead of those of glibc, and that canary is a constant. So the linker is first offered
-# a copy that exports only the helpers of the compiler.
+# The runtime library of zig 0.17.1, libcompiler_rt.a, is a single object. A binary that needs one of its functions, such as the division
+# of 128-bit integers, also gets its memcpy and its stack canary instead of those of glibc, and that canary is a constant. So the linker
+# is first offered a copy that exports only the helpers of the compiler.
 set(runtime ${programs}/libcompiler_rt_helpers.a)
 if(NOT EXISTS ${runtime})
     file(WRITE ${programs}/empty.c "")

@@ -542,7 +542,7 @@ Code Value::set_natural(uint64_t number) {
                                                                                 : unfit("set to the given integer");
 }
 
-// The library would pack a whole number as an integer.
+// packer::pack_double() of msgpack-cxx 6.1.1 would write a whole number as an integer.
 Code Value::set_real(double number) {
     if (!is_untyped() && encoding_of(own_type().kind) != Encoding::real) {
         return unfit("set to a float");

@@ -173,7 +173,7 @@ class Writer {
         return overflow == 0 || !PyErr_Occurred();
     }
 
-    // pack_double() would write 1.0 as an integer; see findings/msgpack_cxx_writes_whole_doubles_as_integers.sh.
+    // packer::pack_double() of msgpack-cxx 6.1.1 would write 1.0 as an integer.
     bool write_float(double value) {
         const size_t head = output_.bytes.size();
         packer_.pack_fix_uint64(std::bit_cast<uint64_t>(value));

@@ -89,6 +89,7 @@ TraceContext TraceContext::from_local_bytes(const uint8_t *bytes, size_t size) {
     return context.none() || context.span == 0 ? TraceContext{} : context;
 }
 
+// propagation.TraceContext of go.opentelemetry.io/otel 1.41.0 drops a trace whose flags are 03; 1.42.0 reads it.
 std::string TraceContext::to_traceparent() const {
     return none() ? std::string()
                   : "00-" + trace_id_hex(*this) + "-" + span_id_hex(span) + "-" + hex(flags & kSampled, 2);

@@ -80,6 +80,7 @@ void put_status(std::string &out, const Span &span, const SpanNotes &notes) {
     out += '}';
 }
 
+// OTLP has its ids in hexadecimal, unlike the JSON of Protocol Buffers. The collector's pdata 1.40.0 refuses base64.
 void put_span(std::string &out, const Span &span) {
     const SpanNotes none;
     const SpanNotes &notes = span.notes ? *span.notes : none;

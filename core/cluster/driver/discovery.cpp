@@ -10,8 +10,8 @@
 #include "core/base/thread.h"
 #include "core/remote/transport/name_lookup.h"
 
-// res_nsearch() of glibc. Programs link it by the first name since glibc 2.34, and by the second name before. A static
-// library does not know the glibc of the program.
+// res_nsearch() of glibc. Programs link it by the first name since glibc 2.34, and by the second name before, which
+// <resolv.h> put in its place. A static library does not know the glibc of the program.
 extern "C" {
 [[gnu::weak]] int search_names(res_state, const char *, int, int, unsigned char *, int) __asm__("res_nsearch");
 [[gnu::weak]] int search_names_2_28(res_state, const char *, int, int, unsigned char *, int) __asm__("__res_nsearch");

@@ -153,7 +153,7 @@ void pack_text(Packer &packer, const std::string &text) {
     packer.pack_str(static_cast<uint32_t>(text.size())).pack_str_body(text.data(), static_cast<uint32_t>(text.size()));
 }
 
-// msgpack-cxx would convert a float without a fraction to an integer.
+// packer::pack_double() of msgpack-cxx 6.1.1 would write a float without a fraction as an integer.
 void pack_float(Sink &sink, double value) {
     const uint64_t bits = std::bit_cast<uint64_t>(value);
     sink.bytes += '\xcb';

@@ -143,6 +143,7 @@ void ZmqConnector::change_own_key() {
     losses_.insert(losses_.begin(), std::move(all));
 }
 
+// ZeroMQ gets one numeric address at a time: zmq_connect() of libzmq 4.3.5 tries only the first address of a name.
 void ZmqConnector::attach(ConnectionId id, Connection &connection) {
     const Address &peer = connection.peer;
     const std::string &host = connection.hosts.front();

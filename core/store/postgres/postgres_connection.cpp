@@ -159,7 +159,8 @@ std::vector<std::map<std::string, std::string>> pg_options_by_host(PGconn *conne
             std::string_view rest = all[name];
             for (auto &host : hosts) {
                 const std::string_view item = rest.substr(0, rest.find(','));
-                host[name] = item.empty() && name == std::string_view("port") ? "5432" : item;  // not PGPORT
+                // Not PGPORT: the URL parser of libpq 18.6 turns two missing ports into ",", which counts as given.
+                host[name] = item.empty() && name == std::string_view("port") ? "5432" : item;
                 rest.remove_prefix(std::min(item.size() + 1, rest.size()));
             }
         }

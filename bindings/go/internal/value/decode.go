@@ -232,6 +232,7 @@ func decodeBool(_ *reader, h head, into reflect.Value, _ int) error {
 	return nil
 }
 
+// Unmarshal of vmihailenco/msgpack 5.4.1 would cut an integer that is too large for its field, without an error.
 func decodeInt(_ *reader, h head, into reflect.Value, _ int) error {
 	number := int64(h.number)
 	if !(h.kind == kindPositive && number >= 0 || h.kind == kindNegative) || into.OverflowInt(number) {
