@@ -25,7 +25,7 @@ endif()
 set_source_files_properties(base/block_pool.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # Each unit spends about ten seconds on the same headers, so there are only a few, of similar size.
-motet_unity(motet_core base_local classes_features cluster_store durable_sharding node remote)
+motet_unity(motet_core base_local classes_features cluster_store durable_sharding node call_remote)
 
 # Nearly all units include these. Only the demo precompiles them, because ccache could not share the results between clones.
 option(MOTET_PRECOMPILE "Precompile the headers that the units of the engine share" OFF)

@@ -114,7 +114,7 @@ motet_error_t *motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const c
             return std::move(node.status());
         }
         const auto begin = [owner = node.value().get(), asked = found.value()](TaskNumber number) {
-            asked->replies().request(motet::DeliveryKind::task, number,
+            asked->replies().request(motet::DeliveryKind::shutdown_task, number,
                                      [node = Ptr<Node>(owner), number](const Result<std::string> &answer) {
                                          node->shutdown().complete(number, answer.status());
                                      });

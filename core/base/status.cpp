@@ -48,7 +48,7 @@ bool code_retriable(Code code) {
 const std::string &Status::message() const {
     static const std::string success = "success";
     static const std::string none;
-    return message_ ? *message_ : ok() ? success : none;
+    return texts_ ? texts_->message : ok() ? success : none;
 }
 
 }  // namespace motet

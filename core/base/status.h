@@ -6,6 +6,7 @@
 #include <new>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "core/base/assertion.h"
@@ -23,25 +24,49 @@ std::optional<Code> code_named(std::string_view name);
 const char *code_text(Code code);  // the meaning in a few words
 bool code_retriable(Code code);
 
+// What the engine must know about an error beyond its code, so that it never reads the message. A failure between nodes
+// has the number.
+enum class Reason : uint8_t {
+    none,
+    given_back,  // its receiver has not begun the message, but another one may understand it
+    too_late,    // an actor has skipped the ask for lack of time
+    unknown_key  // a node with the expected key does not accept that of this one
+};
+
 // A Status is success, or a code with a message that names the values involved. If there is no memory for the message,
 // it is only the code.
 class [[nodiscard]] Status {
   public:
     Status() = default;
     explicit Status(Code code) noexcept : code_(code) {}
-    Status(Code code, std::string message) noexcept : code_(code) {
+
+    // subject: what the error is about, such as a table, for a caller that must tell.
+    Status(Code code, std::string message, std::string subject = {}) noexcept : code_(code) {
         if (!message.empty()) {
-            message_.reset(new (std::nothrow) std::string(std::move(message)));
+            texts_.reset(new (std::nothrow) Texts{std::move(message), std::move(subject)});
         }
+    }
+
+    Status with(Reason reason) && {
+        reason_ = reason;
+        return std::move(*this);
     }
 
     bool ok() const { return code_ == Code::OK; }
     Code code() const { return code_; }
+    Reason reason() const { return reason_; }
     const std::string &message() const;
+    bool is_about(std::string_view subject) const { return texts_ && texts_->subject == subject; }
 
   private:
+    struct Texts {
+        std::string message;
+        std::string subject;
+    };
+
     Code code_ = Code::OK;
-    std::unique_ptr<const std::string> message_;
+    Reason reason_ = Reason::none;
+    std::unique_ptr<const Texts> texts_;
 };
 
 // A Result is a value, or a Status that is not OK.

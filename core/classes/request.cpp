@@ -2,6 +2,7 @@
 
 #include "core/base/config/value.h"
 #include "core/base/text.h"
+#include "core/call/post.h"
 #include "core/classes/declarations.h"
 #include "core/classes/task_options.h"
 #include "core/durable/step/rows_ref.h"
@@ -10,7 +11,6 @@
 #include "core/local/actor/entity_ref.h"
 #include "core/local/dispatch/event_loop.h"
 #include "core/local/message/decode.h"
-#include "core/local/message/post.h"
 
 namespace motet::classes {
 

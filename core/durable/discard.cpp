@@ -1,7 +1,7 @@
 #include "core/durable/discard.h"
 
+#include "core/call/post.h"
 #include "core/durable/step/origin.h"
-#include "core/local/message/post.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {

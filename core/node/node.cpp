@@ -291,9 +291,8 @@ Status Node::begin_membership() {
         return std::move(cluster.status());
     }
     cluster_ = std::move(cluster.value());
-    remoting_->on_refused([cluster = cluster_.get()](const Address &peer, Code code, const std::string &reason) {
-        cluster->refused(peer, code, reason);
-    });
+    remoting_->on_refused([cluster = cluster_.get()](const Address &peer, Code code, const std::string &reason,
+                                                     Reason detail) { cluster->refused(peer, code, reason, detail); });
     remoting_->on_process_ended([cluster = cluster_.get()](const UniqueAddress &peer) {
         (void)cluster->confirm_dead(peer);  // it may not be a member
     });

@@ -95,9 +95,9 @@ Status migrate_with(const Formats &formats, Opener opener, const auto &read, con
             stored.number == formats.latest()
                 ? " to revision " + std::to_string(formats.revision) + " of its routines"
                 : " from format " + std::to_string(stored.number) + " to " + std::to_string(formats.latest());
-        const bool is_clear = status.message().contains(kOlderNodesRun);
+        const bool is_clear = status.code() == Code::REFUSAL;  // by the data, or because older nodes run
         return {
-            status.code(),
+            is_clear ? Code::IO : status.code(),
             "cannot migrate " + formats.subject + goal + ": " + status.message() +
                 (is_clear ? "" : "; if this login does not own the tables, run `motet migrate` with one that does")};
     }
@@ -191,7 +191,7 @@ std::string postgres_begin_upgrade(const Formats &formats) {
     return kPgBeforeMigrations + ("LOCK " + formats.lock) + " IN EXCLUSIVE MODE; SET LOCAL lock_timeout = '200ms';\n" +
            "DO $$ BEGIN IF (SELECT max(format) FROM " + formats.table + ") < " +
            std::to_string(oldest_compatible(formats)) + " THEN\nIF " + formats.is_in_use + " THEN RAISE '" +
-           kOlderNodesRun + "'; END IF;\nEND IF; END $$;\n";
+           kOlderNodesRun + "' USING ERRCODE = 'MT002'; END IF;\nEND IF; END $$;\n";
 }
 
 Status read_postgres_format(PostgresConnection &connection, const Formats &formats, StoredFormat &stored) {
@@ -230,7 +230,7 @@ void apply_migrations(SqliteFile &file, const Formats &formats) {
     const int64_t stored = sqlite_format(file, formats).number;
     const bool is_new = stored == 0;
     if (!is_new && stored < oldest_compatible(formats) && file.number(file.keep("SELECT " + formats.is_in_use)) != 0) {
-        file.fail({Code::IO, kOlderNodesRun});
+        file.fail({Code::REFUSAL, kOlderNodesRun});
     }
     for (int64_t number = std::max(formats.first, stored + 1); number <= formats.latest(); ++number) {
         file.run_script(migration_script(formats, number).c_str());

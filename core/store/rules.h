@@ -55,7 +55,10 @@ inline int64_t line_of(const Message &message) {
 }
 
 // Returns the error of a commit that would replace an earlier task by this one. PostgreSQL raises the same text.
-inline Status name_is_taken(const Task &task) { return {Code::REFUSAL, "tasks: " + std::to_string(task.serial)}; }
+inline std::string subject_of(const Task &task) { return "task " + std::to_string(task.serial); }
+inline Status name_is_taken(const Task &task) {
+    return {Code::REFUSAL, "the name of a task is taken", subject_of(task)};
+}
 
 // Returns the number of the group of a task, which is not negative. Two groups with the same one would only share their
 // places.

@@ -543,7 +543,7 @@ class StoreCommits {
     // text is the id of that message. The store has then gone back, and the step must not outlive its cause.
     //
     // Users can add constraints and triggers to the tables of rows. Four errors say that the batch has failed there, so
-    // it has had no effect and the store is still open. Their texts begin with the name of the table, if that is known.
+    // it has had no effect and the store is still open. Their subject is the name of the table, if that is known.
     //   REFUSAL    a value is to blame
     //   INVALID    the table is
     //   NOT_BEGUN  neither is: another session holds a lock, or the server lacks a resource

@@ -1,5 +1,5 @@
 // A motet.Post, which any client may send, on its way to the row that stores it.
-#include "core/local/message/post.h"
+#include "core/call/post.h"
 
 #include "core/durable/step/origin.h"
 #include "core/durable/step/stored_message.h"

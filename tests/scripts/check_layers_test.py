@@ -59,6 +59,7 @@ class CheckLayers(unittest.TestCase):
                 '#include "core/local/actor/ask/call.h"\n',
                 "core/local/actor/mailbox/ may not include core/local/actor/ask/",
             ),
+            ("core/local/actor/ask/bad.h", "PostStop\nbool is_task;\n", "bad.h:2: task: only higher modules"),
             (
                 "core/durable/step/bad.h",
                 '#include "core/sharding/handover/handover.h"\n',

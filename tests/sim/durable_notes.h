@@ -6,6 +6,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/call/post.h"
 #include "core/durable/durables.h"
 #include "core/durable/step/durable_actor.h"
 #include "core/durable/step/step_ref.h"
@@ -17,7 +18,6 @@
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/fields.h"
-#include "core/local/message/post.h"
 #include "core/node/modules.h"
 #include "core/store/memory/memory_store.h"
 #include "tests/sim/troubled_cluster.h"

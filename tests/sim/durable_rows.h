@@ -1,9 +1,9 @@
 // Rows and followers for the entities of durable_notes.h.
 #pragma once
 
+#include "core/call/follow.h"
 #include "core/durable/step/rows_ref.h"
 #include "core/local/actor/ask/stream.h"
-#include "core/local/message/follow.h"
 #include "tests/sim/durable_notes.h"
 
 namespace motet::durable_test {

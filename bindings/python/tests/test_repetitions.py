@@ -54,6 +54,10 @@ class Wallet(motet.Entity, name="wallets"):
         if refuses:
             raise Empty()
 
+    async def pass_on_and_fail(self) -> None:
+        await self.pass_on(False)
+        raise RuntimeError("a bug")
+
 
 def run(script, way="post", attempts=3, store=None, disturb=None):
     """Runs script(system) as work that fails until its last attempt. Returns its results, and what Ada has spent."""
@@ -131,22 +135,63 @@ def test_a_read_is_fresh_and_leaves_nothing_unless_a_change_follows_it(tmp_path)
         before = await ada.read()
         await ada.withdraw(30)
         after = await bob.read()
-        await motet.call(bob.withdraw(1), idempotency_key=f"after {after}")
+        with motet.detached():
+            await bob.withdraw(1)
         return before, after
 
-    assert run(script, store=tmp_path / "store.db") == ([(0, 0), (0, 1), (0, 2)], 30)
+    assert run(script, "task", store=tmp_path / "store.db") == ([(0, 0), (0, 1), (0, 2)], 30)
     with contextlib.closing(sqlite3.connect(tmp_path / "store.db")) as store:
         keys = store.execute("SELECT key FROM receipts WHERE CAST(once AS TEXT) LIKE '$%'").fetchall()
     assert keys == [(b"ada",)] * 2
 
 
-@pytest.mark.parametrize("way", ["post", "keyed call", "task"])
-def test_a_call_without_an_effect_gets_none_in_a_later_run(way):
+CHANGES = {
+    "call": motet.call,
+    "post": motet.post,
+    "call with a key": lambda call: motet.call(call, idempotency_key="k"),
+    "post with a key": lambda call: motet.post(call, idempotency_key="k"),
+}
+
+
+@pytest.mark.parametrize(
+    "way, change",
+    [
+        *itertools.product(["post", "keyed call"], ["call", "call with a key"]),
+        *itertools.product(["task"], CHANGES),
+    ],
+)
+def test_a_call_without_an_effect_gets_none_in_a_later_run(way, change):
     async def script(system):
         await system.entity(Wallet, "ada").reset()
+        await CHANGES[change](system.entity(Wallet, "ada").withdraw(30))
+        return "done"
+
+    assert run(script, way) == (["done"] * 3, 30)
+
+
+@pytest.mark.parametrize("method, receipts", [("read", 33), ("reset", 202)])
+def test_it_gets_none_after_any_number_of_other_calls(method, receipts, tmp_path):
+    async def script(system):
+        await system.entity(Wallet, "ada").reset()
+        for key in range(200):
+            await getattr(system.entity(Wallet, str(key)), method)()
         return await system.entity(Wallet, "ada").withdraw(30)
 
-    assert run(script, way) == ([30] * 3, 30)
+    assert run(script, "task", store=tmp_path / "store.db") == ([30] * 3, 30)
+    with contextlib.closing(sqlite3.connect(tmp_path / "store.db")) as store:
+        assert store.execute("SELECT count(*) FROM receipts WHERE CAST(once AS TEXT) LIKE '$%'").fetchone() == (
+            receipts,
+        )
+
+
+def test_it_gets_none_if_only_a_call_of_a_failed_callee_has_had_an_effect():
+    async def script(system):
+        await system.entity(Wallet, "ada").reset()
+        with pytest.raises(motet.Error):
+            await system.entity(Wallet, "bob").pass_on_and_fail()
+        return "done"
+
+    assert run(script) == (["done"] * 3, 1)
 
 
 @pytest.mark.parametrize("reads", [0, 31])

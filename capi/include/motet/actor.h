@@ -115,8 +115,8 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *                         own. Accepted: default, blocking, pinned or a dispatcher from the configuration (internal is
  *                         the engine's)
  *   class                 the class whose methods the actor runs. The engine then gives it only the calls that are
- *                         declared for this class (docs/methods.md). Each language sets it for its classes, and durable
- *                         and tasks need it. Accepted: the name of a class with methods, such as accounts
+ *                         declared for this class (docs/methods.md). Each language sets it for its classes. Accepted:
+ *                         the name of a class with methods, such as accounts
  *   mailbox               the name of a mailbox from the configuration (actor.mailbox.<name>), which has its limits and
  *                         priorities. Accepted: any text
  *   mailbox.capacity      how many messages can wait, instead of the configured number. Accepted: 1 to 1000000000
@@ -181,8 +181,8 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  * State:
  *
  *   durable (off)                 on: the fields, rows, posts and reminders of its class are in the store, and outlive
- *                                 the process. Each language sets it for its classes (docs/methods.md). Accepted: on or
- *                                 off
+ *                                 the process. It needs class. Each language sets it for its classes (docs/methods.md).
+ *                                 Accepted: on or off
  *   durable.version (0)           the version of its data. A key that a higher version has changed never runs on a
  *                                 lower one, not even after a rollback. Raise it for a change that old code must not
  *                                 ignore (docs/changes.md). Needs durable. Accepted: 0 to 1000000
@@ -211,7 +211,7 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   durable.open-to-sql           the methods that an application may post to, with any key, by inserting a row into
  *                                 the table inbox (docs/inbox.md). Needs durable. Accepted: the name of a method
  *   tasks                         this node serves the tasks of the class, and runs at most this many at once
- *                                 (docs/tasks.md). Accepted: 1 to 1000000
+ *                                 (docs/tasks.md). It needs class. Accepted: 1 to 1000000
  *   tasks.attempt-timeout         the time after which an attempt without a result or an item has failed. By default
  *                                 that is an hour, unless the task has a timeout. Needs tasks. Accepted: a duration
  *   tasks.cluster-limit           how many of these tasks run at once on all nodes together. Without it, only the limit

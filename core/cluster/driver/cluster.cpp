@@ -521,8 +521,8 @@ Status Cluster::prepare_for_shutdown() {
     return command([](Membership &machine, Now now) { return machine.prepare_for_shutdown(now); });
 }
 
-void Cluster::refused(const Address &by, Code code, const std::string &reason) {
-    feed([&](Membership &machine, Now now) { machine.on_refused(now, by, code, reason); });
+void Cluster::refused(const Address &by, Code code, const std::string &reason, Reason detail) {
+    feed([&](Membership &machine, Now now) { machine.on_refused(now, by, code, reason, detail); });
 }
 
 Status Cluster::wait_up(Nanos timeout) {

@@ -7,7 +7,7 @@
 
 namespace motet {
 
-using Reason = IgnoredPackets::Reason;
+using Ignored = IgnoredPackets::Reason;
 
 Membership::Membership(UniqueAddress self, ClusterSettings settings, Random random,
                        std::shared_ptr<MemberVersions> versions)
@@ -62,9 +62,9 @@ void Membership::on_packet(Now now, const Address &from, std::span<const uint8_t
     if (!packet.ok()) {
         const Code code = packet.status().code();
         node_.ignore(now,
-                     code == Code::TOO_LARGE          ? Reason::oversized
-                     : code == Code::VERSION_MISMATCH ? Reason::unknown_kind
-                                                      : Reason::malformed,
+                     code == Code::TOO_LARGE          ? Ignored::oversized
+                     : code == Code::VERSION_MISMATCH ? Ignored::unknown_kind
+                                                      : Ignored::malformed,
                      from, packet.status().message());
         return;
     }
@@ -90,12 +90,12 @@ bool Membership::check_sender(Now now, const Packet &packet, const Address &from
     const Member *sender = state().find(packet.from);
     const bool known = sender && sender->node.address == from;
     if (sender && !known) {
-        node_.ignore(now, Reason::not_a_member, from, "it speaks for the member at " + sender->node.address.text());
+        node_.ignore(now, Ignored::not_a_member, from, "it speaks for the member at " + sender->node.address.text());
         return false;
     }
     if (packet.to != 0 && packet.to != self().uid) {
         joining_.on_packet_for_previous_instance(now, from);
-        node_.ignore(now, Reason::not_for_us, from, "a packet for an earlier instance of this node");
+        node_.ignore(now, Ignored::not_for_us, from, "a packet for an earlier instance of this node");
         return false;
     }
     const PacketKind kind = kind_of(packet.body);
@@ -109,7 +109,7 @@ bool Membership::check_sender(Now now, const Packet &packet, const Address &from
             suspicions_.on_traffic(packet.from, now.mono);
         }
     } else if (is_for_members_only(kind)) {
-        node_.ignore(now, Reason::not_a_member, from, "it is not a member of this cluster, or not at that address");
+        node_.ignore(now, Ignored::not_a_member, from, "it is not a member of this cluster, or not at that address");
         return false;
     }
     return true;
@@ -250,7 +250,7 @@ void Membership::settle(Now now) {
     }
 }
 
-void Membership::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
+void Membership::on_refused(Now now, const Address &by, Code code, const std::string &reason, Reason detail) {
     if (code == Code::UNREACHABLE) {
         if (!node_.own() && !ended()) {
             node_.explain(now, "this node cannot reach " + by.text() + ": " + reason);
@@ -259,7 +259,7 @@ void Membership::on_refused(Now now, const Address &by, Code code, const std::st
         joining_.on_link_lost(now, by, reason);
         return;
     }
-    if (node_.table() && !ended() && !table_.on_refused(now, by, code, reason)) {
+    if (node_.table() && !ended() && !table_.on_refused(now, by, code, reason, detail)) {
         succession_.on_removed(now);
     }
     downing_.on_refused(by, code);

@@ -45,7 +45,7 @@ class Membership {
     void on_vetted(Now now, const VetJoiner &request, const Status &decision);
     // A node has permanently refused the transport's connection: it has another system name or protocol version, or
     // this instance is quarantined there. UNREACHABLE: the connection broke or was refused, perhaps by a firewall.
-    void on_refused(Now now, const Address &by, Code code, const std::string &reason);
+    void on_refused(Now now, const Address &by, Code code, const std::string &reason, Reason detail = Reason::none);
 
     // Begins to join through seeds, as start() does. Errors: INVALID_STATE (a member already, or has ended),
     // BAD_ADDRESS (none, or not of this system).

@@ -307,10 +307,10 @@ void TableActions::give_up(const Address &address, Code code, const std::string 
 
 // A node that reaches the members but not the table learns of its removal only in this way. If it still has a lease,
 // the cause is another one, and the table resolves it like any broken link.
-bool TableActions::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
+bool TableActions::on_refused(Now now, const Address &by, Code code, const std::string &reason, Reason detail) {
     const std::vector<MemberRow> &rows = rule().content().rows;
     const auto newest = std::find_if(rows.rbegin(), rows.rend(), [&](auto &row) { return row.address == by.text(); });
-    if (newest != rows.rend() && reason.find(kKeyIsNotAccepted) != std::string::npos) {
+    if (newest != rows.rend() && detail == Reason::unknown_key) {
         copy_.heard(now.mono, newest->uid);  // an older row with that address is of an earlier process
     }
     // Nodes with different protocols refuse each other. Only the younger one gives up, so that the other can go on.

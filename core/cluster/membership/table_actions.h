@@ -42,7 +42,7 @@ class TableActions {
     // Returns whether gossip may be merged.
     bool check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip);
     // See Membership::on_refused(). Returns whether this node is still a member.
-    bool on_refused(Now now, const Address &by, Code code, const std::string &reason);
+    bool on_refused(Now now, const Address &by, Code code, const std::string &reason, Reason detail);
 
     // Returns why this node is not a member yet, or has no lease.
     std::string situation() const;

@@ -4,9 +4,9 @@
 #include <iterator>
 
 #include "core/base/assertion.h"
+#include "core/call/post.h"
 #include "core/durable/step/stored_message.h"
 #include "core/local/actor/ask/ask.h"
-#include "core/local/message/post.h"
 
 namespace motet::durable {
 

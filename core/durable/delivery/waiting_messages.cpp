@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "core/call/deferral.h"
 #include "core/durable/report/actor_names.h"
-#include "core/local/actor/ask/deferral.h"
 
 namespace motet::durable {
 
@@ -19,11 +19,11 @@ constexpr Nanos kOldMessage = 10 * kSecond;
 constexpr size_t kMaxWaitingProblems = 10;
 
 static std::string describe_error(const std::string &error) {
-    return error.empty()                      ? ""
-           : error.starts_with(kNeedsRelease) ? ", because " + error +
-                                                    ". Deploy such a release on all hosts; to give that work up, "
-                                                    "use `motet state discard`"
-                                              : ", and has failed: " + error;
+    return error.empty()           ? ""
+           : awaits_release(error) ? ", because " + error +
+                                         ". Deploy such a release on all hosts; to give that work up, "
+                                         "use `motet state discard`"
+                                   : ", and has failed: " + error;
 }
 
 void WaitingMessages::add(const Layout &layout, const store::Waiting &partition, store::Millis now) {
@@ -53,8 +53,7 @@ void WaitingMessages::write_to(StoreReport &report) const {
         }
         if (path.age >= kOldMessage) {
             std::string text = describe_waiting(path.count, oldest, path.age) + describe_error(path.error);
-            const ProblemKind kind =
-                path.error.starts_with(kNeedsRelease) ? ProblemKind::mismatch : ProblemKind::backlog;
+            const ProblemKind kind = awaits_release(path.error) ? ProblemKind::mismatch : ProblemKind::backlog;
             report.waiting.problems.push_back({kind, std::move(text), oldest, path.age, name});
         }
     }

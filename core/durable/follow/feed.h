@@ -5,9 +5,9 @@
 
 #include <deque>
 
+#include "core/call/follow.h"
 #include "core/durable/step/progress.h"
 #include "core/durable/step/step_rows.h"
-#include "core/local/message/follow.h"
 #include "core/store/store.h"
 
 namespace motet::durable {

@@ -3,12 +3,13 @@
 #include <msgpack.hpp>
 
 #include "core/base/assertion.h"
+#include "core/call/deferral.h"
+#include "core/call/post_repeater.h"
 #include "core/durable/follow/followers.h"
 #include "core/durable/follow/page_check.h"
 #include "core/durable/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"

@@ -3,11 +3,11 @@
 #include <msgpack.hpp>
 
 #include "core/base/assertion.h"
+#include "core/call/deferral.h"
 #include "core/durable/follow/page_check.h"
 #include "core/durable/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
@@ -115,7 +115,8 @@ void Followers::take(std::shared_ptr<Question> question, Nanos now) {
     const Status status =
         question->message->type() == types::follow ? add_follower(question, now) : add_progress(*question, now);
     if (!status.ok()) {
-        refuse(*question, status.code(), name_in_text({layout_.path, question->key}) + ": " + status.message());
+        refuse(*question, status.code(), name_in_text({layout_.path, question->key}) + ": " + status.message(),
+               status.reason());
     }
 }
 
@@ -130,8 +131,9 @@ Status Followers::add_follower(const std::shared_ptr<Question> &question, Nanos 
         const std::string_view of_class = std::string_view(layout_.path).substr(layout_.path.rfind('/') + 1);
         if (Contracts::of(question->message->sender()->system())
                 .is_allowed_elsewhere(of_class, &contract::Hosting::followed, what)) {
-            return {Code::UNHANDLED,
-                    std::string(kNeedsRelease) + "this one does not let callers follow " + excerpt(cursor->what)};
+            return Status(Code::UNHANDLED,
+                          stored_error("this one does not let callers follow " + excerpt(cursor->what), true))
+                .with(Reason::given_back);
         }
         const std::vector<std::string> &open = layout_.settings.followed;
         return {Code::UNTRUSTED, excerpt(cursor->what) +

@@ -7,9 +7,9 @@
 #include <mutex>
 
 #include "core/base/lock_check.h"
+#include "core/call/follow.h"
 #include "core/features/contract/schema.h"
 #include "core/local/actor/extensions.h"
-#include "core/local/message/follow.h"
 
 namespace motet::durable {
 

@@ -1,8 +1,8 @@
 #include "core/durable/step/call_receipts.h"
 
+#include "core/call/call_keys.h"
 #include "core/durable/step/origin.h"
 #include "core/durable/step/stored_message.h"
-#include "core/local/actor/ask/call_keys.h"
 #include "core/local/actor/next_message.h"
 #include "core/store/rules.h"
 
@@ -48,6 +48,30 @@ void CallReceipts::add(const Step &step) {
     }
 }
 
+static store::Receipt receipt_of(store::ActorId actor, std::string_view id, store::Millis expires,
+                                 std::string_view type, Bytes data) {
+    constexpr int32_t kNoPartition = -1;  // the writer has no call that waits for such a receipt
+    return {.actor = std::move(actor),
+            .once = std::string(id),
+            .expires = expires,
+            .type = std::string(type),
+            .data = {data.begin(), data.end()},
+            .partition = kNoPartition};
+}
+
+static store::Millis expiry_of_receipt(Nanos lasts, const Layout &layout, store::Millis now) {
+    return now + (lasts > 0 ? lasts : layout.settings.remember_ids) / kMillisecond;
+}
+
+std::vector<store::Receipt> receipts_of(const CarriedReplies &carried, const Layout &layout, store::Millis now) {
+    std::vector<store::Receipt> receipts;
+    for (const PassiveReply &each : carried.replies) {
+        receipts.push_back(receipt_of({std::string(each.path), {each.key.begin(), each.key.end()}}, each.id,
+                                      expiry_of_receipt(carried.lasts, layout, now), each.type, each.data));
+    }
+    return receipts;
+}
+
 void add_receipts(HeldStep &held, const Status &failure, const Layout &layout, store::Millis now) {
     const std::optional<DerivedKey> key = held.cause ? DerivedKey::in(held.cause->payload()) : std::nullopt;
     if (!key || !(failure.ok() || failure.code() == Code::REFUSAL)) {
@@ -62,30 +86,24 @@ void add_receipts(HeldStep &held, const Status &failure, const Layout &layout, s
     const auto replace_reply = [&](const ByteVector &marked) {
         reply->message.reset(Envelope::certain(sent.type(), marked, sent.sender(), sent.trace()));
     };
-    if (!held.step->changes_store() && !(held.keys && held.keys->may_have_effect())) {
+    const CarriedReplies carried = CarriedReplies::in(held.cause->payload());
+    const bool is_due = carried.are_due && sent.payload().size() <= kMaxRememberedReply;
+    if (!is_due && !held.step->changes_store() && !(held.keys && held.keys->may_have_effect())) {
         return replace_reply(marked_as_passive(sent.payload(), held.id->path, held.id->key));
     }
-    const store::Millis expires = now + (key->lasts > 0 ? key->lasts : layout.settings.remember_ids) / kMillisecond;
-    const auto add = [&](store::ActorId actor, std::string_view id, std::string_view type, Bytes data) {
-        constexpr int32_t kNoPartition = -1;  // the writer has no call that waits for such a receipt
-        held.step->bytes += data.size() + store::kRowSize;
-        held.step->receipts.push_back({.actor = std::move(actor),
-                                       .once = std::string(id),
-                                       .expires = expires,
-                                       .type = std::string(type),
-                                       .data = {data.begin(), data.end()},
-                                       .partition = kNoPartition});
-    };
-    for (const PassiveReply &each : PassiveReply::in(held.cause->payload())) {
-        add({std::string(each.path), {each.key.begin(), each.key.end()}}, each.id, each.type, each.data);
-    }
+    std::vector<store::Receipt> &receipts = held.step->receipts = receipts_of(carried, layout, now);
+    const store::Millis expires = expiry_of_receipt(key->lasts, layout, now);
     if (sent.payload().size() > kMaxRememberedReply) {
         const store::Message error =
             make_failure(Code::TOO_LARGE, "the call has taken effect in an earlier attempt of its caller, but only a "
                                           "result of up to 1 MiB is kept");
-        add(*held.id, key->id, error.type, view_of(error.data));
+        receipts.push_back(receipt_of(*held.id, key->id, expires, error.type, view_of(error.data)));
     } else {
-        add(*held.id, key->id, TypeTable::of_process().name(sent.type()), sent.payload());
+        receipts.push_back(
+            receipt_of(*held.id, key->id, expires, TypeTable::of_process().name(sent.type()), sent.payload()));
+    }
+    for (const store::Receipt &each : receipts) {
+        held.step->bytes += each.data.size() + store::kRowSize;
     }
     replace_reply(marked_as_stored(sent.payload()));
 }

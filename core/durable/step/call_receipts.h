@@ -46,6 +46,9 @@ class CallReceipts {
     std::map<std::string, std::optional<store::Receipt>, std::less<>> known_;
 };
 
+// Returns the receipts of the replies that a call or post has carried to a class with this layout.
+std::vector<store::Receipt> receipts_of(const CarriedReplies &carried, const Layout &layout, store::Millis now);
+
 // Gives a step that has ended a receipt with its reply, if its call has a derived key and has had an effect. That can
 // be one of a call that the step has made, which is why a refusal can need a receipt too. It also stores the
 // replies that the call carries. A step without an effect only marks its reply as one to be carried.

@@ -2,6 +2,7 @@
 
 #include "core/base/assertion.h"
 #include "core/base/text.h"
+#include "core/call/deferral.h"
 #include "core/durable/schedule/schedule.h"
 #include "core/durable/step/origin.h"
 #include "core/durable/step/row_reader.h"
@@ -9,7 +10,6 @@
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/continuations.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/lifecycle/failure_log.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
@@ -71,8 +71,8 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
     held.attempt = message.attempts + 1;
     step.fate =
         fate_of(cause_of_failure(held, code, listener), listener, message.attempts + 1 >= layout.settings.attempts);
-    step.error = std::string(step.fate == Fate::awaits_release ? kNeedsRelease : "") +
-                 printable(std::string_view(failure.message()).substr(0, kMaxError));
+    step.error = stored_error(printable(std::string_view(failure.message()).substr(0, kMaxError)),
+                              step.fate == Fate::awaits_release);
     step.bytes += message.data.size();  // its batch can have a copy
     if (step.comes_again()) {
         return;
@@ -82,8 +82,8 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
         code == Code::REFUSAL || (is_of_call && (is_declined(code) || (step.is_rejection && code == Code::NOT_STORED)));
     const Code told = keeps_code ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
     const bool is_deferred = is_of_call && held.wait != CallCheck::Wait::no;
-    step.reply = std::make_unique<store::Message>(
-        make_failure(told, is_deferred ? deferral_text(failure.message()) : std::string(failure.message())));
+    const Status error = is_deferred ? deferral(told, failure.message()) : Status(told, failure.message());
+    step.reply = std::make_unique<store::Message>(make_failure(told, error.message(), error.reason()));
     if (!message.schedule.empty()) {
         (void)repeat_reminder(step, now);
     }
@@ -145,20 +145,19 @@ bool holds_next_step(const Step &step, const Layout &layout) {
            (step.rows && (step.rows->has_long_clear || std::ranges::any_of(step.rows->changes, is_unique)));
 }
 
-CallRecord::Kind kind_of_call(const Envelope *message, const store::Message *stored) {
-    using Kind = CallRecord::Kind;
+const char *kind_of_call(const Envelope *message, const store::Message *stored) {
     if (stored) {
-        return stored->is_of_task                                  ? Kind::task_outcome
-               : Origin::kind_of(*stored) == Origin::Kind::outcome ? Kind::post_outcome
-               : stored->name.empty()                              ? Kind::post
-                                                                   : Kind::reminder;
+        return stored->is_of_task                                  ? "task outcome"
+               : Origin::kind_of(*stored) == Origin::Kind::outcome ? "post outcome"
+               : stored->name.empty()                              ? "post"
+                                                                   : "reminder";
     }
     const Call *call = message ? Call::of(message->sender()) : nullptr;
-    return !message                              ? Kind::start
-           : message->type() == types::post_stop ? Kind::stop
-           : !call                               ? Kind::tell
-           : call->is_stream()                   ? Kind::stream
-                                                 : Kind::ask;
+    return !message                              ? "start"
+           : message->type() == types::post_stop ? "stop"
+           : !call                               ? "tell"
+           : call->is_stream()                   ? "stream"
+                                                 : "ask";
 }
 
 // Stands for the target of an ask while earlier steps are unconfirmed. An ask cannot wait for its own step, whose
@@ -301,13 +300,13 @@ Inbox::Popped DurableActor::take_own(bool yields) {
         stored_.pop_front();
     }
     taken_.fetch_add(1, std::memory_order_relaxed);
-    if (const MethodRules *rules = method_rules_of(cell_); checked.refusal.ok()) {
+    if (const auto *rules = static_cast<const CallRules *>(method_rules_of(cell_)); checked.refusal.ok()) {
         checked = message->type() == 0 ? CallCheck{{Code::FAILED, "this process cannot use the name of its type"}}
                   : rules              ? rules->check(open_.of_class, *message, is_outcome)
                                        : CallCheck();
     }
     if (checked.refusal.ok()) {
-        return {.envelope = message, .is_reminder = is_reminder, .is_admitted = true};
+        return {.envelope = message, .is_scheduled = is_reminder, .is_admitted = true};
     }
     refuse_own(OwnedEnvelope(message), checked);
     return {.again = true};

@@ -1,7 +1,7 @@
 #include "core/durable/step/incoming_posts.h"
 
+#include "core/call/deferral.h"
 #include "core/local/actor/ask/ask.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/system.h"
 
@@ -147,14 +147,17 @@ void IncomingPosts::release(OwnedEnvelope post) { end_taken(size_of(*post)); }
 // A dead letter says that the post has no effect, so a caller must not get one for a post that may be stored.
 void IncomingPosts::refuse(OwnedEnvelope post, Code code, std::string_view why) {
     const int64_t size = size_of(*post);
-    if (const Status error(code, std::string(why)); is_deferral(error) && defer_call(*post, error, actor_)) {
-        post = nullptr;
-    } else if (code != Code::OUTCOME_UNKNOWN) {
+    if (code != Code::OUTCOME_UNKNOWN) {
         actor_.system().dead_letters().take(post.release(), code, actor_, 0, why);
     } else if (!Ask::fail(post->sender(), post->trace(), code, std::string(why), &actor_)) {
         actor_.system().dead_letters().take(post.release(), Code::STOPPED, actor_, 0, why);
     }
     end_taken(size);
+}
+
+void IncomingPosts::refuse(OwnedEnvelope post, const Status &why) {
+    is_deferral(why) && defer_call(*post, why, actor_) ? release(std::move(post))
+                                                       : refuse(std::move(post), why.code(), why.message());
 }
 
 void IncomingPosts::put_back(OwnedEnvelope post) {

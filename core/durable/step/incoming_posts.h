@@ -57,6 +57,7 @@ class IncomingPosts {
     void confirm(OwnedEnvelope post) MOTET_OUTWARD;
     void release(OwnedEnvelope post) MOTET_OUTWARD;  // it gets its answer from elsewhere
     void refuse(OwnedEnvelope post, Code code, std::string_view why) MOTET_OUTWARD;
+    void refuse(OwnedEnvelope post, const Status &why) MOTET_OUTWARD;
     void put_back(OwnedEnvelope post) MOTET_OUTWARD;
 
   private:

@@ -69,6 +69,7 @@ Ptr<CallKeys> OpenStep::call_keys(Nanos remember_ids) {
     } else if (const auto key = !held.keys && held.cause ? DerivedKey::in(held.cause->payload()) : std::nullopt) {
         const std::string work = std::string(key->id) + '\0' + id_.path + '\0' + id_.key;
         held.keys = make_counted<CallKeys>(derived_id(work), key->lasts);
+        held.keys->inherit(CarriedReplies::in(held.cause->payload()));
     }
     return held.keys;
 }

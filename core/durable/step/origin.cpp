@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "core/base/hash.h"
+#include "core/call/post.h"
 #include "core/durable/step/stored_message.h"
 #include "core/features/contract/content_hash.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
-#include "core/local/message/post.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -63,7 +63,7 @@ void add_failure(store::Batch &batch, const store::Message &post, const Status &
     const Origin origin = Origin::of(post);
     if (origin.kind == Origin::Kind::caller) {
         add_receipt(batch, post, origin, name_of_type(types::failure),
-                    string_of(encode_stored_failure(failure.code(), failure.message())));
+                    string_of(with_reason(encode_stored_failure(failure.code(), failure.message()), failure.reason())));
     } else if (origin.kind == Origin::Kind::call) {
         store::Message notice = make_failure(failure.code(), failure.message());
         notice.trace = post.trace;
@@ -206,10 +206,10 @@ Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes
     return row;
 }
 
-store::Message make_failure(Code code, std::string_view text) {
+store::Message make_failure(Code code, std::string_view text, Reason reason) {
     store::Message failure;
     failure.type = name_of_type(types::failure);
-    failure.data = string_of(encode_failure(code, text.substr(0, 64 << 10)));
+    failure.data = string_of(with_reason(encode_failure(code, text.substr(0, 64 << 10)), reason));
     return failure;
 }
 

@@ -5,9 +5,9 @@
 
 #include <string>
 
+#include "core/call/post.h"
 #include "core/durable/step/fate.h"
 #include "core/local/message/message.h"
-#include "core/local/message/post.h"
 #include "core/store/store.h"
 
 namespace motet {
@@ -98,7 +98,7 @@ store::Post post_of(store::Message message);
 // Returns what a step keeps of the reply to a post; no type if it is not worth keeping. Errors: those of make_row().
 Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes payload);
 
-store::Message make_failure(Code code, std::string_view text);
+store::Message make_failure(Code code, std::string_view text, Reason reason = Reason::none);
 
 Listener listener_of(const store::Message &message);
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "core/base/assertion.h"
+#include "core/call/deferral.h"
 #include "core/durable/report/actor_names.h"
 #include "core/local/actor/ask/call.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
@@ -48,9 +48,9 @@ void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
         }
     };
     if (asker && asker->is_ask() && wait != CallCheck::Wait::no && told == Code::TYPE_MISMATCH && !is_declined(code)) {
-        const ByteVector deferral = encode_deferral(*cause, {told, std::string(text)}, actor);
+        const ByteVector returned = encode_deferral(*cause, deferral(told, text), actor);
         failures.push_back(
-            {hold(asker), OwnedEnvelope(Envelope::certain(types::failure, deferral, &actor, cause->trace()))});
+            {hold(asker), OwnedEnvelope(Envelope::certain(types::failure, returned, &actor, cause->trace()))});
         asker->add_holder();  // the ask stays open, and must not end when this actor stops
     } else if (asker && (!is_declined(code) || code == Code::REFUSAL)) {
         notify(asker, *cause);
@@ -103,7 +103,7 @@ static void count_run(const HeldStep &held, System &system) {
 }
 
 void HeldStep::release(System &system) {
-    const bool is_hook = call.kind == CallRecord::Kind::start || call.kind == CallRecord::Kind::stop;
+    const bool is_hook = call.kind == std::string_view("start") || call.kind == std::string_view("stop");
     if (tag != 0 && (!is_hook || call.code != Code::OK)) {
         system.monitor().calls().add(tag, call, error);
         if (method && wait == CallCheck::Wait::no) {

@@ -6,9 +6,10 @@
 #include <list>
 
 #include "core/base/pool_allocator.h"
+#include "core/call/call_keys.h"
+#include "core/call/call_rules.h"
 #include "core/durable/step/step_spans.h"
 #include "core/durable/step/writer_queue.h"
-#include "core/local/actor/ask/call_keys.h"
 #include "core/local/actor/method_rules.h"
 #include "core/local/actor/monitor/recent_calls.h"
 #include "core/local/actor/monitor/runs.h"

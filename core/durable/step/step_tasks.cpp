@@ -109,9 +109,8 @@ Status task_timeout(const store::Task &task, const TaskTerms &terms) {
 }
 
 const store::Task *refused_task(const Step &step, const Status &why) {
-    const auto found = std::ranges::find_if(step.new_tasks, [&why](const store::TaskChange &task) {
-        return why.message() == store::name_is_taken(*task).message();
-    });
+    const auto found = std::ranges::find_if(
+        step.new_tasks, [&why](const store::TaskChange &task) { return why.is_about(store::subject_of(*task)); });
     return found == step.new_tasks.end() ? nullptr : found->get();
 }
 

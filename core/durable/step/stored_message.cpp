@@ -3,16 +3,16 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "core/call/deferral.h"
+#include "core/call/post.h"
 #include "core/durable/step/origin.h"
 #include "core/durable/step/step.h"
 #include "core/durable/step/step_spans.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/fields.h"
-#include "core/local/message/post.h"
 #include "core/store/inbox.h"
 #include "core/store/rules.h"
 
@@ -58,7 +58,7 @@ Status check_posted(const Contracts &contracts, const store::Message &post, cons
     auto [refusal, wait] = contracts.methods().check_arguments(*reader, payload, sender);
     return wait == CallCheck::Wait::for_host ? Status()
            : wait == CallCheck::Wait::no     ? std::move(refusal)
-                                             : Status(refusal.code(), deferral_text(refusal.message()));
+                                             : deferral(refusal.code(), refusal.message());
 }
 
 }  // namespace

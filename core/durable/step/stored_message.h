@@ -2,6 +2,7 @@
 // Knows: which payloads can be stored, and how they name their key. Must never know: steps.
 #pragma once
 
+#include "core/call/call_rules.h"
 #include "core/durable/report/actor_names.h"
 #include "core/durable/step/layout.h"
 #include "core/local/actor/method_rules.h"

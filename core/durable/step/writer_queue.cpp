@@ -14,9 +14,9 @@ void answer(const Question &question, TypeId type, Bytes payload) {
     }
 }
 
-void refuse(const Question &question, Code code, const std::string &why) {
+void refuse(const Question &question, Code code, const std::string &why, Reason reason) {
     if (question.is_awaited()) {
-        Ask::fail(*question.message, code, why, nullptr);
+        Ask::fail(question.message->sender(), question.message->trace(), code, why, nullptr, reason);
     }
 }
 

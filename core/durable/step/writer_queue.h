@@ -51,7 +51,7 @@ struct Question {
 
 // Reply to a question, unless its caller has given up.
 void answer(const Question &question, TypeId type, Bytes payload) MOTET_OUTWARD;
-void refuse(const Question &question, Code code, const std::string &why) MOTET_OUTWARD;
+void refuse(const Question &question, Code code, const std::string &why, Reason reason = Reason::none) MOTET_OUTWARD;
 
 struct ReceiptLookup;
 

@@ -5,12 +5,13 @@
 
 #include "core/base/assertion.h"
 #include "core/base/text.h"
+#include "core/call/call_keys.h"
+#include "core/call/deferral.h"
 #include "core/durable/step/output.h"
 #include "core/durable/step/step_spans.h"
 #include "core/durable/step/stored_message.h"
 #include "core/durable/task/task_payloads.h"
 #include "core/features/contract/contracts.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -162,12 +163,13 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
     const auto done = [this, post, is_wanted = !attempt.terms.done.type.empty()](Status status, Envelope *envelope) {
         const OwnedEnvelope own(envelope);
         const auto reply = std::make_shared<Result<store::Message>>(result_of_task(is_wanted ? envelope : nullptr));
-        post([this, reply, code = status.code(), text = std::string(status.message()),
+        post([this, reply, code = status.code(), reason = status.reason(), text = std::string(status.message()),
               at = system_.clock().mono()](Attempt &running) {
             if (running.span) {
                 running.span->note_return(at);
             }
-            code == Code::OK ? on_reply(running, std::move(*reply)) : on_failure(running, {code, text});
+            code == Code::OK ? on_reply(running, std::move(*reply))
+                             : on_failure(running, Status(code, text).with(reason));
         });
     };
     TraceContext trace = restored_trace(system_, task.trace);
@@ -177,9 +179,10 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
         attempt.trace = stored_trace(system_, trace);
     }
     const std::string name = is_last_attempt(task, attempt.terms) ? name_of_task(task) : "";
+    options.is_attempt = true;
     options.last_attempt_of = name;
     const auto keys = make_counted<CallKeys>(attempt.terms.id, 0);
-    options.inner_keys = keys.get();
+    options.inner_scope = keys.get();
     Result<Ptr<Ask>> sent = Ask::send(system_, *attempt.child, learn_type(task.type),
                                       call_of_attempt(call, attempt.terms.id, task.attempts + 1), options, trace, done);
     attempt.ask = sent.ok() ? std::move(sent.value()) : nullptr;
@@ -220,8 +223,9 @@ void TaskAttempts::on_reply(Attempt &attempt, Result<store::Message> reply) {
 
 void TaskAttempts::on_failure(Attempt &attempt, const Status &of_child) {
     MOTET_ASSERT(!attempt.held);
-    const Status failure = attempt.child ? with_kind_for_child(of_child, *attempt.child, attempt.task.kind)
-                                         : Status(of_child.code(), of_child.message());
+    const Status failure = (attempt.child ? with_kind_for_child(of_child, *attempt.child, attempt.task.kind)
+                                          : Status(of_child.code(), of_child.message()))
+                               .with(of_child.reason());
     if (attempt.span) {
         attempt.span->note_outcome(failure.code(), failure.message());
     }

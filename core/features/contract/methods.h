@@ -12,8 +12,8 @@
 
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
+#include "core/call/call_rules.h"
 #include "core/features/contract/schema.h"
-#include "core/local/actor/method_rules.h"
 
 namespace motet {
 class Contracts;
@@ -21,7 +21,7 @@ class Contracts;
 
 namespace motet::contract {
 
-class Methods final : public MethodRules {
+class Methods final : public CallRules {
   public:
     Methods(const Contracts &contracts, const Clock &clock) : contracts_(contracts), clock_(clock) {}
 

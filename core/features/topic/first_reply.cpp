@@ -43,7 +43,7 @@ Code FirstReply::ask_remote(const Envelope &question, ActorRef &receiver) {
             if (reply) {
                 self->deliver(reply);
             } else {
-                Ask::fail(self.get(), trace, status.code(), status.message(), nullptr);
+                Ask::fail(self.get(), trace, status.code(), status.message(), nullptr, status.reason());
             }
         });
     if (!sent.ok()) {

@@ -28,7 +28,7 @@ class System;
 // Tells the parent of an entity whether the entity is in use. Any thread can use it.
 class Usage {
   public:
-    // The entity takes a message. is_scheduled: it is that of a timer or a reminder.
+    // The entity takes a message. is_scheduled: it was scheduled, as that of a timer is.
     void note(bool is_scheduled) {
         is_scheduled ? (void)bits_.fetch_or(kScheduled, std::memory_order_relaxed)
                      : bits_.store(kUsed, std::memory_order_relaxed);

@@ -59,7 +59,7 @@ class ActorTimers {
     bool ticked() const { return ticked_; }
 
     // Makes the message that the actor has just taken count as that of a timer.
-    void note_reminder() { ticked_ = true; }
+    void note_scheduled() { ticked_ = true; }
 
     // Notes that the actor has handled a message.
     void handled();

@@ -8,6 +8,7 @@
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/terminate.h"
+#include "core/local/actor/method_rules.h"
 #include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/remote_family.h"
 #include "core/local/actor/system.h"
@@ -83,13 +84,6 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
     case types::child_envelope:
         pass_to_child(cell, message);
         return nullptr;
-    case types::post:  // an input gate has not taken it. An actor of the engine may still pass it on
-        if (!cell.props().has_program_handlers()) {
-            return message;
-        }
-        cell.system().dead_letters().take(message, Code::UNHANDLED, cell, 0,
-                                          "only a durable class accepts posts and idempotency keys");
-        return nullptr;
     case types::identify:
         echo(cell, *message, types::actor_identity);
         break;
@@ -99,8 +93,13 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
     case types::catch_up_mark:
         return_mark(cell, *message);
         break;
-    default:
-        return message;
+    default:  // an actor of the engine may still pass on what no input gate has taken
+        if (!is_for_gate(type) || !cell.props().has_program_handlers()) {
+            return message;
+        }
+        const MethodRules *rules = cell.system().extensions().methods();
+        cell.system().dead_letters().take(message, Code::UNHANDLED, cell, 0, rules ? rules->why_needs_gate() : "");
+        return nullptr;
     }
     release_handled(cell, message);
     return nullptr;

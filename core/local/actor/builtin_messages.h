@@ -4,6 +4,7 @@
 
 #include "core/local/message/message.h"
 #include "core/local/message/type_table.h"
+#include "core/local/message/wrapper.h"
 
 namespace motet {
 
@@ -11,7 +12,7 @@ class Cell;
 
 // Returns whether receive_builtin() must see a message of this type before a behavior gets it.
 constexpr bool is_builtin(TypeId type) {
-    return type < types::first_user && (is_signal(type) || type == types::child_envelope || type == types::post);
+    return type < types::first_user && (is_signal(type) || type == types::child_envelope || is_for_gate(type));
 }
 
 // Takes such a message. Returns what is left for the behavior, if anything: a tick becomes the message of its timer.

@@ -17,8 +17,8 @@ static std::string reason(Code cause, uint64_t limit, std::string_view why) {
            (limit == 0 ? "" : ": " + std::to_string(limit) + " bytes are allowed");
 }
 
-Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit,
-                       std::string_view why) noexcept {
+Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit, std::string_view why,
+                       Reason detail) noexcept {
     if (target.awaits_answer() && envelope->type() != types::failure) {  // the answer is lost, and no other will come
         const char *type = system_.types().name(envelope->type());
         Ask::fail(&target, envelope->trace(), code_retriable(cause) ? Code::TRANSPORT : cause,  // its handler has run
@@ -32,7 +32,7 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, u
     if (cause == Code::STOPPED) {
         Drain::note_unhandled(*envelope, target);
     }
-    return take(envelope, cause, target.public_path(), limit, why);
+    return take(envelope, cause, target.public_path(), limit, why, nullptr, detail);
 }
 
 void DeadLetters::decline(Envelope *envelope, Code code, const ActorRef &handler, std::string_view text) noexcept {
@@ -99,7 +99,7 @@ static Hops public_hops(const Envelope &message) {
 }
 
 Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place, uint64_t limit, std::string_view why,
-                       const char *type) noexcept {
+                       const char *type, Reason detail) noexcept {
     if (cause == Code::STOPPED && answer_for_missing(*envelope)) {
         envelope->destroy();
         return Code::OK;
@@ -130,10 +130,11 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place,
         keep(body);
         count(cause, 1);
     }
-    Ask::fail(*envelope, cause, ask + " to " + target + ": " + reason(cause, limit, why), nullptr);
+    Ask::fail(envelope->sender(), envelope->trace(), cause, ask + " to " + target + ": " + reason(cause, limit, why),
+              nullptr, detail);
     if (is_reported) {
         system_.monitor().note_lost(cause, target, body.type);
-        if (!is_task_attempt(*envelope)) {
+        if (!is_attempt(*envelope)) {
             log(body, why);
         }
         publish(body);

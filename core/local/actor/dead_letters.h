@@ -42,10 +42,10 @@ class DeadLetters {
     // Takes a message that cannot be delivered to target. Returns cause, so that deliver() can return it. For an
     // Identify to a stopped actor it returns OK, because that gets an answer. limit: of the payload, if that is too
     // large. why: more detail than the cause. type: its name, if it has no number.
-    Code take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit = 0,
-              std::string_view why = {}) noexcept MOTET_OUTWARD;
+    Code take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit = 0, std::string_view why = {},
+              Reason detail = Reason::none) noexcept MOTET_OUTWARD;
     Code take(Envelope *envelope, Code cause, const std::string &target, uint64_t limit = 0, std::string_view why = {},
-              const char *type = nullptr) noexcept MOTET_OUTWARD;
+              const char *type = nullptr, Reason detail = Reason::none) noexcept MOTET_OUTWARD;
 
     // Takes a message that its handler has declined with this code. A refusal is the regular answer to an ask, and
     // makes a dead letter only if no caller can be told.

@@ -2,7 +2,6 @@
 
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/continuations.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/builtin_messages.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
@@ -40,12 +39,12 @@ void note_usage(Cell &cell, const Inbox::Popped &popped) {
     const TypeId type = popped.envelope->type();
     Usage &usage = cell.state().usage();
     const bool is_scheduled =
-        type == types::continuation ? usage.is_scheduled() : type == types::timer_tick || popped.is_reminder;
+        type == types::continuation ? usage.is_scheduled() : type == types::timer_tick || popped.is_scheduled;
     if (type != types::catch_up_mark) {
         usage.note(is_scheduled);
     }
     if (is_scheduled && type != types::timer_tick && cell.output_gate() && cell.state().cold().timers) {
-        cell.timers().note_reminder();  // its handlers never overlap
+        cell.timers().note_scheduled();  // its handlers never overlap
     }
 }
 
@@ -124,7 +123,7 @@ HandlerObserver *handler_observer_of(const Cell &cell) {
     return cold ? cold->handler_observer.get() : nullptr;
 }
 
-// A proxy can have a copy of the props, but its node may run another release than the actor behind it.
+// A proxy can have a copy of the props, but its node may have other methods than that of the actor behind it.
 const MethodRules *method_rules_of(const Cell &cell) {
     const Props &props = cell.props();
     return props.class_type != 0 && props.has_program_handlers() && !props.is_proxy
@@ -142,12 +141,12 @@ static void show_skipped(Cell &cell, const Envelope &message) {
 
 // An actor gets the result of its own method if it has told itself the call, as a timer does. No caller waits for it.
 static bool admit_call(Cell &cell, const MethodRules &rules, Envelope *message) {
-    const auto [refusal, wait] = rules.check(cell.props().class_type, *message, false);
+    const Status refusal = rules.admit(cell.props().class_type, *message);
     if (refusal.ok() && !(message->sender() == &cell && rules.is_result(message->type()))) {
         return true;
     }
     show_skipped(cell, *message);
-    if (refusal.ok() || (wait != CallCheck::Wait::no && defer_call(*message, refusal, cell))) {
+    if (refusal.ok() || (refusal.reason() == Reason::given_back && rules.give_back(*message, refusal, cell))) {
         message->destroy();
     } else {
         cell.system().dead_letters().take(message, refusal.code(), cell, 0, refusal.message());

@@ -1,10 +1,10 @@
 #include "core/local/actor/run_span.h"
 
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/path.h"
-#include "core/local/message/fields.h"
 
 namespace motet {
 
@@ -111,17 +111,12 @@ TraceContext begin_traced_handler(Cell &actor, const Envelope &message, std::sha
     if (actor.output_gate() && !is_hook) {
         return actor.output_gate()->trace();
     }
-    if (!props.has_program_handlers() || props.is_proxy || is_task_attempt(message) ||
+    if (!props.has_program_handlers() || props.is_proxy || is_attempt(message) ||
         (is_hook && (actor.state().is_entity() || props.class_type != 0))) {
         return message.trace();
     }
     span = std::make_shared<RunSpan>(actor.system(), run_of_message(actor, message));
     return span->span().context;
-}
-
-bool is_task_attempt(const Envelope &message) {
-    return message.type() >= types::first_user && Call::of(message.sender()) &&
-           find_folded_field(message.payload(), "$task").is(Field::Kind::text);
 }
 
 }  // namespace motet

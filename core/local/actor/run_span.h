@@ -1,4 +1,4 @@
-// The spans of the engine. Each run of a program's handler has one, and so has each call, post and task on the side of
+// The spans of the engine. Each run of a program's handler has one, and so has each call on the side of
 // its sender. A service graph pairs them by their kinds. The actors that only pass a message on have none.
 // Source: the semantic conventions of OpenTelemetry for RPC and messaging.
 #pragma once
@@ -11,7 +11,7 @@
 namespace motet {
 
 // Starts the span of a sender, with the kind client or producer. REQUIRES: the trace is recorded.
-// receiver: its public path; empty for a task.
+// receiver: its public path; empty if any node can take the work.
 std::unique_ptr<Span> start_send(System &system, SpanKind kind, std::string_view type, const std::string &receiver,
                                  const TraceContext &trace);
 
@@ -19,9 +19,9 @@ std::unique_ptr<Span> start_send(System &system, SpanKind kind, std::string_view
 void finish_with_outcome(System &system, std::unique_ptr<Span> span, Code code, std::string_view text);
 
 struct Run {
-    SpanKind kind;  // server for a call, consumer for a post or task, and internal if its sender has no span
+    SpanKind kind;  // server for a call, consumer for queued work, and internal if its sender has no span
     std::string_view type;
-    std::string actor;   // its public path; for a task, that of the actor that has started it
+    std::string actor;   // its public path; for an attempt, that of the actor that has started the work
     TraceContext cause;  // recorded
     int32_t attempt = 1;
     Nanos waited = -1;     // since it has arrived, or was due; negative: unknown
@@ -30,7 +30,7 @@ struct Run {
 };
 
 // The span of one run. It ends when it is destroyed, because a run can go on after its handler has returned: in a
-// continuation, or until its step is committed.
+// continuation, or until its output gate has released it.
 class RunSpan {
   public:
     RunSpan(System &system, const Run &run);
@@ -62,9 +62,5 @@ Run run_of_message(const Cell &actor, const Envelope &message);
 // Returns the context in which a handler begins, and starts its span unless it needs none or gets it elsewhere.
 // REQUIRES: the trace of the message is recorded.
 TraceContext begin_traced_handler(Cell &actor, const Envelope &message, std::shared_ptr<RunSpan> &span);
-
-// Returns whether a message is the attempt of a task. The node that has taken the task records and logs that, because
-// only it knows the entity, and learns of a timeout or a crash.
-bool is_task_attempt(const Envelope &message);
 
 }  // namespace motet

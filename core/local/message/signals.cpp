@@ -4,6 +4,7 @@
 
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
+#include "core/local/message/map_head.h"
 
 namespace motet {
 
@@ -22,6 +23,10 @@ ByteVector encode_pre_start(std::string_view type, Bytes arguments) {
 ByteVector encode_pre_start(uint64_t props) { return encode_body<RouteePreStart>(props); }
 
 ByteVector encode_failure(Code code, std::string_view text) { return encode_body<keys::Failure>(code, text); }
+
+ByteVector with_reason(ByteVector failure, Reason reason) {
+    return reason == Reason::none ? std::move(failure) : with_head(failure, "reason", encode_value(reason));
+}
 
 ByteVector encode_pre_restart(Code code, std::string_view text, std::string_view type, Bytes message) {
     return encode_body<keys::PreRestart>(code, text, type, message);
@@ -60,12 +65,14 @@ ByteVector encode_high_watermark(std::string_view actor, int64_t waiting, int64_
 namespace {
 
 // Any program can send a failure, and it must count as one even if its fields have other types.
-struct FailureFields : keys::Failure {
+struct FailureFields {
     Field code;
     Field error;
+    Field reason;
 
+    static constexpr std::string_view names[] = {"code", "error", "reason"};
     static constexpr size_t kRequired = 0;
-    auto fields(auto use) { return use(code, error); }
+    auto fields(auto use) { return use(code, error, reason); }
 };
 
 struct DeadLetterFields : keys::DeadLetter {
@@ -86,11 +93,13 @@ Status decode_failure(Bytes body) {
     if (!failure) {
         return Status(Code::MALFORMED, "a failure reply whose body is not a well-formed map");
     }
-    const auto &[code, error] = *failure;
+    const auto &[code, error, reason] = *failure;
     const bool known =
         code.is(Field::Kind::integer) && code.negative && static_cast<int64_t>(code.integer) >= INT32_MIN;
     return Status(known ? static_cast<Code>(static_cast<int64_t>(code.integer)) : Code::FAILED,
-                  error.is(Field::Kind::text) ? std::string(error.bytes) : "the reply says that the request failed");
+                  error.is(Field::Kind::text) ? std::string(error.bytes) : "the reply says that the request failed")
+        .with(reason.is(Field::Kind::integer) && reason.integer <= UINT8_MAX ? static_cast<Reason>(reason.integer)
+                                                                             : Reason::none);
 }
 
 Result<DeadLetterBody> decode_dead_letter(Bytes bytes) {

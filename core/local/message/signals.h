@@ -21,6 +21,9 @@ ByteVector encode_pre_start(uint64_t props);
 // Encodes post-restart and failure: {code, error}.
 ByteVector encode_failure(Code code, std::string_view text);
 
+// Returns the body of a failure with the field `reason`, unless that is none.
+ByteVector with_reason(ByteVector failure, Reason reason);
+
 // Encodes pre-restart: {code, error, type, message}. The last two describe the message that caused the failure, and are
 // empty without one.
 ByteVector encode_pre_restart(Code code, std::string_view text, std::string_view type, Bytes message);

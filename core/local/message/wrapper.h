@@ -9,8 +9,11 @@
 
 namespace motet {
 
+// Only the input gate of an actor can take such a wrapper. It is not lost before then, because its sender keeps it.
+constexpr bool is_for_gate(TypeId type) { return type == types::post; }
+
 constexpr bool contains_message(TypeId type) {
-    return type == types::post || type == types::broadcast || type == types::consistent_hashable_envelope ||
+    return is_for_gate(type) || type == types::broadcast || type == types::consistent_hashable_envelope ||
            type == types::child_envelope;
 }
 
@@ -23,8 +26,8 @@ struct WrappedMessage {
     auto fields(auto use) { return use(type, payload); }
 };
 
-// Returns nothing if the wrapper is malformed. The check of a client's rights and the store both read a post with this
-// function, so that no post can show one message to the first and another to the second.
+// Returns nothing if the wrapper is malformed. The check of a client's rights and the store both read it with this
+// function, so that no wrapper can show one message to the first and another to the second.
 inline std::optional<WrappedMessage> content_of_wrapper(Bytes wrapper) { return decode<WrappedMessage>(wrapper); }
 
 }  // namespace motet

@@ -68,14 +68,12 @@ Json pick_known(const Json &value, const Json &shape, bool with_values) {
 std::string dumped(const Json &value) { return value.dump(-1, ' ', false, Json::error_handler_t::replace); }
 
 Json to_json(const KeyReport::Call &each, Now now) {
-    constexpr std::array kKinds = {"message",  "ask",          "stream",       "tell",  "post",
-                                   "reminder", "post outcome", "task outcome", "start", "stop"};
     const CallRecord &call = each.found.call;
     const Nanos wall = now.wall - (now.mono - call.begun_at);
     const TraceContext trace{call.trace_high, call.trace_low};
     const Timestamp time{wall / kSecond, static_cast<uint32_t>(wall % kSecond / kMicrosecond * kMicrosecond)};
     Json fields = {{"time", timestamp_text(time).value_or("")},
-                   {"kind", kKinds.at(static_cast<size_t>(call.kind))},
+                   {"kind", call.kind},
                    {"type", each.type},
                    {"outcome", code_name(call.code)},
                    {"error", each.found.error},

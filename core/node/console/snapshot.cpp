@@ -241,7 +241,7 @@ void add_methods(std::vector<MethodReport> methods, Json &part) {
     for (const MethodReport &each : methods) {
         Json row = {{"class", each.of_class},
                     {"method", each.name},
-                    {"task", each.is_task},
+                    {"task", each.runs_in_attempts},
                     {"p99", in_seconds(each.p99)},
                     {"wait_p99", in_seconds(each.wait_p99)},
                     {"error", each.error}};

@@ -4,12 +4,12 @@
 
 #include "core/base/config/value.h"
 #include "core/base/text.h"
+#include "core/call/post.h"
 #include "core/features/contract/schemas_of.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/selection.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/decode.h"
-#include "core/local/message/post.h"
 #include "core/node/manage/change_recorder.h"
 #include "core/node/manage/state_command.h"
 

@@ -10,13 +10,13 @@
 #include "core/base/config/value.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/call/deferral.h"
 #include "core/durable/discard.h"
 #include "core/durable/step/origin.h"
 #include "core/durable/step/progress.h"
 #include "core/durable/step/step_rows.h"
 #include "core/durable/step/step_tasks.h"
 #include "core/features/contract/schema.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
@@ -133,7 +133,7 @@ std::string time_member(const std::string &name, store::Millis time) {
 
 std::string due_text(const store::Message &message) {
     const store::Millis due = message.due;
-    if (due != store::kParked && message.error.starts_with(kNeedsRelease)) {
+    if (due != store::kParked && awaits_release(message.error)) {
         return "release";
     }
     if (due <= store::kOverdue || due >= store::kAtClaim) {

@@ -13,9 +13,6 @@
 
 namespace motet {
 
-// A part of the reason why a link has failed. It proves that the node there has the expected key.
-constexpr char kKeyIsNotAccepted[] = " does not accept the key of this node";
-
 using CurveKey = std::array<uint8_t, 32>;
 
 std::string key_text(const CurveKey &key);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "core/call/deferral.h"
+#include "core/call/follow.h"
+#include "core/call/post.h"
 #include "core/local/actor/ask/ask.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/flow/admission.h"
@@ -11,8 +13,6 @@
 #include "core/local/actor/remote_family.h"
 #include "core/local/actor/selection.h"
 #include "core/local/message/decode.h"
-#include "core/local/message/follow.h"
-#include "core/local/message/post.h"
 #include "core/remote/lane/shared_payload.h"
 #include "core/remote/peer/aliases.h"
 #include "core/remote/peer/hold_requests.h"
@@ -351,7 +351,7 @@ void FrameReader::accept_tell(Envelope &message, ActorRef &target, const std::st
 
 void FrameReader::refuse_untrusted(Envelope *envelope, const ActorRef &target, const std::string &path,
                                    std::string_view why) {
-    if (why == Trust::kOpenInOtherRelease && defer_call(*envelope, {Code::UNHANDLED, std::string(why)}, target)) {
+    if (why == Trust::kOpenInOtherRelease && defer_call(*envelope, deferral(Code::UNHANDLED, why), target)) {
         return envelope->destroy();
     }
     const bool for_members = is_protocol(envelope->type()) && rights_needed(envelope->type()) > rights_;
@@ -424,6 +424,7 @@ Status FrameReader::sign_post(Envelope *&post) const {
         return {Code::MALFORMED, "a Post needs a message, and its id is a text"};
     }
     fields->client = has_login_ ? client_with_key({}) : client_;
+    fields->carried = {};  // only the work of members has such replies
     Envelope *made = post->copy_with(encode_post(*fields));
     if (made == nullptr) {
         return Status(Code::NO_MEMORY);

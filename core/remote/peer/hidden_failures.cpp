@@ -1,7 +1,7 @@
 #include "core/remote/peer/hidden_failures.h"
 
 #include "core/base/hash.h"
-#include "core/local/message/post.h"
+#include "core/call/post.h"
 #include "core/local/message/signals.h"
 
 namespace motet {

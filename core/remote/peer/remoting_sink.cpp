@@ -139,7 +139,7 @@ void RemotingSink::on_reject(const wire::FrameHeader &header, Bytes body, Peer &
     }
     const std::optional<Code> refusal = peer.on_reject(node_.system.clock().now(), reject);
     if (refusal && has_refused_.load()) {
-        refused_(peer.address, *refusal, reject.reason);
+        refused_(peer.address, *refusal, reject.reason, Reason::none);
     }
 }
 
@@ -159,7 +159,7 @@ void RemotingSink::on_link_lost(ConnectionId connection, const std::string &reas
             node_.transport->wake();
         }
         if (has_refused_.load()) {
-            refused_(peer->address, Code::UNREACHABLE, reason);
+            refused_(peer->address, Code::UNREACHABLE, reason, Reason::none);
         }
     }
 }
@@ -184,11 +184,11 @@ void RemotingSink::link_outdated(ConnectionId connection) {
     }
 }
 
-void RemotingSink::link_refused(ConnectionId connection, const std::string &reason) {
+void RemotingSink::link_refused(ConnectionId connection, const std::string &reason, Reason detail) {
     node_.log.warn("refusals of this node", reason);
     const Peer *const peer = node_.peers.connection(connection).peer;
     if (peer != nullptr && has_refused_.load()) {
-        refused_(peer->address, Code::PEER_REFUSED, reason);
+        refused_(peer->address, Code::PEER_REFUSED, reason, detail);
     }
 }
 

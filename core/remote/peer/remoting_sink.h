@@ -24,7 +24,7 @@ class RemotingSink final : public TransportSink {
     RemotingSink(RemotingNode &node, PeerScheduler &scheduler) : node_(node), scheduler_(scheduler) {}
 
     // See Remoting::on_refused().
-    using Refused = std::function<void(const Address &peer, Code code, const std::string &reason)>;
+    using Refused = std::function<void(const Address &peer, Code code, const std::string &reason, Reason detail)>;
     void on_refused(Refused refused) {
         refused_ = std::move(refused);
         has_refused_.store(true);
@@ -43,7 +43,7 @@ class RemotingSink final : public TransportSink {
     void link_lost(ConnectionId connection, const std::string &reason) override;
     void link_mistrusted(ConnectionId connection, const std::string &reason) override;
     void link_outdated(ConnectionId connection) override;
-    void link_refused(ConnectionId connection, const std::string &reason) override;
+    void link_refused(ConnectionId connection, const std::string &reason, Reason detail) override;
     void process_ended(const Address &peer, uint64_t uid) override;
     void inbound_refused(const std::string &description) override;
     bool has_hello(InboundId inbound) const override;

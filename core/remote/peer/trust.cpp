@@ -2,11 +2,11 @@
 
 #include <optional>
 
-#include "core/local/actor/ask/call_keys.h"
+#include "core/call/call_keys.h"
+#include "core/call/follow.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/fields.h"
-#include "core/local/message/follow.h"
 #include "core/local/message/wrapper.h"
 
 namespace motet {

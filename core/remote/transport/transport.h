@@ -49,7 +49,7 @@ class TransportSink {
     virtual void link_mistrusted(ConnectionId connection, const std::string &reason) { link_lost(connection, reason); }
 
     // The peer refuses this node, or has another key than expected. One of the two functions for a loss follows.
-    virtual void link_refused(ConnectionId /*connection*/, const std::string & /*reason*/) {}
+    virtual void link_refused(ConnectionId /*connection*/, const std::string & /*reason*/, Reason /*detail*/) {}
 
     // The kernel reports that the process of this instance of a peer has ended. A closed connection does not prove
     // that. Frames on the Unix socket come before this call; those that are still in ZeroMQ can come later.

@@ -302,9 +302,10 @@ void ZmqConnector::report_losses(Now now, TransportSink &sink) {
                 try_next_host(id, found->second);
             }
             if (!reason.empty()) {
-                const bool is_refused = cause == ZmqLinks::Loss::Cause::refused;
+                const bool is_of_key = cause == ZmqLinks::Loss::Cause::unknown_key;
+                const bool is_refused = is_of_key || cause == ZmqLinks::Loss::Cause::refused;
                 if (is_refused) {
-                    sink.link_refused(id, reason);
+                    sink.link_refused(id, reason, is_of_key ? Reason::unknown_key : Reason::none);
                 }
                 if (cause == ZmqLinks::Loss::Cause::mistrusted || (is_refused && curve_ != nullptr)) {
                     sink.link_mistrusted(id, reason);

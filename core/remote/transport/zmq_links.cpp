@@ -247,8 +247,8 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
                                      " has no keys, so it accepts only its own user; run both as one user, give both "
                                      "keys, or set remote.curve.enabled = off on both"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) {
-        losses.push_back(loss_of(link, Loss::Cause::refused,
-                                 "the node at " + event.endpoint + kKeyIsNotAccepted + ", " +
+        losses.push_back(loss_of(link, Loss::Cause::unknown_key,
+                                 "the node at " + event.endpoint + " does not accept the key of this node, " +
                                      key_text(curve_->own_key()) +
                                      "; check its cluster.url or remote.curve.authorized-keys-file"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL) {

@@ -46,7 +46,7 @@ class ZmqLinks {
 
     struct Loss {
         // closed: by the peer. mistrusted: the peer may have another key than expected
-        enum class Cause { broken, closed, mistrusted, refused, unreachable, outdated };
+        enum class Cause { broken, closed, mistrusted, refused, unknown_key, unreachable, outdated };
         std::vector<ConnectionId> users;
         std::string reason;  // empty: the loss was reported before
         Cause cause;

@@ -488,7 +488,8 @@ Status PostgresConnection::receive(const OnRow &on_row) {
                          : state == "MT003" ? Code::INVALID
                          : state == "MT004" ? Code::NOT_BEGUN
                                             : Code::FAILED,
-                         pg_error(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY)).message()};
+                         pg_error(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY)).message(),
+                         std::string(pg_error_field(result.get(), PG_DIAG_TABLE_NAME))};
         } else if (request_.is_unlimited && !pg_is_transient(state)) {
             rejection = {state.starts_with("23") ? Code::REFUSAL
                          : state == "57014"      ? Code::CANCELED

@@ -322,13 +322,14 @@ void SqliteFile::note_rejection(int result, sqlite3_stmt *running) {
         return;
     }
     std::string text = printable(sqlite3_errmsg(connection_));
+    const bool is_duplicate = sqlite3_extended_errcode(connection_) == SQLITE_CONSTRAINT_UNIQUE;
     bool fits = running != nullptr;
     if (fits && result == SQLITE_ERROR) {
         sqlite3_stmt *again = nullptr;
         fits = sqlite3_prepare_v2(connection_, sqlite3_sql(running), -1, &again, nullptr) == SQLITE_OK;
         sqlite3_finalize(again);
     }
-    rejection_ = {fits ? Code::REFUSAL : Code::INVALID, std::move(text)};
+    rejection_ = {fits ? Code::REFUSAL : Code::INVALID, std::move(text), is_duplicate ? kUniqueIndex : ""};
 }
 
 Status SqliteFile::take_rejection() {

@@ -142,6 +142,7 @@ class SqliteFile {
     // Forgets the error if a user's change of a table can be its cause, and returns it: REFUSAL if a value is to blame,
     // and INVALID if the statement no longer fits the table. The transaction may have ended then.
     Status take_rejection();
+    static constexpr const char *kUniqueIndex = "unique index";  // the subject of a rejection that such an index causes
 
     // Returns whether a deferred foreign key would fail the commit, where its error cannot be told from others.
     bool violates_deferred_key() const;

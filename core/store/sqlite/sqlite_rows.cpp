@@ -11,9 +11,13 @@
 
 namespace motet::store {
 
+static Status fault_of(const std::string &table, Code code, const std::string &text) {
+    return {code, table + ": " + text, table};
+}
+
 static Status skipped_by_trigger(const Table &table, const char *what) {
-    return {Code::REFUSAL,
-            table.name + ": a trigger has skipped the " + what + " of a row; let it raise an error instead"};
+    return fault_of(table.name, Code::REFUSAL,
+                    std::string("a trigger has skipped the ") + what + " of a row; let it raise an error instead");
 }
 
 // Returns a statement with the name of this table.
@@ -29,7 +33,7 @@ const char *SqliteRows::sql(const char *text, const std::string &table) {
 
 Status SqliteRows::blame(const std::string &table) {
     const Status status = file_.take_rejection();
-    return status.ok() ? Status() : Status(status.code(), table + ": " + status.message());
+    return status.ok() ? Status() : fault_of(table, status.code(), status.message());
 }
 
 bool SqliteRows::exists(const std::string &name) { return file_.number(sqlite_sql::table_exists, name) != 0; }
@@ -66,8 +70,9 @@ void SqliteRows::forget(const std::string &name) {
 Status SqliteRows::check_table(const Table &table) {
     auto row = file_.query(sqlite_sql::fault_of_table, table.name, name_of(table.kind));
     return !row.next() ? Status()
-                       : Status(Code::INVALID, table.name + ": " + printable(row.bytes("fault")) +
-                                                   (row.flag("needs_definition") ? sqlite_definition_of(table) : ""));
+                       : fault_of(table.name, Code::INVALID,
+                                  printable(row.bytes("fault")) +
+                                      (row.flag("needs_definition") ? sqlite_definition_of(table) : ""));
 }
 
 std::map<std::string, std::string> SqliteRows::faulty_tables() {
@@ -86,7 +91,7 @@ Status SqliteRows::create_table(const Table &table) {
         return check_table(table);
     }
     if (table.name.size() > kMaxTableName) {
-        return {Code::INVALID, table.name + ": the name of a table has at most 63 characters"};
+        return fault_of(table.name, Code::INVALID, "the name of a table has at most 63 characters");
     }
     if (!is_noted(table)) {
         std::vector<std::pair<std::string, std::string>> others;
@@ -96,8 +101,9 @@ Status SqliteRows::create_table(const Table &table) {
         }
         for (const auto &[name, path] : others) {
             if (exists(name)) {
-                return {Code::INVALID, table.name + ": " + printable(path) + " already has the table " + name +
-                                           " with another kind or spelling; choose another name, or drop that table"};
+                return fault_of(table.name, Code::INVALID,
+                                printable(path) + " already has the table " + name +
+                                    " with another kind or spelling; choose another name, or drop that table");
             }
             forget(name);
         }
@@ -127,7 +133,7 @@ Status SqliteRows::index_if_empty(const Table &table) {
             continue;
         }
         if (const Status status = create_index(table, index); !status.ok()) {
-            return {Code::INVALID, table.name + ": " + status.message()};
+            return fault_of(table.name, Code::INVALID, status.message());
         }
     }
     return {};
@@ -157,7 +163,7 @@ Status SqliteRows::create_index(const Table &table, const Index &index) {
     const Status status = file_.take_rejection();
     return status.ok()
                ? Status()
-               : Status(status.message().starts_with("UNIQUE") ? Code::REFUSAL : Code::FAILED, status.message());
+               : Status(status.is_about(SqliteFile::kUniqueIndex) ? Code::REFUSAL : Code::FAILED, status.message());
 }
 
 // It deletes a limited number of rows, and remembers or forgets the clear. A later commit could not undo the first
@@ -224,10 +230,10 @@ Status SqliteRows::check_written(std::span<const RowChange *const> rows) {
         const std::string key = sql_key(each->key), id = sql_id(each->id);
         if ((is_state ? file_.number(find, key) : file_.number(find, key, id, SqliteFile::Blob{each->row->data})) ==
             0) {
-            return !file_.is_ok()
-                       ? blame(table.name)
-                       : Status(Code::REFUSAL, table.name + ": a trigger has changed the key, id or data of a row; let "
-                                                            "it change only value and your own columns");
+            return !file_.is_ok() ? blame(table.name)
+                                  : fault_of(table.name, Code::REFUSAL,
+                                             "a trigger has changed the key, id or data of a row; let "
+                                             "it change only value and your own columns");
         }
     }
     return {};

@@ -50,7 +50,11 @@ class StoreRows : public StoreFixture, public testing::WithParamInterface<const 
             {.claims = claims, .saves = {save("lost", "1")}, .rows = std::move(changes), .last = last});
         EXPECT_EQ(load("lost"), "none");
         EXPECT_EQ(check().number, last.number);
-        return code_name(result.status().code()) + (" " + result.status().message());
+        const std::string &text = result.status().message();
+        if (text.starts_with("rows_")) {
+            EXPECT_TRUE(result.status().is_about(text.substr(0, text.find(':')))) << text;
+        }
+        return code_name(result.status().code()) + (" " + text);
     }
 
     FoundRows find(RowRange range) { return must(store->queries().scan({claims, {std::move(range)}, 1, last})).at(0); }

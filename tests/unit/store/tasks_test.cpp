@@ -99,7 +99,7 @@ TEST_P(StoreTasks, NewOneIsRefusedWhileAnEarlierOneOrItsOutcomeHasItsName) {
         const Result<bool> stored =
             store->commits().commit({.claims = claims, .tasks = {start}, .last = last, .new_tasks = {start}});
         last.number += stored.ok() ? 1 : 0;
-        return !stored.ok() && stored.status().message() == name_is_taken(*start).message();
+        return !stored.ok() && stored.status().is_about(subject_of(*start));
     };
     EXPECT_FALSE(is_refused(task("a", 1)));
     EXPECT_TRUE(is_refused(task("a", 2)));

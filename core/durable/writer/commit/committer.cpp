@@ -11,11 +11,6 @@
 
 namespace motet::durable {
 
-// An error of the store begins with the name of its table, unless a deferred constraint has failed.
-static bool names_table(const Status &why, const store::Table &table) {
-    return why.message().starts_with(table.name + ":");
-}
-
 // Returns the class whose doubt concerns a step. The step that replaces a refused one has no rows, and is the only one
 // of its actor.
 static const Layout *class_in_doubt(const Request &step) {
@@ -267,7 +262,7 @@ void Committer::doubt_classes(size_t count, const Status &why) {
         const Layout *own = class_in_doubt(steps_[at]);
         const auto known = std::ranges::find(all, own, &Doubt::of_class);
         known == all.end() ? all.push_back({own}) : void(++known->steps);
-        const auto is_named = [&why](const store::TableRef &table) { return names_table(why, *table); };
+        const auto is_named = [&why](const store::TableRef &table) { return why.is_about(table->name); };
         named =
             own && (std::ranges::any_of(own->tables, is_named) || refused_task(*steps_[at].step, why)) ? own : named;
     }

@@ -116,9 +116,8 @@ bool SetAside::take(Request &step) {
 
 bool SetAside::take_failed(size_t count, const Status &why) {
     const auto is_named = [&why](const Request &step) {
-        return std::ranges::any_of(tables_written_by(step), [&why](const store::Table *table) {
-            return why.message().starts_with(table->name + ":");
-        });
+        return std::ranges::any_of(tables_written_by(step),
+                                   [&why](const store::Table *table) { return why.is_about(table->name); });
     };
     const auto end = steps_.begin() + static_cast<ptrdiff_t>(count);
     const bool has_named = std::any_of(steps_.begin(), end, is_named);

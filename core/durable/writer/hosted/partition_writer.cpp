@@ -4,6 +4,7 @@
 
 #include "core/base/assertion.h"
 #include "core/base/text.h"
+#include "core/durable/step/call_receipts.h"
 #include "core/durable/step/indexes.h"
 #include "core/durable/step/origin.h"
 #include "core/durable/step/stored_message.h"
@@ -219,7 +220,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     Result<OpenedPost> opened = open_post(turn.actor->system(), layout, key, *post, seed);
     turn.bytes += opened.ok() ? store::row_size(opened.value().stored.message) : store::kRowSize;
     if (!opened.ok()) {
-        return actor.posts().refuse(std::move(post), opened.status().code(), opened.status().message());
+        return actor.posts().refuse(std::move(post), opened.status());
     }
     auto &[stored, wants_reply, repetition, lasts, is_outdated] = opened.value();
     store::Receipt receipt{actor.id, stored.once, stored.expires,   stored.digest, stored.client,
@@ -230,7 +231,8 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     if (is_outdated || replies.is_overtaken(post->sender(), repetition)) {
         return actor.posts().release(std::move(post));
     }
-    const bool needs_row = !wants_reply || repetition > 0 || turn.has_row || layout.settings.attempts <= 1 ||
+    const auto carried = decode<CarriedReplies>(decode<PostFields>(post->payload()).value().carried);
+    const bool needs_row = !wants_reply || carried || repetition > 0 || turn.has_row || layout.settings.attempts <= 1 ||
                            store::row_size(stored.message) > kMaxUnstored ||
                            (!unsettled_.empty() && !unsettled_.front().message) || !deliveries->takes_unstored(key);
     turn.awaits_ids = !needs_row && await_ids(turn.actor, stored.once);
@@ -264,6 +266,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
         taken.kind = Taken::Kind::refused;
     } else {
         batch.posts.push_back(std::move(stored));
+        batch.receipts.append_range(receipts_of(carried.value_or(CarriedReplies()), layout, batch.now));
     }
     turn.has_row = needs_row;
     taken.post = std::move(post);

@@ -1,10 +1,8 @@
 #include "core/local/actor/ask/ask.h"
-#include "core/local/actor/method_rules.h"
 
 #include <algorithm>
 
 #include "core/local/actor/ask/ask_watch.h"
-#include "core/local/actor/ask/deferral.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"
@@ -13,7 +11,6 @@
 #include "core/local/actor/path.h"
 #include "core/local/actor/proxy.h"
 #include "core/local/actor/run_span.h"
-#include "core/local/message/post.h"
 #include "core/local/message/signals.h"
 #include "core/local/message/wrapper.h"
 
@@ -28,29 +25,16 @@ static bool is_of_program(TypeId type) {
     return type >= types::first_user || type == types::consistent_hashable_envelope || type == types::child_envelope;
 }
 
-// A post whose caller waits for the reply is a call with an idempotency key.
 static std::unique_ptr<Span> start_call_span(System &system, const ActorRef &target, Envelope &question) {
     const char *name = system.types().name(question.type());
     const auto inner = contains_message(question.type()) ? content_of_wrapper(question.payload()) : std::nullopt;
-    const auto post = question.type() == types::post ? decode<PostFields>(question.payload()) : std::nullopt;
-    std::unique_ptr<Span> span = start_send(system, post && !post->wants_reply ? SpanKind::producer : SpanKind::client,
-                                            inner ? inner->type : std::string_view(name ? name : "unknown"),
-                                            target.public_path(), question.trace());
+    const MethodRules *rules = system.extensions().methods();
+    const SpanKind kind = !rules || rules->awaits_handler(question) ? SpanKind::client : SpanKind::producer;
+    std::unique_ptr<Span> span =
+        start_send(system, kind, inner ? inner->type : std::string_view(name ? name : "unknown"), target.public_path(),
+                   question.trace());
     question.set_trace(span->context);
     return span;
-}
-
-// Returns a copy of a post that has its CallHashes; nullptr if it needs none, or has them.
-static Envelope *with_hashes(System &system, const Envelope &question) {
-    const MethodRules *rules = system.extensions().methods();
-    std::optional<PostFields> post = rules ? decode<PostFields>(question.payload()) : std::nullopt;
-    if (!post || post->id.empty() || post->arguments != 0) {
-        return nullptr;
-    }
-    const CallHashes hashes = rules->hashes_of(post->type, post->payload);
-    post->signature = hashes.signature;
-    post->arguments = hashes.arguments;
-    return question.copy_with(encode_post(*post));
 }
 
 Ask::Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, AskDone done,
@@ -81,25 +65,26 @@ Ptr<Ask> Ask::make(System &system, Kind kind, const ActorRef &target, TypeId typ
     if (!options.last_attempt_of.empty()) {
         ask->last_attempt_of = std::make_unique<const std::string>(options.last_attempt_of);
     }
-    ask->inner_keys_ = Ptr<CallKeys>(options.inner_keys);
+    ask->is_attempt = options.is_attempt;
+    ask->inner_scope_ = Ptr<AskScope>(options.inner_scope);
     ask->has_caller = kind == Kind::question && options.has_caller;
     return ask;
 }
 
 Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, TypeId type, Bytes payload, const AskOptions &options,
                            const TraceContext &trace, AskDone done) {
-    const auto [receiver, keys] = CallKeys::open(target);
+    const auto [receiver, scope] = AskScope::open(target);
     Ptr<Ask> ask = make(system, Kind::question, *receiver, type, options, 0, std::move(done));
     Envelope *question = Envelope::make(type, payload, ask.get(), trace);
-    return post(std::move(ask), options, question, keys);
+    return submit(std::move(ask), options, question, scope);
 }
 
 Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, Message &message, const AskOptions &options,
                            const TraceContext &trace, AskDone done) {
-    const auto [receiver, keys] = CallKeys::open(target);
+    const auto [receiver, scope] = AskScope::open(target);
     Ptr<Ask> ask = make(system, Kind::question, *receiver, message.type(), options, 0, std::move(done));
     Envelope *question = Envelope::share(message, ask.get(), trace);
-    return post(std::move(ask), options, question, keys);
+    return submit(std::move(ask), options, question, scope);
 }
 
 Result<Ptr<Ask>> Ask::adopt(System &system, ActorRef &target, TypeId type, const AskOptions &options, Nanos elapsed,
@@ -135,7 +120,7 @@ Result<Ptr<Ask>> Ask::stop(System &system, ActorRef &target, TypeId type, Bytes 
     if (request) {
         request->accepted = true;  // it follows the waiting messages, however many there are
     }
-    return post(std::move(ask), timeout, request);
+    return submit(std::move(ask), timeout, request);
 }
 
 Result<Ptr<Ask>> Ask::wait_for(const ActorRef &call, Until until, AskDone done) {
@@ -174,11 +159,13 @@ Result<Ptr<Ask>> Ask::wait_for_room(ActorRef &target, Room room, Nanos timeout, 
     return ask;
 }
 
-bool Ask::fail(const ActorRef *asker, const TraceContext &trace, Code code, std::string_view text, const ActorRef *by) {
+bool Ask::fail(const ActorRef *asker, const TraceContext &trace, Code code, std::string_view text, const ActorRef *by,
+               Reason reason) {
     if (!asker || !asker->is_ask()) {
         return false;
     }
-    if (Envelope *failure = Envelope::make(types::failure, encode_failure(code, text), by, trace)) {
+    if (Envelope *failure =
+            Envelope::make(types::failure, with_reason(encode_failure(code, text), reason), by, trace)) {
         hold(asker)->deliver(failure);
     }
     return true;
@@ -232,26 +219,22 @@ void Ask::follow(Until until) {
 }
 
 // Sends the message. It is nullptr if there was no memory for it.
-Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *question, CallKeys *keys) {
+Result<Ptr<Ask>> Ask::submit(Ptr<Ask> ask, const AskOptions &options, Envelope *question, AskScope *scope) {
     if (!question) {
         return Status(Code::NO_MEMORY, "memory for an ask of " + ask->target_->public_path());
     }
-    if (const Ask *outer = keys ? nullptr : from(options.within)) {
-        keys = outer->inner_keys_.get();
+    if (const Ask *outer = scope ? nullptr : from(options.within)) {
+        scope = outer->inner_scope_.get();
     }
-    if (keys && !ask->is_stream() && (ask->key_ = keys->lease(*ask->target_, *question))) [[unlikely]] {
-        question = ask->key_->sign(question);
-    }
-    std::unique_ptr<Envelope, void (*)(Envelope *)> held(question, [](Envelope *left) { left->destroy(); });
+    // It holds the variable, because a wrapper can replace the question.
+    std::unique_ptr<Envelope *, void (*)(Envelope **)> held(&question, [](Envelope **left) { (*left)->destroy(); });
     if (ask->system_->recorder().records(question->trace()) && ask->has_caller &&
-        (is_of_program(ask->type_) || ask->type_ == types::post)) [[unlikely]] {
+        (is_of_program(ask->type_) || is_for_gate(ask->type_))) [[unlikely]] {
         ask->span_ = start_call_span(*ask->system_, *ask->target_, *question);
     }
-    if (question->type() == types::post && ask->kind_ == Kind::question && !ask->is_stream()) [[unlikely]] {
-        if (Envelope *complete = with_hashes(*ask->system_, *question)) {
-            held.reset(question = complete);
-        }
-        ask->repeater_ = PostRepeater::of(*ask->target_, *question, ask->deadline() - ask->start());
+    if ((scope || is_for_gate(ask->type_)) && ask->kind_ == Kind::question && !ask->is_stream()) [[unlikely]] {
+        const MethodRules *rules = ask->system_->extensions().methods();
+        ask->wrapper_ = rules ? rules->wrap(*ask, question, scope) : nullptr;
     }
     if (Status refused = ask->open(options); !refused.ok()) {
         return refused;
@@ -262,8 +245,8 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
             return ask;
         }
     }
-    if (ask->repeater_) [[unlikely]] {
-        ask->repeater_->start(ask, [own = ask.get()] { return !own->holders().empty(); });
+    if (ask->wrapper_) [[unlikely]] {
+        ask->wrapper_->start(ask);
     }
     Ref target = ask->target_;
     if (ask->kind_ == Kind::stop) {
@@ -274,14 +257,15 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
     // A stopped actor, the outer call or the timer may have ended it.
     if ((ask->kind_ == Kind::stop || options.within) && ask->ended()) {
         if (ask->kind_ == Kind::question) {
-            ask->system_->dead_letters().take(held.release(), ask->status(), *target, 0, "not sent: its ask has ended");
+            ask->system_->dead_letters().take(*held.release(), ask->status(), *target, 0,
+                                              "not sent: its ask has ended");
         }
         return ask;
     }
-    Code sent = target->deliver(held.release());
+    Code sent = target->deliver(*held.release());
     if (sent != Code::OK) {
         std::string text = ask->noun() + " to " + target->public_path() + ": " + code_text(sent);
-        if (Status error(sent, std::move(text)); !ask->repeater_ || !ask->repeater_->overcomes(error)) {
+        if (Status error(sent, std::move(text)); !ask->wrapper_ || !ask->wrapper_->overcomes(error)) {
             ask->close(kReplied, std::move(error), nullptr);
         }
     }
@@ -309,11 +293,8 @@ AskDone Ask::take_done(Code state, std::string_view error) {
     if (kind_ == Kind::question) {
         answered();
     }
-    if (repeater_) [[unlikely]] {
-        repeater_->stop();
-    }
-    if (key_) [[unlikely]] {
-        key_->end(result() == Code::OK || result() == Code::REFUSAL);
+    if (wrapper_) [[unlikely]] {
+        wrapper_->end(result());
     }
     if (span_) [[unlikely]] {
         finish_with_outcome(*system_, std::move(span_), result(), error);
@@ -330,7 +311,7 @@ AskDone Ask::take_done(Code state, std::string_view error) {
             holder.node->update_call(wire::call_ended(incarnation_, result()));
         }
     }
-    const bool is_charted = has_caller && !is_stream() && (is_of_program(type_) || type_ == types::post);
+    const bool is_charted = has_caller && !is_stream() && (is_of_program(type_) || is_for_gate(type_));
     system_->asks().remove(*this, has_caller ? type_ : 0, is_charted ? system_->clock().mono() - start() : -1,
                            is_charted ? result() : Code::OK);
     if (outer) {
@@ -411,7 +392,7 @@ void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &re
             --holders;
         }
     }
-    if (repeater_ && lost > 0 && repeater_->overcomes(Status(Code::UNREACHABLE, reason))) {
+    if (wrapper_ && lost > 0 && wrapper_->overcomes(Status(Code::UNREACHABLE, reason))) {
         return;
     }
     for (; holders > 0 && !is_over; --holders) {
@@ -432,28 +413,9 @@ void Ask::drop() { (void)take_done(kReplied); }
 
 static Status closed() { return Status(Code::CLOSED, "the system was closed before an answer came"); }
 
-// A deferred call is last sent so early that its failure arrives in time. A timeout could not say that it has not run.
-static bool repeats_after(const Envelope &failure, Ask &ask, TypeId type, PostRepeater *repeater) {
-    constexpr Nanos kForAnswer = 250 * kMillisecond, kShortest = 50 * kMillisecond;
-    if (!repeater && !ask.has_caller) {
-        return false;
-    }
-    const Status error = decode_failure(failure.payload());
-    const std::optional<int64_t> copy = repeater ? repetition_in(failure.payload()) : std::nullopt;
-    const auto awaits_later_copy = [&] { return copy && repeater->awaits_later_copy(error, *copy); };
-    if (!is_deferral(error)) {
-        return is_stored_failure(failure.payload()) ? awaits_later_copy() : repeater && repeater->overcomes(error);
-    }
-    const Nanos pause = std::min(std::clamp((ask.system().clock().mono() - ask.start()) / 4, kShortest, kSecond),
-                                 ask.time_left() - kForAnswer);
-    if (pause < kShortest || ask.system().guardians().closing()) {
-        return awaits_later_copy();
-    }
-    if (repeater) {
-        return repeater->postpone(error, pause);
-    }
-    ask.came_back();
-    return repeat_deferred(failure, ask, ask.target(), type, pause);
+static bool is_repeated_after(const Envelope &reply, Ask &ask) {
+    const MethodRules *rules = reply.type() == types::failure ? ask.system().extensions().methods() : nullptr;
+    return rules && rules->repeats(ask, reply);
 }
 
 static Status check_result(const Ask &ask, const Envelope &reply) {
@@ -466,11 +428,12 @@ Code Ask::deliver(Envelope *envelope) noexcept {
     if (is_stream() && envelope->type() != types::failure) {
         return end_stream(envelope);
     }
-    if (key_) [[unlikely]] {
-        envelope = key_->take_reply(envelope);
+    if (wrapper_) [[unlikely]] {
+        envelope = wrapper_->take_reply(envelope);
+    } else if (is_repeated_after(*envelope, *this)) {
+        std::exchange(envelope, nullptr)->destroy();
     }
-    if (envelope->type() == types::failure && repeats_after(*envelope, *this, type_, repeater_.get())) {
-        envelope->destroy();
+    if (!envelope) {
         return Code::OK;
     }
     Status failure =
@@ -478,7 +441,7 @@ Code Ask::deliver(Envelope *envelope) noexcept {
     const bool has_failed = !failure.ok();
     note_error(failure.code());
     // If a later actor has skipped the message, it was too late for those that have passed it on.
-    const bool is_late = has_failed && was_too_late(failure);
+    const bool is_late = failure.code() == Code::TIMEOUT && failure.reason() == Reason::too_late;
     // An overloaded actor can refuse an ask before its deadline. If that is inherited, the outer call times out first,
     // as it would have at the deadline. So its handler does not fail by this error.
     if (is_late && inherits_deadline_) {
@@ -499,7 +462,7 @@ Code Ask::deliver(Envelope *envelope) noexcept {
             failure = closed();
         } else if (failure.code() == Code::TIMEOUT) {
             system_->asks().count_timeout();
-        } else if (envelope->type() != types::failure || (has_caller && is_deferral(failure))) {
+        } else if (envelope->type() != types::failure || (has_caller && failure.reason() == Reason::given_back)) {
             failure = {failure.code(), noun() + " to " + target_->public_path() + ": " + failure.message()};
         }
         envelope->destroy();
@@ -716,7 +679,8 @@ std::string Ask::noun() const { return call_or_ask(system_->extensions().methods
 Status Ask::time_out(std::string_view what, Nanos time) {
     std::string text;
     const char *name = system_->types().name(type_);
-    const std::string message = repeater_ ? repeater_->type() : name ? name : "unknown";
+    const std::string wrapped = wrapper_ ? wrapper_->type() : "";
+    const std::string message = !wrapped.empty() ? wrapped : name ? name : "unknown";
     const std::string duration = std::to_string(time / kMillisecond) + " ms";
     if (kind_ == Kind::wait) {
         text = "the deadline of the call has passed";
@@ -726,7 +690,7 @@ Status Ask::time_out(std::string_view what, Nanos time) {
         text = target + " had not stopped " + duration + " after it was sent " + message;
     } else {
         text = noun() + " of " + message + " to " + target + ": " + std::string(what) + " " + duration;
-        text += WaitGraph::of(*system_).explain(*this, target) + (repeater_ ? repeater_->explain() : "");
+        text += WaitGraph::of(*system_).explain(*this, target) + (wrapper_ ? wrapper_->explain() : "");
     }
     return Status(Code::TIMEOUT, std::move(text));
 }

@@ -13,9 +13,8 @@
 
 #include "core/base/lock_check.h"
 #include "core/base/pool_allocator.h"
+#include "core/local/actor/ask/ask_wrapper.h"
 #include "core/local/actor/ask/call.h"
-#include "core/local/actor/ask/call_keys.h"
-#include "core/local/actor/ask/post_repeater.h"
 #include "core/local/actor/ask/stream_window.h"
 #include "core/local/actor/system.h"
 #include "core/local/dispatch/shared_io.h"
@@ -36,18 +35,20 @@ struct AskOptions {
     const ActorRef *within;  // if it is an open call, the ask inherits its deadline and its cancellation
 
     // false: no caller sees its outcome, so the metrics and the console ignore it. It stands for a direct ask that has
-    // ended, or the engine makes it on behalf of another ask or of a task.
+    // ended, or the engine makes it for its own purposes.
     bool has_caller = true;
     AskOptions without_caller() && {
         has_caller = false;
         return std::move(*this);
     }
 
-    // Names the task whose last attempt this is, for the log of its handler; mostly empty.
+    // Its caller repeats it after a failure. So that one limits, traces and logs each run, and the receiver does not.
+    // Only the last attempt gets a stack trace in the log, under this name of its work.
+    bool is_attempt = false;
     std::string_view last_attempt_of = {};
 
-    // For the calls that its handler makes within it, if it is a run of work that can be repeated.
-    CallKeys *inner_keys = nullptr;
+    // For the asks that its handler makes within it.
+    AskScope *inner_scope = nullptr;
 
     // For a stream; see motet_stream_open(). on_item takes each item, on any thread, and rarely one after the end.
     std::function<void(Envelope *)> on_item;
@@ -97,7 +98,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
     // Ends an ask of this or another node, with the reason why there is no answer. by: the actor that should have
     // answered, if it is known. Returns false if asker is not an ask.
     static bool fail(const ActorRef *asker, const TraceContext &trace, Code code, std::string_view text,
-                     const ActorRef *by) MOTET_OUTWARD;
+                     const ActorRef *by, Reason reason = Reason::none) MOTET_OUTWARD;
     static bool fail(const Envelope &question, Code code, std::string_view text, const ActorRef *by) MOTET_OUTWARD {
         return fail(question.sender(), question.trace(), code, text, by);
     }
@@ -108,9 +109,12 @@ class Ask final : public ActorRef, public Call, public Pooled {
     }
 
     ActorRef &target() const { return *target_; }
+    TypeId type() const { return type_; }
+    Nanos timeout() const { return deadline() - start(); }
 
-    // See AskOptions. Both are constant once the ask is open.
+    // See AskOptions. These are constant once the ask is open.
     bool has_caller = false;
+    bool is_attempt = false;
     std::unique_ptr<const std::string> last_attempt_of;
 
     // Notes that the message goes to another node. node: an object that stands for it. time: how often it was lost
@@ -202,7 +206,8 @@ class Ask final : public ActorRef, public Call, public Pooled {
                          Nanos elapsed, AskDone done);
     Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, AskDone done,
         std::unique_ptr<Reader> reader, Ref within);
-    static Result<Ptr<Ask>> post(Ptr<Ask> ask, const AskOptions &options, Envelope *question, CallKeys *keys = nullptr);
+    static Result<Ptr<Ask>> submit(Ptr<Ask> ask, const AskOptions &options, Envelope *question,
+                                   AskScope *scope = nullptr);
     Status open(const AskOptions &options);
     void follow(Until until);
     void close(Code state, Status status, Envelope *envelope) noexcept MOTET_OUTWARD;
@@ -225,9 +230,8 @@ class Ask final : public ActorRef, public Call, public Pooled {
     bool inherits_deadline_ = false;
     const TypeId type_;
     const Ref target_;
-    Ptr<PostRepeater> repeater_;  // of a post that wants a reply; constant once the ask is open
-    Ptr<CallKeys> inner_keys_;    // this and the next are constant then too
-    std::unique_ptr<CallKeys::Lease> key_;
+    Ptr<AskWrapper> wrapper_;  // this and the next are constant once the ask is open
+    Ptr<AskScope> inner_scope_;
     std::unique_ptr<Span> span_;  // of the caller. The thread that ends the ask takes it
     mutable std::mutex mutex_;
     AskDone done_ MOTET_GUARDED_BY(mutex_);  // empty once it has ended
@@ -238,5 +242,11 @@ class Ask final : public ActorRef, public Call, public Pooled {
     SentList sent_ MOTET_GUARDED_BY(mutex_);
     std::unique_ptr<Reader> reader_ MOTET_GUARDED_BY(mutex_);  // of a stream, until its end
 };
+
+// Returns whether a message is the question of an ask of this node with AskOptions::is_attempt.
+inline bool is_attempt(const Envelope &message) {
+    const Ask *ask = Ask::from(message.sender());
+    return ask && ask->is_attempt && ask->type() == message.type();
+}
 
 }  // namespace motet

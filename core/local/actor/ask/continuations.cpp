@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/base/assertion.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/context.h"
@@ -137,13 +138,13 @@ Code Continuations::add(const Ptr<Future> &future, const Context &context, std::
     return Code::OK;
 }
 
-// The time counts from the first wait of a method, or from its last item. An attempt of a task has a limit of its own.
+// The time counts from the first wait of a method, or from its last item. An attempt has a limit of its own.
 void Continuations::limit(const Envelope &handled) {
     System &system = owner_.system();
     const Call *call = Call::of(handled.sender());
     const Nanos most = system.monitor().overruns().limit;
     if (most == 0 || (limited_at_ >= 0 && !(call && call->last_item_at() > limited_at_)) ||
-        (!owner_.output_gate() && is_task_attempt(handled))) {
+        (!owner_.output_gate() && is_attempt(handled))) {
         return;
     }
     limited_at_ = system.clock().mono();

@@ -8,8 +8,6 @@
 
 namespace motet {
 
-constexpr std::string_view kTooLate = "not begun: it has waited too long for its deadline";
-
 // Returns false if the sender is not an ask.
 static bool fail_unanswered(Cell &cell, const ActorRef *sender, const TraceContext &trace) {
     const bool stopped = cell.state().lifecycle().state() == ActorLifecycle::State::terminated;
@@ -51,18 +49,15 @@ Code begin_ask(const Cell &cell, const ActorRef *sender, TypeId type) {
 }
 
 void skip_ask(Cell &cell, Envelope *message, Code cause) {
-    cell.system().dead_letters().take(message, cause, cell, 0,
-                                      cause == Code::TIMEOUT ? kTooLate
-                                                             : "not begun: its caller has canceled it, or was lost");
+    const bool is_late = cause == Code::TIMEOUT;
+    const char *why = is_late ? "not begun: it has waited too long for its deadline"
+                              : "not begun: its caller has canceled it, or was lost";
+    cell.system().dead_letters().take(message, cause, cell, 0, why, is_late ? Reason::too_late : Reason::none);
 }
 
 bool is_ended_ask(const Envelope &message) {
     const Call *call = Call::of(message.sender());
     return call && is_given_up(call->status());
-}
-
-bool was_too_late(const Status &failure) {
-    return failure.code() == Code::TIMEOUT && std::string_view(failure.message()).ends_with(kTooLate);
 }
 
 Code excuse(const Cell &cell, const ActorRef *sender, Code code) {

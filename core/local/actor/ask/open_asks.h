@@ -34,11 +34,8 @@ Code begin_ask(const Cell &cell, const ActorRef *sender, TypeId type);
 // Makes a dead letter of a message that begin_ask() has refused.
 void skip_ask(Cell &cell, Envelope *message, Code cause);
 
-// Returns whether an ask has failed because an actor of any node has skipped it for lack of time.
-bool was_too_late(const Status &failure);
-
-// Returns OK instead of the failure of a handler that only follows from a caller that has given up. Its step
-// still fails.
+// Returns OK instead of the failure of a handler that only follows from a caller that has given up. Its output
+// gate still sees the failure.
 Code excuse(const Cell &cell, const ActorRef *sender, Code code);
 
 // Destroys a message that was handled. If it has no answer yet and was not forwarded, the instance can answer later.

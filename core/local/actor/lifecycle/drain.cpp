@@ -12,7 +12,7 @@ static bool is_tell_of_program(System &system, const Envelope &message) {
         return false;
     }
     if (type > 0 && type < types::first_user) {
-        return contains_message(type) && type != types::post;  // a post is still in the store
+        return contains_message(type) && !is_for_gate(type);
     }
     const char *name = system.types().name(type);
     return !name || !is_engines(name);

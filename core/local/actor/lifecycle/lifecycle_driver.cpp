@@ -4,6 +4,7 @@
 
 #include "core/base/random.h"
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
@@ -293,8 +294,7 @@ void LifecycleDriver::notify_supervisor(const Failure &failure) {
     const Envelope *failed = state_.cold().failed_message;
     auto *message = SystemMessage::certain({SystemKind::failed, hold(&cell_), failure.code});
     message->text = failure.text;
-    message->is_logged =
-        failed && (cell_.output_gate() ? cell_.output_gate()->repeats_failure() : is_task_attempt(*failed));
+    message->is_logged = failed && (cell_.output_gate() ? cell_.output_gate()->repeats_failure() : is_attempt(*failed));
     message->at = lifecycle_.failed_at();
     message->delay = count_failure();
     message->order = state_.cold().restart.last_order;

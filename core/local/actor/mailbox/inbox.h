@@ -102,7 +102,7 @@ class Inbox {
     struct Popped {
         Envelope *envelope = nullptr;
         bool again = false;
-        bool is_reminder = false;  // an input gate has kept it for this time, as a timer would
+        bool is_scheduled = false;  // an input gate has kept it for this time, as a timer would
         bool is_admitted = false;  // the input gate has done what admit() does
     };
     Popped pop();

@@ -135,10 +135,10 @@ void ActorMonitor::note_lost(Code cause, const std::string &target, const std::s
     faults_.add_lost(cause, std::string_view(target).substr(begin), type, system_.clock().now());
 }
 
-// Steps and attempts of tasks count their own runs, because those go on after the handler.
+// Output gates and the callers of attempts count their own runs, because those go on after the handler.
 Runs::Method *ActorMonitor::method_without_store(const Cell &actor, TypeId type) const {
     Runs::Method *const method = actor.state().tag().has_methods && !actor.output_gate() ? runs_.find(type) : nullptr;
-    return method && !Runs::is_task(*method) ? method : nullptr;
+    return method && !Runs::runs_in_attempts(*method) ? method : nullptr;
 }
 
 void ActorMonitor::record(Meter &meter, Cell &actor, Nanos duration) {
@@ -238,7 +238,7 @@ void ActorMonitor::add_rates(MonitorReport &report) {
         AskCounts::rates(time_ - before.time, before.asks, history_.back().asks, before.groups, report.groups);
 }
 
-// Returns whether a handler is a method or hook of an entity. Tasks and plain actors have rules of their own.
+// Returns whether a handler is a method or hook of an entity. Attempts and plain actors have rules of their own.
 bool ActorMonitor::is_method(const Meters::Running &running, const std::set<std::string> &slow_groups) const {
     return running.actor->state().tag().has_methods &&
            !slow_groups.contains(groups_.name(running.actor->state().tag().group));

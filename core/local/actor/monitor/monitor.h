@@ -77,8 +77,8 @@ class ActorMonitor {
     // Adds a function that each tick calls for further problems. It must not block.
     void add_source(Source source);
 
-    // The handlers in the group of this actor run tasks, which are slow by design and have a timeout of their own. So
-    // one counts as stuck only while it blocks a dispatcher that has other work.
+    // The handlers in the group of this actor run attempts, which are slow by design and have a timeout of their own.
+    // So one counts as stuck only while it blocks a dispatcher that has other work.
     void allow_slow_handlers(const Cell &actor);
 
     // ---- What it has seen. The counters are those of this moment, and all else is from the last tick

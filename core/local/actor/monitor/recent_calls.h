@@ -21,17 +21,16 @@ namespace motet {
 class Cell;
 
 struct CallRecord {
-    // What has caused it. The engine does not see the direct messages of an entity without a store, so it knows only
-    // that such an entity has had a message.
-    enum class Kind : uint8_t { message, ask, stream, tell, post, reminder, post_outcome, task_outcome, start, stop };
-
     Nanos begun_at = 0;   // on the monotonic clock
     Nanos duration = -1;  // of its handler; -1: unknown
     uint64_t trace_high = 0;
     uint64_t trace_low = 0;
     TypeId type = 0;
     Code code = Code::OK;
-    Kind kind = Kind::message;
+
+    // What has caused it, as the console says. The engine does not see the direct messages of an entity without an
+    // output gate, so it knows only that such an entity has had a message.
+    const char *kind = "message";
 };
 
 class RecentCalls {

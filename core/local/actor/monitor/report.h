@@ -57,7 +57,7 @@ using RunCounts = std::array<uint64_t, kOutcomeNames.size()>;  // by outcome
 struct MethodReport {
     std::string of_class;
     std::string name;  // as in the code
-    bool is_task = false;
+    bool runs_in_attempts = false;
     RunCounts runs = {};  // this and the next two: since the start of the system
     RunTimes durations = {};
     RunTimes waits = {};

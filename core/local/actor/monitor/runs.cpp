@@ -22,7 +22,7 @@ constexpr uint64_t kRepeatedly = 3;
 // A constraint is there to refuse some steps, and a customer may well try the same address a few times.
 constexpr uint64_t kManyRefusals = 10;
 
-// A little more than the longest pause between two attempts of a post, so that its problem has no gaps.
+// A little more than the longest pause between two attempts of stored work, so that its problem has no gaps.
 constexpr Nanos kRepetitionIsShown = 75 * kSecond;
 
 }  // namespace
@@ -42,7 +42,7 @@ struct SharedTimes {
     }
 
     std::array<std::atomic<uint64_t>, kDurationBounds.size() + 1> buckets = {};
-    std::atomic<uint64_t> microseconds{0};  // a backlog of a million posts that have waited for hours overflows Nanos
+    std::atomic<uint64_t> microseconds{0};  // a backlog of a million calls that have waited for hours overflows Nanos
 };
 
 // The counters of a method at one time.
@@ -74,8 +74,8 @@ struct RunTrouble {
 
 class Runs::Method {
   public:
-    Method(TypeId its_type, std::string_view its_class, std::string_view its_name, bool of_tasks)
-        : type(its_type), of_class(its_class), name(its_name), is_task(of_tasks) {}
+    Method(TypeId its_type, std::string_view its_class, std::string_view its_name, bool in_attempts)
+        : type(its_type), of_class(its_class), name(its_name), runs_in_attempts(in_attempts) {}
 
     // A setback is noted before its run is counted, or just after. So the successes are what remains, and never fall.
     const RunReading &read(Nanos now) {
@@ -108,7 +108,7 @@ class Runs::Method {
     const TypeId type;
     const std::string of_class;
     const std::string name;
-    const bool is_task;
+    const bool runs_in_attempts;
 
     alignas(64) std::atomic<uint64_t> all{0};
     SharedTimes durations;
@@ -160,7 +160,7 @@ RunOutcome outcome_of_run(Code error) {
 Runs::Runs() = default;
 Runs::~Runs() = default;
 
-void Runs::add(TypeId type, std::string_view of_class, std::string_view name, bool is_task) {
+void Runs::add(TypeId type, std::string_view of_class, std::string_view name, bool runs_in_attempts) {
     const std::lock_guard lock(mutex_);
     if (type == 0 || find(type) || methods_.size() == kMaxMethods) {
         return;
@@ -169,7 +169,7 @@ void Runs::add(TypeId type, std::string_view of_class, std::string_view name, bo
     while (slots_[slot % slots_.size()].load()) {
         ++slot;
     }
-    slots_[slot % slots_.size()].store(&methods_.emplace_back(type, of_class, name, is_task));
+    slots_[slot % slots_.size()].store(&methods_.emplace_back(type, of_class, name, runs_in_attempts));
 }
 
 Runs::Method *Runs::find(TypeId type) const {
@@ -193,7 +193,7 @@ std::string Runs::spell(TypeId type) const {
     return name ? name : "";
 }
 
-bool Runs::is_task(const Method &method) { return method.is_task; }
+bool Runs::runs_in_attempts(const Method &method) { return method.runs_in_attempts; }
 
 void Runs::count(Method &method, Nanos duration, Nanos waited, uint64_t runs) {
     method.durations.add(duration, runs);
@@ -242,8 +242,8 @@ std::vector<MethodReport> Runs::report(Nanos now) const {
         if (method.name == kOther && present.runs == RunCounts()) {
             continue;
         }
-        MethodReport &report = reports.emplace_back(
-            MethodReport{method.of_class, method.name, method.is_task, present.runs, present.durations, present.waits});
+        MethodReport &report = reports.emplace_back(MethodReport{method.of_class, method.name, method.runs_in_attempts,
+                                                                 present.runs, present.durations, present.waits});
         std::ranges::transform(present.runs, before.runs, report.of_last_minute.begin(), std::minus());
         report.p99 = p99_between(before.durations.buckets, present.durations.buckets);
         report.wait_p99 = p99_between(before.waits.buckets, present.waits.buckets);

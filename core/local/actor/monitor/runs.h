@@ -1,4 +1,4 @@
-// Runs counts how the runs of each method end, whether a call, a post, a reminder or a task has caused them. It also
+// Runs counts how the runs of each method end, whatever has caused them. It also
 // has the one rule by which work that keeps failing, or keeps being put off, is a problem. Any thread can use it.
 // Knows: the names of methods, counters. Must never know: actors, the store.
 #pragma once
@@ -18,7 +18,7 @@ namespace motet {
 // A run that has not succeeded.
 struct Setback {
     RunOutcome outcome = RunOutcome::failed;
-    ActorId actor = {};  // for a task, the entity that has started it
+    ActorId actor = {};  // for an attempt, the entity that has started the work
     std::string_view error = {};
     std::string trace = {};       // the id in hexadecimal; empty: none
     int32_t times = 1;            // that the same stored work has now ended in this way
@@ -41,7 +41,7 @@ class Runs {
     ~Runs();
 
     // Adds a method, unless its type is known or there are too many. name: as it is spelled in the code.
-    void add(TypeId type, std::string_view of_class, std::string_view name, bool is_task);
+    void add(TypeId type, std::string_view of_class, std::string_view name, bool runs_in_attempts);
 
     // Returns nullptr if the type was not added. It takes no lock.
     Method *find(TypeId type) const;
@@ -52,7 +52,7 @@ class Runs {
     // Returns "accounts.get_balance" for accounts.getbalance, and the name of any other type; empty if it has none.
     std::string spell(TypeId type) const;
 
-    static bool is_task(const Method &method);
+    static bool runs_in_attempts(const Method &method);
 
     // Counts runs that have ended in any way, after their setback has been noted. A negative time is not known.
     static void count(Method &method, Nanos duration, Nanos waited, uint64_t runs = 1);

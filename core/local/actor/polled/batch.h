@@ -14,7 +14,7 @@ enum class DeliveryKind : int32_t {
     message = 1,
     reply = 2,
     failure = 3,
-    task = 4,
+    shutdown_task = 4,
     discovery = 5,
     cancel = 6,
     turn = 7,

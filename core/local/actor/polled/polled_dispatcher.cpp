@@ -263,19 +263,19 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
     return false;
 }
 
-// Work that is repeated would fill the log with stack traces, so a task gets one only for its last attempt.
+// Work that is repeated would fill the log with stack traces, so it gets one only for its last attempt.
 std::string PolledDispatcher::name_for_stack_trace(const Cell &cell) {
-    bool is_attempt = cell.output_gate() && cell.output_gate()->repeats_failure();
+    bool is_repeated = cell.output_gate() && cell.output_gate()->repeats_failure();
     if (const std::lock_guard lock(mutex_); turns_.find(cell.polled()->number()) != turns_.end()) {
         const Envelope *message = cell.polled()->checkout()->at(0);
-        if (message && is_task_attempt(*message)) {
+        if (message && is_attempt(*message)) {
             if (const Ask *ask = Ask::from(message->sender()); ask && ask->last_attempt_of) {
                 return *ask->last_attempt_of;
             }
-            is_attempt = true;
+            is_repeated = true;
         }
     }
-    return is_attempt && !system_->log().enabled(LogLevel::debug) ? "" : cell.public_path();
+    return is_repeated && !system_->log().enabled(LogLevel::debug) ? "" : cell.public_path();
 }
 
 Cell *PolledDispatcher::running(uint64_t actor) const {

@@ -333,7 +333,7 @@ EXCEPTION WHEN OTHERS OR assert_failure OR query_canceled THEN
         GET STACKED DIAGNOSTICS detail = PG_EXCEPTION_DETAIL;
     END IF;
     RAISE '%', concat_ws(': ', nullif(its_name, ''), CASE SQLSTATE WHEN '55P03' THEN 'another session holds a lock' ELSE SQLERRM END,
-        nullif(detail, '')) USING ERRCODE = motet.blame(SQLSTATE);
+        nullif(detail, '')) USING ERRCODE = motet.blame(SQLSTATE), TABLE = coalesce(its_name, '');
 END $$;
 
 -- Writes the rows of a commit or a rehearsal. mark: see motet.abandon(). lock_wait: in milliseconds.

@@ -75,7 +75,7 @@ BEGIN
         -- An exchange can turn the task into its outcome meanwhile, so one statement looks for both.
         IF c.kind IS NULL AND c.serial <> 0 THEN
             IF EXISTS (SELECT FROM motet.tasks WHERE label = wanted) OR EXISTS (SELECT FROM motet.messages WHERE label = wanted) THEN
-                RAISE 'tasks: %', c.serial USING ERRCODE = 'MT002';
+                RAISE 'tasks: %', c.serial USING ERRCODE = 'MT002', TABLE = 'task ' || c.serial;
             END IF;
         END IF;
         IF c.name IS NULL THEN

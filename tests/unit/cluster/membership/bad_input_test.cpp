@@ -8,7 +8,7 @@
 namespace motet {
 namespace {
 
-using Reason = IgnoredPackets::Reason;
+using Ignored = IgnoredPackets::Reason;
 using Values = std::vector<std::pair<std::string, std::string>>;
 
 const Address kSelf = Address::tcp("Unit", "10.0.0.1", 1001);
@@ -180,7 +180,7 @@ TEST_F(Taught, AUidDoesNotMoveToAnotherAddress) {
     const std::string logged = tell({moved});
     EXPECT_EQ(known(3).node.address, address_of(3));
     EXPECT_EQ(known(3).incarnation, 5u);
-    EXPECT_EQ(machine_->ignored().count(Reason::implausible), 1u);
+    EXPECT_EQ(machine_->ignored().count(Ignored::implausible), 1u);
     EXPECT_NE(logged.find(address_of(7).text()), std::string::npos) << logged;
     EXPECT_NE(logged.find("from " + address_of(2).text()), std::string::npos) << logged;
 }
@@ -190,17 +190,17 @@ TEST_F(Taught, OnlyANodeItselfRaisesItsIncarnation) {
     self.incarnation += 1;
     (void)tell({self});
     EXPECT_EQ(known(1).incarnation, 0u);
-    EXPECT_EQ(machine_->ignored().count(Reason::implausible), 1u);
+    EXPECT_EQ(machine_->ignored().count(Ignored::implausible), 1u);
 }
 
 TEST_F(Taught, OversizedOrNewerPacketIsCountedByReason) {
     const Id128 before = machine_->state().fingerprint();
     machine_->on_packet(now_, address_of(2), std::vector<uint8_t>(kMaxPacket + 1, 0x80));
-    EXPECT_EQ(machine_->ignored().count(Reason::oversized), 1u);
+    EXPECT_EQ(machine_->ignored().count(Ignored::oversized), 1u);
     const uint8_t later[] = {0x81, 0x00, 0x63};  // {kind: 99}
     machine_->on_packet(now_, address_of(2), later);
-    EXPECT_EQ(machine_->ignored().count(Reason::unknown_kind), 1u);
-    EXPECT_EQ(machine_->ignored().count(Reason::malformed), 0u);
+    EXPECT_EQ(machine_->ignored().count(Ignored::unknown_kind), 1u);
+    EXPECT_EQ(machine_->ignored().count(Ignored::malformed), 0u);
     EXPECT_EQ(machine_->state().fingerprint(), before);
 }
 

@@ -5,7 +5,7 @@
 namespace motet {
 namespace membership_merge_test {
 
-using Reason = IgnoredPackets::Reason;
+using Ignored = IgnoredPackets::Reason;
 
 ClusterSettings merging(std::initializer_list<uint64_t> seeds, bool merge = true) {
     ClusterSettings settings = seeded(seeds);
@@ -81,7 +81,7 @@ TEST(MembershipMerge, DisabledMergeKeepsSidesApartAndLogs) {
     uint64_t told = 0;
     for (const Membership *member : sides.members) {
         EXPECT_FALSE(member->ended());
-        told += member->ignored().count(Reason::other_cluster);
+        told += member->ignored().count(Ignored::other_cluster);
     }
     EXPECT_GT(told, 0u);
 }
@@ -105,8 +105,8 @@ TEST(MembershipMerge, OfTwoClustersTheOneFoundedEarlierStays) {
         EXPECT_EQ(younger_oldest.ended(), merge);
         EXPECT_FALSE(older_oldest.ended());
         EXPECT_FALSE(other.ended());
-        EXPECT_GT(older_oldest.ignored().count(Reason::other_cluster), 0u);
-        EXPECT_GT(younger_oldest.ignored().count(Reason::other_cluster) + (merge ? 1 : 0), 0u);
+        EXPECT_GT(older_oldest.ignored().count(Ignored::other_cluster), 0u);
+        EXPECT_GT(younger_oldest.ignored().count(Ignored::other_cluster) + (merge ? 1 : 0), 0u);
     }
 }
 

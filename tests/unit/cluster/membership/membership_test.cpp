@@ -10,7 +10,7 @@
 namespace motet {
 namespace membership_test {
 
-using Reason = IgnoredPackets::Reason;
+using Ignored = IgnoredPackets::Reason;
 
 TEST(Membership, ANodeWithoutSeedsWaitsForAJoinByCode) {
     Wire wire;
@@ -105,7 +105,7 @@ TEST(Membership, TwoClustersDoNotMixByGossip) {
     foreign.members = {pack(make_member(9))};
     one.on_packet(wire.now, address_of(2), encode({2, 1, foreign}));
     EXPECT_EQ(status_at(one, 9), MemberStatus::removed);
-    EXPECT_EQ(one.ignored().count(Reason::other_cluster), 1u);
+    EXPECT_EQ(one.ignored().count(Ignored::other_cluster), 1u);
 }
 
 TEST(Membership, ANewInstanceReplacesOneThatAnotherMemberAdmitted) {
@@ -313,7 +313,7 @@ TEST(Membership, MalformedPacketsAreCountedAndNamedAFewTimes) {
             logged += log && log->text.find(address_of(2).text()) != std::string::npos ? 1 : 0;
         }
     }
-    EXPECT_EQ(one.ignored().count(Reason::malformed), 10u);
+    EXPECT_EQ(one.ignored().count(Ignored::malformed), 10u);
     EXPECT_EQ(logged, 3u);
     EXPECT_EQ(one.state().fingerprint(), before);
 }
@@ -324,10 +324,10 @@ TEST(Membership, PacketsForOldUidOrOfNonMembersAreIgnored) {
     wire.add(2, seeded({1}));
     wire.run(2 * kSecond);
     one.on_packet(wire.now, address_of(2), encode({2, 99, LeaveNotice{}}));
-    EXPECT_EQ(one.ignored().count(Reason::not_for_us), 1u);
+    EXPECT_EQ(one.ignored().count(Ignored::not_for_us), 1u);
     one.on_packet(wire.now, address_of(5), encode({2, 1, LeaveNotice{}}));  // sent from another address
     one.on_packet(wire.now, address_of(5), encode({5, 1, Heartbeat{1, 5}}));
-    EXPECT_EQ(one.ignored().count(Reason::not_a_member), 2u);
+    EXPECT_EQ(one.ignored().count(Ignored::not_a_member), 2u);
 }
 
 TEST(Membership, NoMemberIsUpBeforeEnoughAreThere) {

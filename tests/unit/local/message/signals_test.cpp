@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/call/deferral.h"
+
 namespace motet {
 namespace {
 
@@ -36,6 +38,19 @@ TEST(SignalsTest, AFailureIsReadAsItWasWritten) {
     const Status read = decode_failure(encode_failure(Code::TIMEOUT, "too late"));
     EXPECT_EQ(read.code(), Code::TIMEOUT);
     EXPECT_EQ(read.message(), "too late");
+}
+
+TEST(SignalsTest, OnlyItsReasonMakesAFailureADeferral) {
+    const Status real = deferral(Code::UNHANDLED, "a new method");
+    const ByteVector same_words = encode_failure(real.code(), real.message());
+    EXPECT_FALSE(is_deferral(decode_failure(same_words)));
+    const Status read = decode_failure(with_reason(same_words, real.reason()));
+    EXPECT_TRUE(is_deferral(read));
+    EXPECT_EQ(cause_of_deferral(read), "a new method");
+
+    const std::string waiting = stored_error("a new method", true);
+    EXPECT_TRUE(awaits_release(waiting));
+    EXPECT_FALSE(awaits_release(stored_error(waiting, false)));
 }
 
 // A length from a peer allocates no memory by itself: here an array claims 2^32 - 1 values that do not follow.

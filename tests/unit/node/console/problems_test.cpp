@@ -5,11 +5,11 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/call/post.h"
 #include "core/features/client/protocol.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
-#include "core/local/message/post.h"
 #include "core/node/manage/problems.h"
 #include "core/node/manage/trends.h"
 #include "core/node/modules.h"

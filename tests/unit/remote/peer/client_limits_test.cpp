@@ -7,8 +7,8 @@
 #include <unistd.h>
 #include <vector>
 
+#include "core/call/post.h"
 #include "core/local/message/decode.h"
-#include "core/local/message/post.h"
 #include "tests/unit/remote/keys/key_files.h"
 #include "tests/unit/remote/peer/loopback_node.h"
 

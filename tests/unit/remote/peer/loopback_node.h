@@ -33,7 +33,7 @@ struct LoopbackNode {
         Result<Ptr<Remoting>> started = Remoting::open(*system, std::move(own_transport));
         EXPECT_TRUE(started.ok()) << started.status().message();
         remoting = started.value();
-        remoting->on_refused([this](const Address &peer, Code code, const std::string &reason) {
+        remoting->on_refused([this](const Address &peer, Code code, const std::string &reason, Reason) {
             if (code != Code::UNREACHABLE) {
                 refusals.add(peer.text() + " " + code_name(code) + " " + reason);
             }

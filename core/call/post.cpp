@@ -1,4 +1,4 @@
-#include "core/local/message/post.h"
+#include "core/call/post.h"
 
 #include <msgpack.hpp>
 
@@ -29,7 +29,9 @@ bool is_stored_failure(Bytes body) { return decode_field<bool>(body, "stored").v
 
 ByteVector with_repetition(Bytes stored_failure, int64_t repetition) {
     const Status failure = decode_failure(stored_failure);
-    return encode_body<RepeatedFailureKeys>(failure.code(), std::string_view(failure.message()), true, repetition);
+    return with_reason(
+        encode_body<RepeatedFailureKeys>(failure.code(), std::string_view(failure.message()), true, repetition),
+        failure.reason());
 }
 
 std::optional<int64_t> repetition_in(Bytes failure) { return decode_field<int64_t>(failure, "repetition"); }

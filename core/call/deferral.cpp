@@ -1,4 +1,4 @@
-#include "core/local/actor/ask/deferral.h"
+#include "core/call/deferral.h"
 
 #include <msgpack.hpp>
 
@@ -11,6 +11,9 @@
 namespace motet {
 
 namespace {
+
+constexpr std::string_view kNotRun = "the call has not run, because ";
+constexpr std::string_view kNeedsRelease = "it needs a host of another release: ";
 
 struct DeferralKeys {
     static constexpr std::string_view names[] = {"code", "error", "receiver", "type", "payload"};
@@ -48,28 +51,37 @@ std::string_view name_of_call(System &system, TypeId type) {
 
 }  // namespace
 
-std::string deferral_text(std::string_view reason) {
-    return std::string("the call has not run, because ").append(kNeedsRelease).append(reason);
+Status deferral(Code code, std::string_view why) {
+    return Status(code, std::string(kNotRun).append(kNeedsRelease).append(why)).with(Reason::given_back);
 }
 
-bool is_deferral(const Status &error) {
-    return (error.code() == Code::UNHANDLED || error.code() == Code::TYPE_MISMATCH) &&
-           std::string_view(error.message()).find(kNeedsRelease) != std::string_view::npos;
+std::string_view cause_of_deferral(const Status &error) {
+    const std::string_view text = error.message();
+    return text.substr(is_deferral(error) ? std::min(text.size(), kNotRun.size() + kNeedsRelease.size()) : 0);
 }
 
-ByteVector encode_deferral(const Envelope &call, const Status &reason, const ActorRef &receiver) {
-    const std::string text = is_deferral(reason) ? std::string(reason.message()) : deferral_text(reason.message());
+std::string stored_error(std::string_view text, bool awaits) {
+    return std::string(awaits ? kNeedsRelease : awaits_release(text) ? "error: " : "").append(text);
+}
+
+bool awaits_release(std::string_view stored_error) { return stored_error.starts_with(kNeedsRelease); }
+
+ByteVector encode_deferral(const Envelope &call, const Status &error, const ActorRef &receiver) {
     const std::string path = called_path(receiver);
-    return encode_body<DeferralKeys>(reason.code(), std::string_view(text), std::string_view(path),
-                                     name_of_call(receiver.system(), call.type()), call.payload());
+    return with_reason(encode_body<DeferralKeys>(error.code(), std::string_view(error.message()),
+                                                 std::string_view(path), name_of_call(receiver.system(), call.type()),
+                                                 call.payload()),
+                       Reason::given_back);
 }
 
-bool defer_call(const Envelope &call, const Status &reason, const ActorRef &receiver) {
+bool returns_call(const Envelope &failure) { return decode<DeferredCall>(failure.payload()).has_value(); }
+
+bool defer_call(const Envelope &call, const Status &error, const ActorRef &receiver) {
     if (!call.sender() || !call.sender()->is_ask()) {
         return false;
     }
     hold(call.sender())
-        ->deliver(Envelope::certain(types::failure, encode_deferral(call, reason, receiver), &receiver, call.trace()));
+        ->deliver(Envelope::certain(types::failure, encode_deferral(call, error, receiver), &receiver, call.trace()));
     return true;
 }
 

@@ -1,13 +1,13 @@
-#include "core/local/actor/ask/post_repeater.h"
+#include "core/call/post_repeater.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "core/base/text.h"
+#include "core/call/post.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/decode.h"
-#include "core/local/message/post.h"
 
 namespace motet {
 

@@ -14,18 +14,24 @@
 
 namespace motet {
 
-// It precedes the reason in the error of all work that waits, also of that in the store.
-constexpr std::string_view kNeedsRelease = "it needs a host of another release: ";
+// Returns the error of such a call, and whether an error is one.
+Status deferral(Code code, std::string_view why);
+inline bool is_deferral(const Status &error) { return error.reason() == Reason::given_back; }
 
-// Return the text of such a failure, and whether an error is one.
-std::string deferral_text(std::string_view reason);
-bool is_deferral(const Status &error);
+// Returns the `why` of a deferral, and the whole text of any other error.
+std::string_view cause_of_deferral(const Status &error);
 
-// Returns the payload of the failure that gives a call back.
-ByteVector encode_deferral(const Envelope &call, const Status &reason, const ActorRef &receiver);
+// Stored work has no field that says whether it waits for a release. So its error begins with a mark if it does, and
+// never otherwise.
+std::string stored_error(std::string_view text, bool awaits_release);
+bool awaits_release(std::string_view stored_error);
+
+// Returns the payload of the failure that gives a call back, and whether a failure is one. error: a deferral().
+ByteVector encode_deferral(const Envelope &call, const Status &error, const ActorRef &receiver);
+bool returns_call(const Envelope &failure);
 
 // Sends that failure. Returns false if the sender is not an ask.
-bool defer_call(const Envelope &call, const Status &reason, const ActorRef &receiver) MOTET_OUTWARD;
+bool defer_call(const Envelope &call, const Status &error, const ActorRef &receiver) MOTET_OUTWARD;
 
 // Sends the call in such a failure again after a pause, unless the ask has ended by then. Returns false if the failure
 // is about another message, as when the target has forwarded the ask: its own handler must not run twice.

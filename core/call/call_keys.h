@@ -13,7 +13,8 @@
 
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
-#include "core/local/message/actor_ref.h"
+#include "core/call/call_rules.h"
+#include "core/local/actor/ask/ask_wrapper.h"
 #include "core/local/message/signals.h"
 
 namespace motet {
@@ -38,9 +39,20 @@ struct PassiveReply {
     Bytes data;
 
     auto fields(auto use) { return use(path, key, id, type, data); }
+};
+
+// What follows the key of a call. A post has the same in a field of its own.
+struct CarriedReplies {
+    std::string_view id;
+    Nanos lasts = 0;  // as in DerivedKey
+    std::vector<PassiveReply> replies;
+    bool are_due = false;  // they are too many to be carried on, so even a call without an effect must store them
+
+    static constexpr size_t kRequired = 3;
+    auto fields(auto use) { return use(id, lasts, replies, are_due); }
 
     // REQUIRES: the call has a DerivedKey.
-    static std::vector<PassiveReply> in(Bytes call);
+    static CarriedReplies in(Bytes call);
 };
 
 // Return a reply with the mark that it is stored, or that its caller must carry it for this actor.
@@ -48,18 +60,22 @@ ByteVector marked_as_stored(Bytes reply);
 ByteVector marked_as_passive(Bytes reply, std::string_view path, std::string_view key);
 
 // Any thread can use it.
-class CallKeys final : public RefCounted {
+class CallKeys final : public AskScope {
     using Place = std::pair<uint64_t, uint32_t>;  // a series of equal calls, and a number in it
 
     struct Carried {
-        Place place;
-        ByteVector encoded;    // a PassiveReply
-        int32_t carriers = 0;  // the calls that may have stored it
+        std::optional<Place> place;  // none: the caller of this work has had the reply
+        ByteVector encoded;          // a PassiveReply
+        bool has_value = false;      // so its call can be a read
+        int32_t carriers = 0;        // the calls that may have stored it
     };
 
   public:
     // work: an id that is the same in each run.
     CallKeys(std::string work, Nanos lasts) : work_(std::move(work)), lasts_(lasts) {}
+
+    // Takes over what the call that has started this work has carried, since its first effect can be in a further call.
+    void inherit(const CarriedReplies &carried);
 
     // The key of one call. Equal calls are numbered. A call whose reply no later run can get passes its key on to the
     // next equal one, so the keys do not depend on how often a run has tried in vain.
@@ -75,28 +91,24 @@ class CallKeys final : public RefCounted {
       private:
         friend class CallKeys;
         Ptr<CallKeys> keys_;
-        Place place_;
+        std::optional<Place> place_;  // none: the call has a key of the program
         std::string id_;
         bool is_post_ = false;
+        bool are_due_ = false;  // see CarriedReplies
         std::vector<std::shared_ptr<Carried>> carried_;
         bool is_stored_ = false;  // the mutex of the keys guards this and the next
-        ByteVector passive_reply_;
+        std::optional<Carried> passive_;
     };
 
-    // Returns nullptr unless the question is the call of a method, and has no key.
-    std::unique_ptr<Lease> lease(const ActorRef &target, const Envelope &question);
+    // Returns nullptr unless the question is the call of a method, or a post.
+    std::unique_ptr<Lease> lease(const CallRules &rules, const ActorRef &target, const Envelope &question);
 
     // Returns whether a call has had an effect, or may have.
     bool may_have_effect() const;
 
-    // Returns a ref that stands for the target of one ask, which then gets its key from here.
-    Ref for_ask_of(ActorRef &target);
-
-    // Returns the target and the keys of such a ref; any other ref as it is, without keys.
-    static std::pair<const ActorRef *, CallKeys *> open(const ActorRef &ref);
-
   private:
     void carry(Carried reply) MOTET_REQUIRES(mutex_);
+    bool is_full() const MOTET_REQUIRES(mutex_);
     void free(Place place) MOTET_REQUIRES(mutex_);
 
     const std::string work_;
@@ -104,7 +116,10 @@ class CallKeys final : public RefCounted {
     mutable std::mutex mutex_;
     std::unordered_map<uint64_t, uint32_t> counts_ MOTET_GUARDED_BY(mutex_);  // of the numbers that each series has had
     std::set<Place> unused_ MOTET_GUARDED_BY(mutex_);                         // among these
-    std::deque<std::shared_ptr<Carried>> carried_ MOTET_GUARDED_BY(mutex_);   // the oldest first
+    std::deque<std::shared_ptr<Carried>>
+        reads_ MOTET_GUARDED_BY(mutex_);  // the carried replies with a value, the oldest first
+    std::deque<std::shared_ptr<Carried>> commands_ MOTET_GUARDED_BY(mutex_);  // the others
+    size_t carried_bytes_ MOTET_GUARDED_BY(mutex_) = 0;
     int64_t with_effect_ MOTET_GUARDED_BY(mutex_) = 0;  // the calls that have had one, or may have
 };
 

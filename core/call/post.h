@@ -24,11 +24,14 @@ struct PostFields {
     uint64_t client = 0;     // that has sent it; 0: a member has
     uint64_t signature = 0;  // this and the next: see CallHashes. Both are 0 until its ask has sent it
     uint64_t arguments = 0;
+    Bytes carried = {};  // see CarriedReplies
 
-    static constexpr std::string_view names[] = {"type",       "payload", "id",        "wants_reply",
-                                                 "repetition", "client",  "signature", "arguments"};
+    static constexpr std::string_view names[] = {"type",   "payload",   "id",        "wants_reply", "repetition",
+                                                 "client", "signature", "arguments", "carried"};
     static constexpr size_t kRequired = 2;
-    auto fields(auto use) { return use(type, payload, id, wants_reply, repetition, client, signature, arguments); }
+    auto fields(auto use) {
+        return use(type, payload, id, wants_reply, repetition, client, signature, arguments, carried);
+    }
 };
 
 ByteVector encode_post(const PostFields &post);
