@@ -164,7 +164,7 @@ bool CallKeys::is_full() const {
     return reads_.size() + commands_.size() > kMostCarried || carried_bytes_ > kMaxCarried;
 }
 
-// To store each read of a long scan would cost far more than the scan. But a call without a value is no read: it has
+// To store each read of a long scan would cost far more than the scan. But a call without a value is not a read: it has
 // meant to change something, and must not do that in a later run.
 void CallKeys::carry(Carried reply) {
     carried_bytes_ += reply.encoded.size();

@@ -24,7 +24,7 @@ class MethodRules {
     // Returns why a message must not run, or no error.
     virtual Status admit(TypeId of_class, const Envelope &message) const = 0;
 
-    // Sends a message back to its caller after Reason::given_back. Returns false if nobody waits for it.
+    // Sends a message back to its caller after Reason::given_back. Returns false unless that is an ask.
     virtual bool give_back(const Envelope &message, const Status &why, const ActorRef &by) const MOTET_OUTWARD = 0;
 
     // Returns why an actor without an input gate cannot take a message; see is_for_gate().
