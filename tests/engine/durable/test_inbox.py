@@ -353,7 +353,8 @@ async def test_rows_of_several_writers_take_effect_once_and_in_order_while_hosts
 
     async def start_host():
         command = [sys.executable, "-c", HOST, store.settings["store.url"]]
-        hosts.append(subprocess.Popen(command, cwd=os.path.dirname(__file__), stdout=subprocess.PIPE))
+        environment = os.environ | {"PYTHONPATH": os.pathsep.join(sys.path)}
+        hosts.append(subprocess.Popen(command, env=environment, stdout=subprocess.PIPE))
         assert await asyncio.to_thread(hosts[-1].stdout.readline)
 
     def write(key):
