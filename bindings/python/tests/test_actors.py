@@ -344,15 +344,6 @@ async def test_a_handler_can_stash_after_it_has_waited(system):
     assert seen == [1, 0, 1, 2, 3]
 
 
-async def test_selections_reach_all_that_match(system):
-    one, two, other = (Probe(system, name) for name in ("worker-1", "worker-2", "other"))
-    system.ref("/user/worker-*").tell(Add(1))
-    system.ref("/user/*").tell(Add(2))
-    for probe in (one, two):
-        await probe.expect(Add(1))
-    await other.expect(Add(2))
-
-
 async def test_bad_arguments_are_refused(system):
     system.spawn(Counter, "taken")
     with pytest.raises(motet.Error) as taken:

@@ -1,4 +1,4 @@
-"""Cluster: two nodes of one process join, exchange messages, watch and leave."""
+"""The cluster as Python sees it: its state, events, lease and callbacks. tests/capi/cluster_test.c has the rules."""
 
 import asyncio
 
@@ -17,48 +17,24 @@ class Said:
     who: motet.ActorRef | None = None
 
 
-async def test_two_nodes_join_talk_watch_and_leave():
+async def test_events_and_the_lease_end_with_their_system():
     async with motet.System({**REMOTE, "cluster.roles": ["first", "front"]}) as first:
         first.cluster.join(first.address)
         await first.cluster.wait_up()
-        lease = first.cluster.quorum_lease()
-        epoch = lease.epoch
-        assert lease and epoch > 0
-        events = first.cluster.events()
+        lease, events = first.cluster.quorum_lease(), first.cluster.events()
+        assert lease and lease.epoch > 0
         state = await anext(events)
-        assert isinstance(state, motet.cluster.ClusterState) and [m.address for m in state.members] == [first.address]
+        assert [(m.uid, m.roles) for m in state.members] == [(first.uid, ("first", "front"))]
+        assert state.unreachable == ()
         async with motet.System({**REMOTE, "cluster.seed-nodes": first.address}) as second:
             await second.cluster.wait_up()
-            seen = []
-            async for event in events:
-                seen.append(type(event))
-                if isinstance(event, motet.cluster.MemberUp) and event.member.address == second.address:
-                    break
-            assert motet.cluster.MemberJoined in seen and event.member.uid == second.uid
-            await until(lambda: len(second.cluster.state().members) == 2, "both in the state")
-            roles = {member.address: member.roles for member in second.cluster.state().members}
-            assert set(roles[first.address]) == {"first", "front"} and roles[second.address] == ()
-            assert second.cluster.state().unreachable == ()
-
-            echo = first.spawn(lambda context, message: context.reply(Said(message.text.upper(), context.self)), "echo")
-            far = second.ref(f"{first.address}/user/echo")
-            answer = await far.ask(Said("größe"))
-            assert answer.text == "GRÖSSE" and answer.who.path == echo.path
-
-            watcher = Probe(second)
-            watcher.watch(answer.who)
-            echo.stop()
-            terminated = await watcher.expect(motet.Terminated)
-            assert terminated.ref == answer.who and not terminated.address_terminated
         async for event in events:
             if isinstance(event, motet.cluster.MemberRemoved):
                 break
-        assert event.member.address != first.address
-        assert 0 <= lease.takeover_wait(event.member.uid) < 7 and lease.epoch >= epoch
+        assert 0 <= lease.takeover_wait(event.member.uid) < 7
         with pytest.raises(motet.Error) as refused:
             lease.takeover_wait(first.uid)
         assert refused.value.code is motet.Code.INVALID_STATE
-        await until(lambda: len(first.cluster.state().members) == 1, "the other gone")
         rest = asyncio.create_task(_drain(events))
     await asyncio.wait_for(rest, 60)
     assert not lease
@@ -71,14 +47,8 @@ async def _drain(events):
 
 async def test_joins_that_cannot_be():
     async with motet.System(REMOTE) as system:
-        for address, text in (
-            ("nonsense", "nonsense"),
-            ("motet.tcp://other@127.0.0.1:1", "other"),
-            ("motet.tcp://motet@no.such.host.invalid:1", "no.such.host.invalid"),
-        ):
-            with pytest.raises(motet.InvalidError, match=text) as refused:
-                system.cluster.join(address)
-            assert refused.value.code is motet.Code.BAD_ADDRESS
+        with pytest.raises(motet.InvalidError, match="nonsense"):
+            system.cluster.join("nonsense")
         with pytest.raises(motet.TimeoutError):
             await system.cluster.wait_up(timeout=0.3)
 
@@ -101,29 +71,6 @@ def test_a_node_that_has_ended_still_says_why_it_was_refused():
                 await other.cluster.wait_up()
 
     TestKit().run(story())
-
-
-def test_a_singleton_and_a_router_across_the_cluster_answer():
-    async def story():
-        async with motet.System({"log.level": "off"}) as system:
-            system.cluster.join(system.address)
-            await system.cluster.wait_up()
-            till = system.spawn(motet.singleton(Greeter), "till")
-            system.spawn(Greeter, "worker")
-            router = system.spawn(motet.group(motet.routing.RoundRobin(), ["/user/worker"]).across_cluster())
-            while not (await router.ask(motet.router.GetRoutees())).routees:
-                await asyncio.sleep(0.01)
-            assert [(await each.ask(Said("you"), 60)).text for each in (till, router)] == ["hello you!"] * 2
-
-    TestKit().run(story())
-
-
-async def test_a_port_in_use_is_named():
-    async with motet.System(REMOTE) as system:
-        port = system.address.rsplit(":", 1)[1]
-        with pytest.raises(motet.Error) as taken:
-            motet.System({**REMOTE, "remote.port": port})
-        assert taken.value.code is motet.Code.ADDRESS_IN_USE and port in str(taken.value)
 
 
 async def test_the_state_can_come_as_events_and_as_a_whole():
@@ -159,9 +106,6 @@ async def test_members_share_data():
         assert first.cluster.data() == {first.address: {"port": b"8080", "raw": b"\0\xff"}}
         first.cluster.remove_data("raw")
         assert first.cluster.data() == {first.address: {"port": b"8080"}}
-        with pytest.raises(motet.Error, match="replicated map") as large:
-            first.cluster.set_data("large", bytes(2048))
-        assert large.value.code is motet.Code.TOO_LARGE
 
 
 async def test_peers_and_writable():
@@ -184,9 +128,6 @@ async def test_peers_and_writable():
         notice = await probe.expect(motet.Writable)
         assert (notice.ref, notice.code) == (far, motet.Code.TOO_LARGE)
         assert far.path.partition("#")[0] in notice.error
-    async with motet.System({"log.level": "off", "remote.enabled": "off"}) as alone:
-        with pytest.raises(motet.Error, match="remote.enabled"):
-            alone.peers()
 
 
 async def test_calls_when_this_node_is_up_and_when_it_is_removed():
@@ -231,10 +172,6 @@ async def test_actors_made_by_the_name_of_their_type_here_and_there():
             with pytest.raises(motet.Error, match="registered already"):
                 here.register_actor(name, behavior)
         assert (await here.spawn(motet.Props.of_type("test.Unary")).ask(Said("you"))).text == "you"
-        with pytest.raises(motet.Error, match="motet"):
-            here.register_actor("motet.Greeter", Greeter)
-        with pytest.raises(motet.Error, match="no actor type"):
-            here.spawn(motet.Props.of_type("test.Nothing"))
         near = here.spawn(motet.Props.of_type("test.Greeter", "hi"), "near")
         said = await near.ask(Said("there"))
         assert said.text == "hi there!" and said.who == near
@@ -249,3 +186,12 @@ async def test_actors_made_by_the_name_of_their_type_here_and_there():
         for props in (motet.Props.of_type("test.Greeter", 1, 2, 3), motet.Props.of_type("test.Unary", 1)):
             with pytest.raises(motet.Error):
                 await here.spawn(props).ask(Said("x"), timeout=1)
+
+
+async def test_keys_are_created_and_reloaded(tmp_path):
+    motet.create_keys(tmp_path / "node.key")
+    with pytest.raises(motet.Error, match="node.key.* exists already"):
+        motet.create_keys(tmp_path / "node.key")
+    async with motet.System(REMOTE) as system:
+        with pytest.raises(motet.Error, match=r"remote\.curve\.enabled"):
+            system.reload_keys()

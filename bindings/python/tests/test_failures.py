@@ -10,7 +10,7 @@ from conftest import LOCAL, PATIENCE, script
 from model import Job, Number
 
 import motet
-from motet.testkit import TestKit
+from motet.testkit import TestKit, await_until
 
 
 async def in_a_group(*works):
@@ -188,3 +188,59 @@ with motet.System(LOCAL) as system:
     print(*(caller.get().value for caller in callers))
 """)
     assert (result.stdout, result.stderr) == ("0.0 1.0 2.0\n", "")
+
+
+@motet.message("failures.Word")
+class Word:
+    word: str
+
+
+@pytest.mark.parametrize("waits", [False, True])
+def test_failed_instance_is_freed_before_the_pause(waits):
+    alive = weakref.WeakSet()
+
+    class Large(motet.Actor):
+        def pre_start(self, context):
+            alive.add(self)
+            self.cycle = self
+
+        def receive(self, context, message):
+            raise RuntimeError("as told")
+
+        def post_stop(self, context):
+            return asyncio.sleep(1) if waits else None
+
+    async def story():
+        async with motet.System(LOCAL) as system:
+            actor = system.spawn(motet.Props(Large).with_backoff(12 * 3600))
+            await await_until(lambda: alive)
+            actor.tell(Word("fail"))
+            await await_until(lambda: not alive)
+
+    TestKit().run(story())
+
+
+@pytest.mark.parametrize(("message", "name"), [(Word("due"), "failures.Word"), ("due", "str")])
+def test_pre_restart_names_the_message_of_a_timer(message, name):
+    reasons = []
+
+    class Clock(motet.Actor):
+        def pre_start(self, context):
+            context.timer("once", 1, message)
+
+        def pre_restart(self, context, reason):
+            reasons.append(reason)
+
+        def post_restart(self, context, reason): ...
+
+        def receive(self, context, message):
+            raise RuntimeError("as told")
+
+    async def story():
+        async with motet.System(LOCAL) as system:
+            system.spawn(Clock)
+            [reason] = await await_until(lambda: reasons)
+            assert reason.type == name
+            assert (b"due" in reason.message) == (name != "str")
+
+    TestKit().run(story())

@@ -2,6 +2,7 @@
 
 import asyncio
 import gc
+import json
 import logging
 import os
 import socket
@@ -181,3 +182,23 @@ with motet.System({"remote.enabled": False, "log.failure-count": 2000}) as syste
             assert process.stdout.readline() == "done\n"
         finally:
             process.kill()
+
+
+def test_equal_failures_are_counted_in_json():
+    ended = script("""
+def store(context, message):
+    if message.value < 0:
+        return context.reply(message)
+    raise ConnectionError(f"no database for order {message.value}" if message.value < 500 else "no disk")
+
+with motet.System({"remote.enabled": False, "log.format": "json"}) as system:
+    orders = system.spawn(store, "orders")
+    for number in range(501):
+        orders.tell(motet.Message("test.Order", number))
+    system.run(orders.ask(motet.Message("test.Order", -1), timeout=60))""")
+    lines = [json.loads(line) for line in ended.stderr.splitlines()]
+    texts = [line["message"] for line in lines if (line["level"], line["category"]) == ("error", "actor")]
+    assert sum("Traceback" in text for text in texts) == 11
+    assert sum("is restarted" in text for text in texts) == 11
+    assert sum("ConnectionError: no disk" in text for text in texts) == 2
+    assert "490 more failures were not logged, such as: ConnectionError: no database for order 10" in texts

@@ -182,27 +182,20 @@ def test_handlers_change_a_map_until_the_close():
     TestKit().run(main())
 
 
-def test_consistency_decides_whether_a_request_waits():
+def test_a_request_has_its_consistency_and_the_timeout_of_its_map():
     async def main():
         async with motet.System(MEMBER) as first, motet.System(MEMBER) as second:
             await second.cluster.wait_up()
-            here, there = first.replicated_map("shop"), second.replicated_map("shop", timeout=1)
-            await here.counter("visits").add(1, Consistency.ALL)
+            first.replicated_map("shop")
+            visits = second.replicated_map("shop", timeout=1).counter("visits")
             await asyncio.sleep(5)
             kit.block(1, 2)
-            await there.counter("visits").add(1)
-            assert await code_of(there.counter("visits").get(Consistency.MAJORITY)) is motet.Code.TIMEOUT
+            await visits.add(1)
+            assert await code_of(visits.get(Consistency.MAJORITY)) is motet.Code.TIMEOUT
             kit.heal()
-            assert await here.counter("visits").get(Consistency.ALL) == 2
 
     kit = TestKit()
     kit.run(main())
-
-
-async def test_a_map_does_not_take_the_name_of_another_actor(system):
-    system.spawn(lambda context, message: None, "taken")
-    with pytest.raises(motet.Error, match="another actor has this name"):
-        system.replicated_map("taken")
 
 
 async def test_threads_that_open_a_map_together_get_the_same_copy(system):

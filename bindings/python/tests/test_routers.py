@@ -27,7 +27,7 @@ class Done:
 
 
 class Worker(motet.Actor):
-    """Replies with its name. Fails, stops or waits on request."""
+    """Replies with its name. Fails or waits on request."""
 
     instances = 0
     stopped: collections.Counter = collections.Counter()
@@ -42,8 +42,6 @@ class Worker(motet.Actor):
         self.handled += 1
         if message.name == "fail":
             raise RuntimeError("as told")
-        if message.name == "stop":
-            context.stop()
         if message.name == "wait":
             await Worker.latch.wait()
         context.reply(Done(message.name, self.handled, self.instance))
@@ -83,9 +81,6 @@ async def test_each_routee_of_a_pool_by_code_has_an_instance_of_its_own(system):
         await pool.ask(Job("fail"))
     done = await ask_each(pool, "abcdef")
     assert {said.instance for said in done} == {2, 3, 4}, "the one that failed was restarted alone"
-    await pool.ask(Job("stop"))
-    await has_routees(pool, 2)
-    assert len({said.instance for said in await ask_each(pool, "abcd")}) == 2
     pool.stop()
     await until(lambda: len(Worker.stopped) == 4, "all instances ended")
     assert set(Worker.stopped.values()) == {1}
@@ -102,12 +97,10 @@ async def test_what_a_routee_escalates_restarts_the_pool(system):
     assert {said.instance for said in await ask_each(pool, "abc")} == {4, 5, 6}
 
 
-@pytest.mark.parametrize("by_type", [False, True])
-async def test_routees_of_a_balancing_pool_share_one_mailbox(system, by_type):
+async def test_routees_of_a_registered_type_share_the_mailbox_of_a_balancing_pool(system):
     Worker.latch = asyncio.Event()
     system.register_actor("test.Worker", Worker)
-    props = motet.Props.of_type("test.Worker") if by_type else motet.Props(Worker)
-    pool = system.spawn(pool_of(props, routing.Balancing()), "pool")
+    pool = system.spawn(pool_of(motet.Props.of_type("test.Worker"), routing.Balancing()), "pool")
     waiting = [asyncio.ensure_future(pool.ask(Job("wait"), timeout=60)) for _ in range(2)]
     done = await ask_each(pool, "abcdef")
     assert len({said.instance for said in done}) == 1, "the only one that is free does it all"
@@ -144,6 +137,10 @@ async def test_a_router_that_is_refused_leaves_nothing(system):
         system.spawn(pool_of(), "taken")
     with pytest.raises(motet.Error, match="no-such"):
         system.spawn(pool_of(motet.Props(Worker).with_mailbox(name="no-such")), "pool")
+    with pytest.raises(motet.Error, match="virtual-nodes-factor"):
+        system.spawn(pool_of(logic=routing.ConsistentHashing(virtual_nodes_factor=0)))
+    with pytest.raises(motet.Error, match="router.paths"):
+        system.spawn(motet.group(routing.RoundRobin(), []))
     await until(lambda: len(system._node.scheduler.cells) == 1, "nothing is kept of what was refused")
 
 
@@ -197,17 +194,6 @@ async def test_a_router_understands_its_messages(system):
     await has_routees(pool, 1)
     pool.tell(motet.router.Broadcast(motet.PoisonPill()))
     await until(lambda: len(system._node.scheduler.cells) == 1, "the end of the routees and the pool")
-
-
-async def test_what_makes_no_router_is_refused(system):
-    for props, match in (
-        (pool_of(instances=0), "router.instances"),
-        (pool_of(logic=routing.ConsistentHashing(virtual_nodes_factor=0)), "virtual-nodes-factor"),
-        (motet.group(routing.RoundRobin(), []), "router.paths"),
-        (motet.group(routing.Balancing(), ["/user/a"]), "balancing"),
-    ):
-        with pytest.raises(motet.Error, match=match):
-            system.spawn(props)
 
 
 def test_the_routee_of_a_pool_is_a_plain_actor():

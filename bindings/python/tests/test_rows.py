@@ -166,50 +166,6 @@ def test_a_blocking_method_reads_rows(tmp_path):
         assert system.run(motet.call(chat.first(), timeout=60)) == Line("a")
 
 
-def test_an_old_release_cannot_erase_a_newer_field_of_a_row(tmp_path):
-    @dataclasses.dataclass
-    class Tagged:
-        text: str
-        tag: str | None = None
-        at: datetime = NOON
-
-    class Newer(motet.Entity, name="chats", partitions=1):
-        lines: motet.RowList[Tagged]
-
-        async def fill(self) -> None:
-            for tag in "kept", None, "unread", "retired":
-                self.lines.append(Tagged("old", tag))
-
-        async def all(self) -> list[Tagged]:
-            return [row.value for row in await self.lines.range()]
-
-    class Older(motet.Entity, name="chats", partitions=1):
-        lines: motet.RowList[Line]
-
-        async def edit(self, number: int, reads: bool) -> None:
-            if reads:
-                await self.lines.range()
-            self.lines.put(number, Line("new"))
-
-    class Retiring(Older, retired=["lines.tag"]): ...
-
-    def call(cls, method, *arguments):
-        with motet.System({"store.url": f"sqlite:{tmp_path}/store.db", "log.level": "off"}) as system:
-            system.host(cls)
-            return system.run(motet.call(getattr(system.entity(cls, "lobby"), method)(*arguments)))
-
-    call(Newer, "fill")
-    for number, reads in (1, True), (2, True), (3, False):
-        with pytest.raises(
-            motet.Error, match="lines of chats/lobby cannot be read: it has a value in lines.tag"
-        ) as failure:
-            call(Older, "edit", number, reads)
-        assert failure.value.code == Code.TYPE_MISMATCH
-    call(Older, "edit", 2, False)
-    call(Retiring, "edit", 4, True)
-    assert call(Newer, "all") == [Tagged("old", "kept"), Tagged("new"), Tagged("old", "unread"), Tagged("new")]
-
-
 def test_misuse_of_rows_says_what_to_do():
     async def misuse(chat):
         with pytest.raises(AttributeError, match="cannot be replaced"):

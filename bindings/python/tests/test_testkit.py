@@ -205,22 +205,6 @@ def test_the_table_of_members_has_faults():
     kit.run(story())
 
 
-def test_a_client_finds_the_members_in_the_table():
-    settings = {"cluster.url": "sqlite:members.db", "log.level": "off"}
-
-    async def story():
-        async with motet.System({**settings, "cluster.client.enabled": True}) as client, motet.System(settings) as one:
-            one.spawn(lambda context, message: None, "till")
-            tills = client.spawn(motet.group(motet.routing.RoundRobin(), ["/user/till"]).across_cluster())
-            while not (await tills.ask(motet.router.GetRoutees())).routees:
-                await asyncio.sleep(0.1)
-            assert len(one.cluster.state().members) == 1
-
-    TestKit().run(story(), within=10.0)
-    with pytest.raises(motet.InvalidError, match=r"a client needs cluster\.url"):
-        motet.System({"cluster.client.enabled": True, "log.level": "off"})
-
-
 def test_what_does_not_end_does_not_hang(monkeypatch):
     async def forever():
         async with motet.System(LOCAL):

@@ -1,9 +1,11 @@
-"""Topics, services and the load of members, on nodes with real sockets."""
+"""The handles of topics and services, and the messages of the load. tests/sim has their rules."""
+
+from functools import partial
 
 import pytest
 
 import motet
-from motet.testkit import Probe, TestKit
+from motet.testkit import Probe, await_until
 
 
 @motet.message("test.News")
@@ -29,7 +31,7 @@ async def test_a_service_is_found_watched_and_asked(system):
 
 
 async def test_a_topic_reaches_subscribers_and_groups(system):
-    news = system.topic("news/eu")
+    news = system.topic("news/eu", timeout=60)
     alone, first, second = Probe(system), Probe(system), Probe(system)
     await news.subscribe(alone.ref)
     await news.subscribe(first.ref, group="readers")
@@ -52,41 +54,18 @@ async def test_a_topic_reaches_subscribers_and_groups(system):
     assert raised.value.code is motet.Code.BAD_NAME
 
 
-async def test_a_client_publishes_and_reads_the_load():
-    settings = {"log.level": "error", "cluster.load.interval": "50ms"}
-    async with motet.System(settings) as member:
-        member.cluster.join(member.address)
-        await member.cluster.wait_up()
-        reader = Probe(member)
-        await member.topic("news", timeout=60).subscribe(reader.ref, "readers")
-        member.ref("/system/load").tell(motet.load.SetLoad("gpu", 70))
-        async with motet.System({**settings, "cluster.client.initial-contacts": member.address}) as client:
-            client.topic("news").publish(News("rain"))
-            await reader.expect(News("rain"), 60)
-            load, watcher = client.ref("/system/load"), Probe(client)
-            load.tell(motet.load.WatchLoads("gpu", watcher.ref))
-            while (await watcher.expect(motet.load.Loads, 60)).values != {member.address: 70}:
-                pass
-            for metric, least in ("cpu", 0), ("memory", 1):
-                assert least <= (await load.ask(motet.load.GetLoads(metric), 60)).values[member.address] <= 100
+async def test_the_load_is_set_read_and_watched():
+    async with motet.System({"log.level": "error", "cluster.load.interval": "50ms"}) as system:
+        system.cluster.join(system.address)
+        await system.cluster.wait_up()
+        load, watcher = system.ref("/system/load"), Probe(system)
+        load.tell(motet.load.SetLoad("gpu", 70))
+        load.tell(motet.load.WatchLoads("gpu", watcher.ref))
+        while (await watcher.expect(motet.load.Loads, 60)).values != {system.address: 70}:
+            pass
 
+        async def measured(metric):
+            return (await load.ask(motet.load.GetLoads(metric), 60)).values
 
-def test_a_client_without_the_rights_of_a_member_is_told_what_it_may_not_do():
-    async def story():
-        guarded = {"remote.untrusted-mode": True, "remote.trusted-selection-paths": "/system/receptionist"}
-        async with motet.System({"log.level": "off", **guarded}) as member:
-            member.cluster.join(member.address)
-            async with motet.System({"log.level": "off", "cluster.client.initial-contacts": member.address}) as client:
-                await client.cluster.wait_up()
-                actor = client.spawn(lambda context, message: None)
-                for attempt in (
-                    lambda: client.topic("news").subscribe(actor),
-                    lambda: client.service("tills").add(actor),
-                    lambda: anext(client.service("tills").changes()),
-                    lambda: client.replicated_map("prices").put("bread", News("250")),
-                ):
-                    with pytest.raises(motet.Error, match="only the rights of a client") as refused:
-                        await attempt()
-                    assert refused.value.code is motet.Code.UNTRUSTED
-
-    TestKit(1).run(story())
+        for metric, least in ("cpu", 0), ("memory", 1):
+            assert least <= (await await_until(partial(measured, metric), 60))[system.address] <= 100

@@ -1,7 +1,6 @@
 """What the log says about an incident: the true cause, once, and not longer than it lasts."""
 
 import asyncio
-import json
 import logging
 import re
 from datetime import UTC, datetime, timedelta
@@ -41,26 +40,6 @@ def test_time_is_utc_in_every_zone(monkeypatch):
     monkeypatch.setenv("TZ", "JST-9")
     time = datetime.fromisoformat(script("with motet.System(): pass").stderr.split()[0])
     assert abs(datetime.now(UTC) - time) < timedelta(hours=1)
-
-
-def test_equal_failures_are_counted_in_json():
-    ended = script("""
-def store(context, message):
-    if message.value < 0:
-        return context.reply(message)
-    raise ConnectionError(f"no database for order {message.value}" if message.value < 500 else "no disk")
-
-with motet.System({"remote.enabled": False, "log.format": "json"}) as system:
-    orders = system.spawn(store, "orders")
-    for number in range(501):
-        orders.tell(motet.Message("test.Order", number))
-    system.run(orders.ask(motet.Message("test.Order", -1), timeout=60))""")
-    lines = [json.loads(line) for line in ended.stderr.splitlines()]
-    texts = [line["message"] for line in lines if (line["level"], line["category"]) == ("error", "actor")]
-    assert sum("Traceback" in text for text in texts) == 11
-    assert sum("is restarted" in text for text in texts) == 11
-    assert sum("ConnectionError: no disk" in text for text in texts) == 2
-    assert "490 more failures were not logged, such as: ConnectionError: no database for order 10" in texts
 
 
 def test_harmless_dead_letters_hide_no_others_and_all_are_counted():

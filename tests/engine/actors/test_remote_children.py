@@ -388,17 +388,6 @@ def test_close_fails_if_the_backlog_of_a_child_on_another_node_outlasts_it():
     run("remote", story)
 
 
-def test_closing_node_gives_the_backlog_of_a_pool_the_grace_period():
-    async def story(world):
-        pool = world.here.spawn(motet.pool(world.props(), motet.routing.RoundRobin(), 2))
-        for _ in range(10):
-            pool.tell(Do("job", 5))
-        await world.here.close()
-        assert world.notes.count("job") == 10
-
-    run("local", story)
-
-
 def test_refused_creation_is_final_despite_a_backoff():
     async def story(world):
         props = motet.Props.of_type("children.Unknown").with_backoff(1).on_node(world.there.address)

@@ -1,7 +1,6 @@
 """Restarts that need handlers which wait, or several nodes. All in simulated time."""
 
 import asyncio
-import weakref
 
 import pytest
 from conftest import LOCAL
@@ -209,54 +208,5 @@ def test_singleton_whose_failure_is_escalated_runs_again():
             await probe.expect_none(5)
             assert await actor.ask(Word("where")) == Word(system.address)
         await system.close()
-
-    TestKit().run(story())
-
-
-@pytest.mark.parametrize("waits", [False, True])
-def test_failed_instance_is_freed_before_the_pause(waits):
-    alive = weakref.WeakSet()
-
-    class Large(Fragile):
-        def pre_start(self, context):
-            alive.add(self)
-            self.cycle = self
-
-        def post_stop(self, context):
-            return asyncio.sleep(1) if waits else None
-
-    async def story():
-        async with motet.System(LOCAL) as system:
-            actor = system.spawn(motet.Props(Large, []).with_backoff(ENDLESS))
-            await actor.ask(Word("work"))
-            assert alive
-            actor.tell(Word("fail"))
-            await await_until(lambda: not alive)
-
-    TestKit().run(story())
-
-
-@pytest.mark.parametrize(("message", "name"), [(Word("due"), "restarts.Word"), ("due", "str")])
-def test_pre_restart_names_the_message_of_a_timer(message, name):
-    reasons = []
-
-    class Clock(motet.Actor):
-        def pre_start(self, context):
-            context.timer("once", 1, message)
-
-        def pre_restart(self, context, reason):
-            reasons.append(reason)
-
-        def post_restart(self, context, reason): ...
-
-        def receive(self, context, message):
-            raise RuntimeError("as told")
-
-    async def story():
-        async with motet.System(LOCAL) as system:
-            system.spawn(Clock)
-            [reason] = await await_until(lambda: reasons)
-            assert reason.type == name
-            assert (b"due" in reason.message) == isinstance(message, Word)
 
     TestKit().run(story())

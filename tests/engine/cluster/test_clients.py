@@ -11,6 +11,7 @@ from conftest import PATIENCE, script, until
 
 import motet
 from motet import Code
+from motet.testkit import TestKit
 
 
 class Account(motet.Entity, name="clients"):
@@ -175,3 +176,21 @@ with motet.System(settings, log=logging.getLogger()) as client:
         assert not [line for line in lines if "not compared" in line]
 
     asyncio.run(asyncio.wait_for(main(), 2 * PATIENCE))
+
+
+def test_client_without_the_rights_of_a_member_is_told_that_it_cannot_use_a_map():
+    async def story():
+        guarded = {"remote.untrusted-mode": True, "remote.trusted-selection-paths": "/system/receptionist"}
+        async with motet.System({"log.level": "off", **guarded}) as member:
+            member.cluster.join(member.address)
+            async with motet.System({"log.level": "off", "cluster.client.initial-contacts": member.address}) as client:
+                await client.cluster.wait_up()
+                error = await error_of(client.replicated_map("prices").put("bread", Bid(250)))
+                assert error.code is Code.UNTRUSTED and "only the rights of a client" in str(error)
+
+    TestKit(1).run(story())
+
+
+def test_client_needs_a_way_to_its_members():
+    with pytest.raises(motet.InvalidError, match=r"a client needs cluster\.url"):
+        motet.System({"cluster.client.enabled": True, "log.level": "off"})

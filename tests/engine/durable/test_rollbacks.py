@@ -123,6 +123,8 @@ def test_old_code_neither_reads_nor_replaces_a_row_with_a_new_value():
         async with room_of(Old) as (_, room):
             assert await is_refused(room.rename("eve"), "members.banned")
             assert await is_refused(room.look(), "members.banned")
+            with pytest.raises(motet.Error, match="members of rooms/lobby cannot be read: it has a value in members"):
+                await room.look()
             calls = (room.rename(id) for id in ("bob", "eve", "new", "bob"))
             results = await asyncio.gather(*map(motet.call, calls), return_exceptions=True)
             assert [each is None for each in results] == [True, False, True, True]

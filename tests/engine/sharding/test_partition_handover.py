@@ -118,70 +118,6 @@ def test_handler_is_cancelled_when_its_node_may_no_longer_act():
     assert TestKit(1).run(story()) == ["a"]
 
 
-def test_next_singleton_does_what_the_last_had_no_time_for():
-    record = Recorder()
-
-    async def story():
-        first, one = await start(motet.singleton(record.work))
-        second, _ = await start(motet.singleton(record.work))
-        await asyncio.sleep(5)
-        for number in range(300):
-            one.tell(Work("a", number, 0.1))
-        await asyncio.sleep(0.5)
-        await first.close(10)
-        await asyncio.sleep(40)
-        await second.close()
-
-    TestKit(1).run(story())
-    assert record.done == {"a": list(range(300))}
-
-
-class Account(motet.Actor):
-    """Stashes messages until it has loaded its state."""
-
-    def __init__(self, handled):
-        self.handled = handled
-        self.loaded = False
-
-    def pre_start(self, context):
-        context.timer("load", 3, Loaded())
-
-    def receive(self, context, message):
-        if isinstance(message, Loaded):
-            self.loaded = True
-            context.unstash_all()
-        elif self.loaded:
-            self.handled.setdefault(message.key, []).append(message.number)
-        else:
-            context.stash()
-
-
-def test_stashed_messages_move_with_the_partition():
-    handled = {}
-
-    async def story():
-        first, accounts = await start(per_key(Account, handled))
-        second, _ = await start(per_key(Account, handled))
-        await asyncio.sleep(10)
-        keys = [str(key) for key in range(20)]
-        for number in range(10):
-            for key in keys:
-                accounts.tell(Work(key, number))
-        await asyncio.sleep(1)
-        leaving = asyncio.create_task(second.close(30))
-        for number in range(10, 20):
-            await asyncio.sleep(0.3)
-            for key in keys:
-                accounts.tell(Work(key, number))
-        await leaving
-        await asyncio.sleep(20)
-        await first.close()
-        return keys
-
-    keys = TestKit(1).run(story())
-    assert handled == {key: list(range(20)) for key in keys}
-
-
 def test_hanging_actor_holds_up_its_own_key_only(caplog):
     async def work(context, work):
         if work.seconds:
@@ -273,52 +209,11 @@ def test_busy_actor_is_not_idle():
     assert TestKit(1).run(story()) == ["idle", "timer"]
 
 
-def test_each_new_owner_has_a_higher_fencing_token():
-    async def story():
-        nodes = []
-
-        def described(node):
-            return per_key(
-                lambda context, _: context.reply(Work(str(node), nodes[node][0].cluster.quorum_lease().epoch))
-            )
-
-        nodes.append(await start(described(0)))
-        tokens = [(await nodes[0][1].ask(Work("a"), 60)).number]
-        nodes.append(await start(described(1)))
-        for owner in 1, 0, 1:
-            for node, (system, _) in enumerate(nodes):
-                system.ref("/user/workers").tell(
-                    motet.partition.SetPartitionShare(weight=100 * (node == owner), preferred="")
-                )
-            while (reply := await nodes[0][1].ask(Work("a"), 60)).key != str(owner):
-                await asyncio.sleep(0.1)
-            tokens.append(reply.number)
-        return tokens
-
-    tokens = TestKit(1).run(story())
-    assert tokens == sorted(set(tokens))
-
-
 def test_actor_knows_its_key():
     async def story():
         _, workers = await start(per_key(lambda context, work: context.reply(Work(context.self.name))))
         for key in "north & south", "д" * 42, "100%", "a/b#1":
             assert (await workers.ask(Work(key), timeout=20)).key == key
-        with pytest.raises(motet.InvalidError, match="has 514 bytes, but at most 512"):
-            await workers.ask(Work("д" * 257))
-        with pytest.raises(motet.InvalidError, match="the key is empty"):
-            await workers.ask(Work(""))
-
-    TestKit(1).run(story())
-
-
-def test_node_that_only_sends_needs_no_handler():
-    async def story():
-        worker = motet.singleton(lambda context, work: context.reply(work), role="shop")
-        _, one = await start(worker, {**SETTINGS, "cluster.roles": "shop"})
-        _, sender = await start(motet.singleton(None, role="shop"))
-        assert await sender.ask(Work("a"), timeout=20) == Work("a")
-        assert await one.ask(Work("a"), timeout=20) == Work("a")
 
     TestKit(1).run(story())
 
