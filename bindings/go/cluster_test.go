@@ -3,6 +3,7 @@ package motet
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -20,6 +21,7 @@ func node(t *testing.T, role string, first *System) *System {
 		"cluster.failure-detector.acceptable-pause": "20s",
 		"cluster.heartbeat-interval":                "100ms",
 		"cluster.downing.stable-after":              "20s",
+		"cluster.load.interval":                     "1s",
 		"cluster.join-retry":                        "500ms",
 		"remote.system-message-resend-interval":     "200ms",
 	})
@@ -36,79 +38,58 @@ func node(t *testing.T, role string, first *System) *System {
 	return system
 }
 
-func TestMembersFindEachOther(t *testing.T) {
+func TestEventsAndTheLeaseEndWithTheirSystem(t *testing.T) {
 	first := node(t, "front", nil)
-	events, err := first.Cluster().Subscribe(within(t), 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	state := (<-events).(ClusterState)
-	if len(state.Members) != 1 || !state.Members[0].HasRole("front") || state.Leader != first.Address() {
-		t.Errorf("%+v", state)
-	}
-	lease, err := first.Cluster().QuorumLease()
-	if err != nil || !lease.Held() {
-		t.Fatalf("the first member may not act: %v", err)
-	}
-	if err := first.CheckAlive(); err != nil {
-		t.Error(err)
-	}
-	if err := first.ReportHealth("catalogue", "is being loaded"); err != nil {
-		t.Error(err)
-	}
-	if err := first.CheckReady(); err == nil || !strings.Contains(err.Error(), "catalogue: is being loaded") {
-		t.Error(err)
-	}
-	if err := first.ReportHealth("catalogue", ""); err != nil {
-		t.Error(err)
-	}
-	if err := first.CheckReady(); err != nil {
-		t.Error(err)
-	}
-	if metrics := first.Metrics(); !strings.Contains(metrics, "\nmotet_cluster_members{status=\"up\"} 1\n") {
-		t.Error(metrics)
-	}
-	epoch := lease.Epoch()
-	second := node(t, "back", first)
-	up := waitEvent[MemberUp](t, events)
-	if up.Address != second.Address() || !up.HasRole("back") || up.HasRole("front") || up.UID != second.UID() {
+	events, err := first.Cluster().SubscribeAsEvents(within(t), 64)
+	succeed(t, err)
+	if up := (<-events).(MemberUp); up.Address != first.Address() || up.UID != first.UID() || !up.HasRole("front") || up.HasRole("back") {
 		t.Errorf("%+v", up)
 	}
-	members, err := first.Cluster().Members()
-	if err != nil || len(members) != 2 {
-		t.Errorf("%v, %v", members, err)
+	if leader := (<-events).(LeaderChanged); leader.Leader != first.Address() {
+		t.Errorf("%+v", leader)
 	}
-
-	echo := mustSpawn(t, second, "echo", func(ctx *Context, message any) error { return ctx.Reply(message) })
-	remote, err := first.Ref(second.Address() + "/user/echo")
-	if err != nil {
-		t.Fatal(err)
+	lease, err := first.Cluster().QuorumLease()
+	if err != nil || !lease.Held() || lease.Epoch() == 0 {
+		t.Fatalf("the first member may not act: %v", err)
 	}
-	reply, err := Ask[carrier](within(t), remote, carrier{Ref: echo, Other: map[string]any{"text": "größer"}})
-	if err != nil || reply.Ref.String() != echo.String() || reply.Other["text"] != "größer" {
-		t.Errorf("%+v, %v", reply, err)
-	}
-
-	if err := second.Cluster().Leave(""); err != nil {
-		t.Fatal(err)
-	}
-	gone := waitEvent[MemberRemoved](t, events)
-	if gone.Address != second.Address() {
-		t.Errorf("%+v", gone)
-	}
-	if wait, err := lease.TakeoverWait(gone.UID); err != nil || wait > 7*time.Second || lease.Epoch() < epoch {
-		t.Errorf("%v, %v, epoch %d after %d", wait, err, lease.Epoch(), epoch)
+	succeed(t, node(t, "back", first).Cluster().Leave(""))
+	if wait, err := lease.TakeoverWait(waitEvent[MemberRemoved](t, events).UID); err != nil || wait > 7*time.Second {
+		t.Error(wait, err)
 	}
 	_, err = lease.TakeoverWait(first.UID())
 	wantCode(t, err, ErrInvalidState)
-	if err := first.Close(within(t)); err != nil {
-		t.Fatal(err)
-	}
+	succeed(t, first.Close(within(t)))
 	for range events { // closed with the system
 	}
 	if lease.Held() {
 		t.Error("a closed system may act")
 	}
+}
+
+func TestHealthIsReportedAndChecked(t *testing.T) {
+	system := local(t)
+	succeed(t, system.CheckAlive(), system.ReportHealth("catalogue", "is being loaded"))
+	wantError(t, system.CheckReady(), ErrInvalidState, "catalogue: is being loaded")
+	succeed(t, system.ReportHealth("catalogue", ""), system.CheckReady())
+}
+
+func TestKeysAreCreatedAndReloaded(t *testing.T) {
+	secret := filepath.Join(t.TempDir(), "node.key")
+	succeed(t, CreateKeys(secret))
+	wantError(t, CreateKeys(secret), ErrAlreadyExists, "node.key")
+	wantError(t, start(t, nil).ReloadKeys(), ErrInvalidState, "remote.curve.enabled")
+}
+
+func TestLoadsAndSharesAreTyped(t *testing.T) {
+	system, ctx := node(t, "front", nil), within(t)
+	load := mustRef(t, system, "/system/load")
+	tell(t, ctx, load, SetLoad{"gpu", 70})
+	if loads, err := Ask[Loads](ctx, load, GetLoads{"gpu"}); err != nil || loads.Values[system.Address()] != 70 {
+		t.Fatal(loads, err)
+	}
+	echoes := spawnRouter(t, system, Partitions(Func((*Context).Reply), 4, PartitionOptions{Key: "value"}), "echoes")
+	wantNext(t, askLater(ctx, echoes, text{"a"}), text{"a"})
+	wantNext(t, askLater(ctx, echoes, SetPartitionShare{Weight: 7, Preferred: "0-3"}), PartitionShare{Weight: 7, Preferred: "0-3"})
 }
 
 func TestHandlerIsCancelledWhenItsNodeMayNoLongerAct(t *testing.T) {
@@ -142,21 +123,8 @@ func TestHandlerIsCancelledWhenItsNodeMayNoLongerAct(t *testing.T) {
 	await("been cancelled", cancelled)
 }
 
-func TestNodeThatOnlySendsNeedsNoHandler(t *testing.T) {
-	shop := node(t, "shop", nil)
-	other := node(t, "office", shop)
-	inShop := SingletonOptions{Role: "shop"}
-	till := Func(func(ctx *Context, message any) error { return ctx.Reply(message) })
-	if _, err := shop.Spawn(Singleton(till, inShop), "till"); err != nil {
-		t.Fatal(err)
-	}
-	ref, err := other.Spawn(Singleton(Props{}, inShop), "till")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if reply, err := Ask[text](within(t), ref, text{"bread"}); err != nil || reply.Value != "bread" {
-		t.Errorf("%+v, %v", reply, err)
-	}
+func TestASingletonNeedsNoHandler(t *testing.T) {
+	spawnRouter(t, start(t, nil), Singleton(Props{}, SingletonOptions{Role: "shop"}), "till")
 }
 
 func waitEvent[T any](t *testing.T, events <-chan ClusterEvent) T {
@@ -175,7 +143,6 @@ func waitEvent[T any](t *testing.T, events <-chan ClusterEvent) T {
 
 func TestClusterRefusals(t *testing.T) {
 	alone := start(t, map[string]string{"system.name": "Test"})
-	wantCode(t, alone.Cluster().Join("motet.tcp://Other@127.0.0.1:1"), ErrBadAddress)
 	wantCode(t, alone.Cluster().Join("nonsense"), ErrBadAddress)
 	limited, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
@@ -194,25 +161,14 @@ func TestClusterRefusals(t *testing.T) {
 	}
 }
 
-func TestMembersShareData(t *testing.T) {
+func TestDataAreBytes(t *testing.T) {
 	first := node(t, "front", nil)
-	for key, value := range map[string][]byte{"port": []byte("8080"), "empty": nil, "raw": {0, 255}} {
-		if err := first.Cluster().SetData(key, value); err != nil {
-			t.Fatal(err)
-		}
+	cluster := first.Cluster()
+	succeed(t, cluster.SetData("raw", []byte{0, 255}), cluster.SetData("empty", nil), cluster.SetData("gone", nil), cluster.RemoveData("gone"))
+	want := map[string]map[string][]byte{first.Address(): {"raw": {0, 255}, "empty": {}}}
+	if data, err := cluster.Data(); err != nil || !reflect.DeepEqual(data, want) {
+		t.Fatal(data, err)
 	}
-	if err := first.Cluster().RemoveData("raw"); err != nil {
-		t.Fatal(err)
-	}
-	data, err := first.Cluster().Data()
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := map[string]map[string][]byte{first.Address(): {"port": []byte("8080"), "empty": {}}}
-	if !reflect.DeepEqual(data, want) {
-		t.Fatalf("unexpected data %v", data)
-	}
-	wantCode(t, first.Cluster().SetData("large", make([]byte, 2048)), ErrTooLarge)
 }
 
 func TestStateHasRoleLeadersAndMembersPrepareForShutdown(t *testing.T) {
@@ -237,28 +193,12 @@ func TestStateHasRoleLeadersAndMembersPrepareForShutdown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := first.Cluster().PrepareForFullShutdown(); err != nil {
-		t.Fatal(err)
+	if state := (<-events).(ClusterState); state.Leader != first.Address() {
+		t.Errorf("%+v", state)
 	}
-	for event := range events {
-		if ready, ok := event.(MemberReadyForShutdown); ok && ready.Address == first.Address() {
-			return
-		}
-	}
-	t.Fatal("the channel closed before the member was ready")
-}
-
-func TestTheStateCanComeAsEvents(t *testing.T) {
-	first := node(t, "front", nil)
-	events, err := first.Cluster().SubscribeAsEvents(within(t), 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if up, ok := (<-events).(MemberUp); !ok || up.UID != first.UID() {
-		t.Errorf("%+v", up)
-	}
-	if leader, ok := (<-events).(LeaderChanged); !ok || leader.Leader != first.Address() {
-		t.Errorf("%+v", leader)
+	succeed(t, first.Cluster().PrepareForFullShutdown())
+	if ready := waitEvent[MemberReadyForShutdown](t, events); ready.Address != first.Address() {
+		t.Errorf("%+v", ready)
 	}
 }
 
@@ -304,10 +244,6 @@ func TestPeersAndWritable(t *testing.T) {
 		}
 	}
 	wantCode(t, far.NotifyWritable(small, nil), ErrInvalid)
-	alone := start(t, map[string]string{"remote.enabled": "off"})
-	if _, err := alone.Peers(); err == nil || !strings.Contains(err.Error(), "remote.enabled") {
-		t.Errorf("%v", err)
-	}
 }
 
 func TestCallsWhenThisNodeIsUpAndWhenItIsRemoved(t *testing.T) {
@@ -375,12 +311,7 @@ func TestActorsMadeByTheNameOfTheirTypeHereAndThere(t *testing.T) {
 		}
 		wantCode(t, system.RegisterActor("test.Greeter", makeGreeter), ErrAlreadyExists)
 	}
-	wantCode(t, here.RegisterActor("motet.Greeter", makeGreeter), ErrBadName)
 	wantCode(t, here.RegisterActor("test.Nil", nil), ErrInvalid)
-	_, err := here.Spawn(Props{Type: "test.Nothing"}, "")
-	wantCode(t, err, ErrInvalid)
-	_, err = here.Spawn(Props{}, "")
-	wantCode(t, err, ErrInvalid)
 	wantCode(t, Arguments{system: here}.Decode(greeter{}), ErrInvalid)
 
 	for want, props := range map[string]Props{

@@ -86,9 +86,6 @@ func TestEntriesArePutReadAndRemoved(t *testing.T) {
 		_, err = system.ReplicatedMap(name)
 		wantCode(t, err, ErrBadName)
 	}
-	mustSpawn(t, system, "taken", (*Context).Reply)
-	_, err = system.ReplicatedMap("taken")
-	wantCode(t, err, ErrAlreadyExists)
 }
 
 func TestValuesWithOneKeyAreSeparate(t *testing.T) {

@@ -14,13 +14,13 @@ func TestOptionsSetOnlyTheirProperties(t *testing.T) {
 	props := plain.Supervised(SupervisionOptions{On: map[Code]Directive{CodeTimeout: DirectiveResume}, MaxRetries: new(0)}).
 		WithBackoff(time.Millisecond, BackoffOptions{Random: 0.25}).
 		WithMailbox(MailboxOptions{Overflow: OverflowDropOldest})
-	props = Partitions(Pool(props, routing.Random{}, routing.Instances(2)), 5, PartitionOptions{Preferred: []int{1, 2}})
+	props = Partitions(Pool(props, routing.Random{}, routing.Instances(2)), 5, PartitionOptions{Preferred: []int{1, 2}, Weight: new(0)})
 	want := map[string]string{
 		"supervision.on.TIMEOUT": "resume", "supervision.max-retries": "0",
 		"supervision.backoff.min": "1000000ns", "supervision.backoff.random": "0.25",
 		"mailbox.overflow": "drop-oldest",
 		"router":           "random-pool", "router.instances": "2",
-		"partitions": "5", "partitions.preferred": "1,2",
+		"partitions": "5", "partitions.preferred": "1,2", "partitions.weight": "0",
 	}
 	if !reflect.DeepEqual(props.defaults, want) || plain.defaults != nil {
 		t.Fatal(props.defaults, plain.defaults)

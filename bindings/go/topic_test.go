@@ -2,7 +2,6 @@ package motet
 
 import (
 	"context"
-	"reflect"
 	"testing"
 )
 
@@ -46,26 +45,5 @@ func TestChangesOfAServiceHaveItsActors(t *testing.T) {
 	}
 	if actors, err := changes.Next(ctx); err != nil || len(actors) != 0 {
 		t.Fatal(actors, err)
-	}
-}
-
-func TestAMetricOfTheLoadCanBeRead(t *testing.T) {
-	system := start(t, map[string]string{"cluster.load.interval": "1s"})
-	if err := system.Cluster().Join(system.Address()); err != nil {
-		t.Fatal(err)
-	}
-	if err := system.Cluster().WaitUp(within(t)); err != nil {
-		t.Fatal(err)
-	}
-	load, err := system.Ref("/system/load")
-	if err == nil {
-		err = load.Tell(within(t), SetLoad{"gpu", 70})
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := Loads{"gpu", map[string]int64{system.Address(): 70}}
-	if loads, err := Ask[Loads](within(t), load, GetLoads{"gpu"}); err != nil || !reflect.DeepEqual(loads, want) {
-		t.Fatalf("%#v, %v", loads, err)
 	}
 }

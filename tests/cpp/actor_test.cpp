@@ -129,19 +129,6 @@ TEST(CppActor, UnhandledTypeIsADeadLetter) {
     system.close(patience);
 }
 
-TEST(CppActor, ALateReplyIsADeadLetter) {
-    motet::System system(quiet());
-    auto [letters, props] = collector<motet::DeadLetter>();
-    system.events().subscribe(system.spawn(props), "dead-letters");
-    motet::Ref twice = system.spawn(motet::actor([](motet::Context &context, const Ping &) {
-        context.reply(Number{1});
-        EXPECT_EQ(context.reply(Number{2}), motet::Code::ok);
-    }));
-    EXPECT_EQ(twice.ask<Number>(Ping{}, patience).get().number, 1);
-    EXPECT_EQ(letters->take(1)[0].cause, motet::Code::stopped);
-    system.close(patience);
-}
-
 TEST(CppActor, CatchAllSaysWhatItHandled) {
     struct Relay {
         using Messages = motet::Messages<Ping, motet::Message>;

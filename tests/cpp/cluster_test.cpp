@@ -13,14 +13,11 @@ TEST(CppCluster, MembersAndEventsAreTyped) {
     first.cluster().join(first.address());
     first.cluster().wait_up(patience);
     const motet::QuorumLease lease = first.cluster().quorum_lease();
-    const std::int64_t epoch = lease.epoch();
-    EXPECT_TRUE(epoch > 0 && lease);
-    auto ups = std::make_shared<Box<motet::cluster::MemberUp>>();
+    EXPECT_TRUE(lease && lease.epoch() > 0);
     auto states = std::make_shared<Box<motet::cluster::ClusterState>>();
     auto removals = std::make_shared<Box<motet::cluster::MemberRemoved>>();
     motet::Ref listener = first.spawn(motet::actor(
         [states](motet::Context &, const motet::cluster::ClusterState &state) { states->put(state); },
-        [ups](motet::Context &, const motet::cluster::MemberUp &member) { ups->put(member); },
         [removals](motet::Context &, const motet::cluster::MemberRemoved &member) { removals->put(member); }));
     first.events().subscribe(listener, "cluster");
     auto state = states->take(1)[0];
@@ -28,28 +25,16 @@ TEST(CppCluster, MembersAndEventsAreTyped) {
     EXPECT_EQ(state.members[0].address, first.address());
     EXPECT_TRUE(state.members[0].has_role("seed"));
     EXPECT_EQ(state.leader, first.address());
-    std::string second_address;
-    {
-        motet::System second(settings().set("cluster.roles", "backend,alto"));
-        second_address = second.address();
-        second.cluster().join(first.address());
-        second.cluster().wait_up(patience);
-        auto up = ups->take(1)[0];
-        EXPECT_EQ(up.address, second_address);
-        EXPECT_EQ(up.uid, second.uid());
-        EXPECT_EQ(up.status, "up");
-        EXPECT_TRUE(up.has_role("alto") && up.has_role("backend") && !up.has_role("seed"));
-        auto seen = second.cluster().state();
-        EXPECT_EQ(seen.members.size(), 2u);
-        EXPECT_TRUE(seen.unreachable.empty());
-        second.cluster().leave();
-        EXPECT_THROW((void)lease.takeover_wait(first.uid()), motet::Error);
-        motet::cluster::MemberRemoved removed = removals->take(1)[0];
-        EXPECT_EQ(removed.address, second_address);
-        EXPECT_LE(lease.takeover_wait(removed.uid), 7s);
-        EXPECT_GE(lease.epoch(), epoch);
-        second.close(patience);
-    }
+    EXPECT_EQ(state.members[0].uid, first.uid());
+    EXPECT_EQ(state.members[0].status, "up");
+    EXPECT_TRUE(state.unreachable.empty());
+    motet::System second(settings());
+    second.cluster().join(first.address());
+    second.cluster().wait_up(patience);
+    second.cluster().leave();
+    EXPECT_LE(lease.takeover_wait(removals->take(1)[0].uid), 7s);
+    EXPECT_THROW((void)lease.takeover_wait(first.uid()), motet::Error);
+    second.close(patience);
     EXPECT_THROW(first.cluster().down("nonsense"), motet::Error);
     first.close(patience);
     EXPECT_FALSE(lease);

@@ -1,4 +1,4 @@
-// The event stream, dead letters, and routers from the configuration, in the C++ binding.
+// The event stream and dead letters, in the C++ binding.
 #include "support.h"
 
 namespace {
@@ -68,24 +68,6 @@ TEST(CppEvents, DeadLettersAreReadWithTheirHops) {
     }
     system.close(patience);
     EXPECT_THROW((void)system.dead_letters(), motet::Error);
-}
-
-TEST(CppEvents, ConfigurationMakesARouter) {
-    motet::Config config = quiet();
-    config.set("actor.deployment.\"/all\".router", "broadcast-pool");
-    config.set("actor.deployment.\"/all\".router.instances", "3");
-    motet::System system(config);
-    auto [texts, props] = collector<Text>();
-    EXPECT_EQ(system.spawn(props, "all").tell(Text{"la"}), motet::Code::ok);
-    EXPECT_EQ(texts->take(3).size(), 3u);
-    system.close(patience);
-    try {
-        motet::System refused(quiet().set("actor.deployment.\"/a\".router", "none"));
-        FAIL() << "accepted";
-    } catch (const motet::Error &error) {
-        EXPECT_EQ(error.code(), motet::Code::bad_value);
-        EXPECT_NE(std::string(error.what()).find("round-robin-pool"), std::string::npos) << error.what();
-    }
 }
 
 }  // namespace

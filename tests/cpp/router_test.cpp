@@ -1,6 +1,5 @@
+// The options and messages of routers. tests/unit/features/router has the rules.
 #include "support.h"
-
-#include <set>
 
 namespace {
 
@@ -50,40 +49,22 @@ TEST(CppRouter, EveryLogicAnswers) {
     both(motet::routing::TailChopping{.interval = 1ms});
     both(motet::routing::ConsistentHashing{.hash_key = "customer"});
     both(motet::routing::Affinity{.hash_key = "customer"});
-    answers(motet::pool(worker(), motet::routing::Balancing{}, 2));
+    const motet::routing::Pressure three{.lower_bound = 3, .upper_bound = 3, .rampup_rate = 0.25};
+    const motet::Ref pool = system.spawn(motet::pool(worker(), motet::routing::Balancing{}, three));
+    EXPECT_FALSE(done_by(pool, RoutedJob{}).empty());
+    EXPECT_EQ(pool.ask<motet::router::Routees>(motet::router::GetRoutees{}, patience).get().routees.size(), 3u);
     system.close(patience);
 }
 
-TEST(CppRouter, APoolResizesItself) {
-    motet::System system(quiet());
-    auto routees = [&](const motet::Props &props) {
-        motet::Ref pool = system.spawn(props);
-        EXPECT_FALSE(done_by(pool, RoutedJob{}).empty());
-        return pool.ask<motet::router::Routees>(motet::router::GetRoutees{}, patience).get().routees.size();
-    };
-    EXPECT_EQ(routees(motet::pool(worker(), motet::routing::Balancing{},
-                                  motet::routing::Pressure{.lower_bound = 3, .upper_bound = 3, .rampup_rate = 0.25})),
-              3u);
-    system.close(patience);
-}
-
-TEST(CppRouter, AKeyStaysWithItsRoutee) {
+TEST(CppRouter, AnEnvelopeTakesEachTypeOfKey) {
     motet::System system(quiet());
     motet::Ref pool = system.spawn(motet::pool(worker(), motet::routing::ConsistentHashing{"customer"}, 5));
     auto enveloped = [&](const auto &key) {
         return pool.ask<Done>(motet::router::ConsistentHashableEnvelope(key, RoutedJob{"any"}), patience).get().routee;
     };
-    std::set<std::string> used;
-    for (std::string customer : {"ada", "grace", "edsger", "barbara", "donald", "alan", "john", "leslie"}) {
-        std::string routee = done_by(pool, RoutedJob{customer, 1});
-        EXPECT_EQ(done_by(pool, RoutedJob{customer, 2}), routee);
-        EXPECT_EQ(enveloped(customer), routee);
-        EXPECT_EQ(enveloped(customer.c_str()), routee);
-        used.insert(routee);
-    }
-    EXPECT_GT(used.size(), 1u);
-    EXPECT_EQ(enveloped(42), enveloped("42"));
-    EXPECT_EQ(pool.tell(Ping{}), motet::Code::invalid) << "without a key";
+    EXPECT_EQ(enveloped(std::string("42")), done_by(pool, RoutedJob{"42"}));
+    EXPECT_EQ(enveloped("42"), done_by(pool, RoutedJob{"42"}));
+    EXPECT_EQ(enveloped(42), done_by(pool, RoutedJob{"42"}));
     system.close(patience);
 }
 
@@ -107,42 +88,17 @@ TEST(CppRouter, IsManagedByMessages) {
     pool.tell(motet::router::RemoveRoutee{guest});
     pool.tell(motet::router::AdjustPoolSize{-5});
     EXPECT_EQ(routees().size(), 1u);
-    EXPECT_EQ(guest.tell(RoutedJob{}), motet::Code::ok) << "who only was a guest lives on";
-
-    auto ends = std::make_shared<Box<motet::Ref>>();
-    system.spawn(
-        motet::actor<int>([pool](int &, motet::Context &context, const motet::PreStart &) { context.watch(pool); },
-                          [ends](motet::Context &, const motet::Terminated &end) { ends->put(end.ref); }));
-    pool.tell(motet::router::Broadcast(motet::PoisonPill{}));
-    EXPECT_EQ(ends->take(1)[0], pool);
     system.close(patience);
 }
 
-TEST(CppRouter, SaysWhatIsWrong) {
-    motet::System system(quiet());
-    auto code_of = [&](auto make) {
-        try {
-            system.spawn(make());
-        } catch (const motet::Error &error) {
-            EXPECT_NE(std::string(error.what()).find("router"), std::string::npos) << error.what();
-            return error.code();
-        }
-        return motet::Code::ok;
+TEST(CppRouter, ValuesReachTheEngineUnchanged) {
+    const auto error_of_pool = [](const auto &logic, int instances) {
+        return error_of([&] { return motet::pool(worker(), logic, instances); });
     };
-    EXPECT_EQ(code_of([] { return motet::pool(worker(), motet::routing::Random{}, 0); }), motet::Code::bad_value);
-    EXPECT_EQ(code_of([] { return motet::pool(worker(), motet::routing::Random{}, -3); }), motet::Code::bad_value);
-    EXPECT_EQ(code_of([] { return motet::group(motet::routing::Random{}, {"/user/a", ""}); }), motet::Code::bad_value);
-    EXPECT_EQ(code_of([] { return motet::pool(worker(), motet::routing::ScatterGather{.within = 0s}, 1); }),
-              motet::Code::bad_value);
-    EXPECT_EQ(code_of([] { return motet::group(motet::routing::Balancing{}, {"/user/a"}); }), motet::Code::bad_value);
-    EXPECT_EQ(code_of([] {
-                  return motet::pool(worker(), motet::routing::Random{},
-                                     motet::routing::Pressure{.lower_bound = 3, .upper_bound = 2});
-              }),
-              motet::Code::bad_value);
-    EXPECT_EQ(code_of([] { return worker().set("router", "fastest-pool"); }), motet::Code::bad_value);
-    EXPECT_EQ(code_of([] { return worker().set("router.instances", "2"); }), motet::Code::bad_value);
-    system.close(patience);
+    EXPECT_PRED2(contains, error_of_pool(motet::routing::Random{}, -3), "router.instances");
+    EXPECT_PRED2(contains, error_of_pool(motet::routing::ScatterGather{.within = 0s}, 1), "router.within");
+    EXPECT_PRED2(contains, error_of_pool(motet::routing::Adaptive{"no metric!"}, 1), "router.metrics");
+    EXPECT_THROW((void)motet::group(motet::routing::Random{}, {"/user/a", ""}), motet::Error);
 }
 
 TEST(CppRouter, ShareWithoutWeightHasTheDefaultOne) {

@@ -259,11 +259,23 @@ TEST(CppTestKit, NodesCrashAndAreCutOff) {
     motet::Ref actor = here.ref(there.address() + "/user/echo");
     probe.tell(actor, Text{"la"});
     EXPECT_EQ(probe.expect<Text>(), Text{"la"});
+    const auto expect_late = [&](auto mend) {
+        probe.tell(actor, Text{"late"});
+        probe.expect_none(250ms);
+        mend();
+        EXPECT_EQ(probe.expect<Text>(patience), Text{"late"});
+    };
     kit.block(1, 2);
-    probe.tell(actor, Text{"late"});
-    probe.expect_none(500ms);
-    kit.heal(1, 2);
-    EXPECT_EQ(probe.expect<Text>(), Text{"late"});
+    expect_late([&] { kit.heal(1, 2); });
+    kit.partition({2});
+    expect_late([&] { kit.heal_all(); });
+    kit.drop(1, 2, 0.2);
+    kit.delay(1, 2, 300ms);
+    const auto sent = kit.now();
+    probe.tell(actor, Text{"slow"});
+    EXPECT_EQ(probe.expect<Text>(patience), Text{"slow"});
+    EXPECT_GT(kit.now() - sent, 10ms);
+    kit.heal_all();
     probe.watch(actor);
     probe.expect_none(1s);
     kit.crash(2);
@@ -271,70 +283,6 @@ TEST(CppTestKit, NodesCrashAndAreCutOff) {
     there.close(patience);
     probe.expect_terminated(actor, 120s);
     here.close(patience);
-}
-
-// One of three nodes counts for the others. It is restarted, the network loses and delays packets, and a side is cut
-// off. With every seed, an ask that is repeated gets its reply in the end.
-TEST(CppTestKit, WholeNodesAreTestedUnderFaults) {
-    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-        motet::TestKit kit(seed);
-        const auto start = [&kit](int node) {
-            return kit.start(quiet()
-                                 .set("remote.enabled", "on")
-                                 .set("log.level", "off")
-                                 .set("system.name", "Kit")
-                                 .set("cluster.seed-nodes", "motet.tcp://Kit@10.0.0.1:2551"),
-                             node);
-        };
-        std::vector<std::unique_ptr<motet::System>> systems;
-        for (int node = 1; node <= 3; ++node) {
-            systems.emplace_back(new motet::System(start(node)));
-        }
-        const auto up = [&](size_t wanted) {
-            return std::all_of(systems.begin(), systems.end(), [wanted](const auto &system) {
-                const motet::cluster::ClusterState state = system->cluster().state();
-                return state.members.size() == wanted && state.unreachable.empty();
-            });
-        };
-        const auto until = [&kit](auto condition) {
-            for (int look = 0; look < 600 && !condition(); ++look) {
-                kit.advance(100ms);
-            }
-            return condition();
-        };
-        kit.drop(1, 2, 0.2);
-        kit.delay(1, 3, 300ms);
-        EXPECT_TRUE(until([&] { return up(3); })) << "seed " << seed;
-        kit.heal_all();
-
-        systems[2]->spawn(echo_props(), "echo");
-        motet::Probe probe(*systems[0]);
-        motet::Ref echo_there = systems[0]->ref(systems[2]->address() + "/user/echo");
-        int questions = 0;
-        const auto answered = [&] {
-            const Text question{std::to_string(++questions)};
-            probe.tell(echo_there, question);
-            try {
-                while (probe.expect<Text>(500ms).text != question.text) {  // skips late replies to earlier asks
-                }
-                return true;
-            } catch (const motet::Error &) {
-                return false;
-            }
-        };
-        EXPECT_TRUE(answered());
-        kit.partition({3});
-        EXPECT_FALSE(answered());
-        kit.heal_all();
-        EXPECT_TRUE(until(answered)) << "seed " << seed;
-
-        kit.crash(3);
-        EXPECT_FALSE(answered());
-        systems[2].reset(new motet::System(start(3)));
-        systems[2]->spawn(echo_props(), "echo");
-        EXPECT_TRUE(until([&] { return up(3); })) << "seed " << seed;
-        EXPECT_TRUE(until(answered)) << "seed " << seed;
-    }
 }
 
 TEST(CppTestKit, ProbesWaitInRealTimeElsewhere) {

@@ -53,7 +53,7 @@ TEST(CppServices, ChangesHaveItsActors) {
     system.close(patience);
 }
 
-TEST(CppLoads, MetricOfTheProgramCanBeRead) {
+TEST(CppLoads, LoadsAndSharesAreTyped) {
     motet::System system(motet::Config().set("log.level", "error").set("cluster.load.interval", "1s"));
     system.cluster().join(system.address());
     system.cluster().wait_up(patience);
@@ -61,6 +61,14 @@ TEST(CppLoads, MetricOfTheProgramCanBeRead) {
     load.tell(motet::load::SetLoad{"gpu", 70});
     EXPECT_EQ(load.ask<motet::load::Loads>(motet::load::GetLoads{"gpu"}, patience).get().values.at(system.address()),
               70);
+    system.spawn(motet::across_cluster(motet::group(motet::routing::Adaptive{"gpu"}, {"/user/echo"})));
+    const motet::Props echo = motet::actor([](motet::Context &context, const Text &text) { context.reply(text); });
+    const motet::Ref echoes = system.spawn(motet::partitions(echo, 4, {.key = "text", .weight = 1}), "echoes");
+    EXPECT_EQ(echoes.ask<Text>(Text{"a"}, patience).get(), Text{"a"});
+    const auto share =
+        echoes.ask<motet::partition::PartitionShare>(motet::partition::SetPartitionShare{7, "0-3"}, patience).get();
+    EXPECT_EQ(share.weight, 7);
+    EXPECT_EQ(share.preferred, "0-3");
     system.close(patience);
 }
 

@@ -34,6 +34,22 @@ func spawn(t testing.TB, system *motet.System, name string, receive func(ctx *mo
 	return ref
 }
 
+func startMember(t testing.TB, ctx context.Context) *motet.System {
+	t.Helper()
+	return node(t, ctx, map[string]string{
+		"system.name": "Kit", "cluster.seed-nodes": "motet.tcp://Kit@10.0.0.1:2551",
+	})
+}
+
+func spawnWith(t testing.TB, system *motet.System, name string, props motet.Props) *motet.Ref {
+	t.Helper()
+	ref, err := system.Spawn(props, name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ref
+}
+
 // slow replies after five minutes.
 type slow struct{ guest *motet.Ref }
 
@@ -274,7 +290,7 @@ func TestKitEndsAlthoughAHandlerIsStuck(t *testing.T) {
 				kit.Advance(1000 * time.Hour)
 				return nil
 			}))
-			if err := stuck.Tell(ctx, locate{}); err != nil || !kit.Await(func() bool { return begun }, time.Second) {
+			if err := stuck.Tell(ctx, order{}); err != nil || !kit.Await(func() bool { return begun }, time.Second) {
 				t.Fatalf("the handler has not begun: %v", err)
 			}
 			if !closes {

@@ -24,7 +24,7 @@ func TestHandlesOfAMapWorkInAKit(t *testing.T) {
 		there, failure := second.ReplicatedMap("shop")
 		check(err, failure)
 		visits, err := here.Counter("visits").Changes(ctx)
-		check(err, second.Cluster().WaitUp(ctx), there.PutEphemeral(ctx, "till", location{}))
+		check(err, second.Cluster().WaitUp(ctx), there.PutEphemeral(ctx, "till", order{}))
 		for range 100 {
 			check(there.Counter("visits").Add(ctx, 1, motet.ConsistencyAll))
 		}

@@ -12,6 +12,7 @@ func TestSettingsHaveWhatIsSet(t *testing.T) {
 		want map[string]string
 	}{
 		{RoundRobin{}, nil},
+		{Adaptive{Metrics: "gpu"}, map[string]string{"router.metrics": "gpu"}},
 		{ScatterGather{}, map[string]string{}},
 		{TailChopping{Interval: time.Millisecond}, map[string]string{"router.interval": "1000000ns"}},
 		{ConsistentHashing{HashKey: "name", VirtualNodesFactor: 5}, map[string]string{"router.hash-key": "name", "router.virtual-nodes-factor": "5"}},

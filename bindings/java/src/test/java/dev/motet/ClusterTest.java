@@ -11,7 +11,13 @@ import dev.motet.cluster.Member;
 import dev.motet.cluster.MemberReadyForShutdown;
 import dev.motet.cluster.MemberRemoved;
 import dev.motet.cluster.MemberUp;
+import dev.motet.load.GetLoads;
+import dev.motet.load.Loads;
+import dev.motet.load.SetLoad;
+import dev.motet.partition.PartitionShare;
+import dev.motet.partition.SetPartitionShare;
 import dev.motet.testkit.Probe;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,67 +25,100 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes in one program: joining, events, and messages between them. */
+/** The cluster as Java sees it: its state, events, lease and callbacks. tests/capi/cluster_test.c has the rules. */
 class ClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private static ActorSystem node(String role) {
-        Config config =
-                new Config().set("system.name", "Pair").set("log.level", "off").set("cluster.roles", role);
-        return ActorSystem.start(config).register(ActorTest.Text.class, ActorTest.Refs.class);
+        Config config = new Config()
+                .set("system.name", "Pair")
+                .set("log.level", "off")
+                .set("cluster.roles", role)
+                .set("cluster.load.interval", "1s");
+        return ActorSystem.start(config).register(ActorTest.Text.class);
+    }
+
+    private static ActorSystem member() {
+        ActorSystem system = node("front");
+        system.cluster().joinSeeds(List.of(system.address()));
+        system.cluster().waitUp(LONG);
+        return system;
     }
 
     @Test
-    void nodesJoinWorkTogetherAndLeave() throws Exception {
-        try (ActorSystem one = node("front");
+    void eventsAndTheLeaseAreTyped() throws Exception {
+        try (ActorSystem one = member();
                 ActorSystem two = node("back")) {
             Probe events = new Probe(one);
-            one.cluster().subscribe(events.ref());
-            events.find(ClusterState.class);
-            one.cluster().join(one.address());
-            one.cluster().waitUp(LONG);
+            one.cluster().subscribe(events.ref(), InitialState.AS_EVENTS);
+            Member member = events.expect(MemberUp.class).member();
+            assertEquals(
+                    List.of(one.address(), one.uid(), "up"), List.of(member.address(), member.uid(), member.status()));
+            assertTrue(member.hasRole("front"));
+            assertEquals(one.address(), events.expect(LeaderChanged.class).leader());
             QuorumLease lease = one.cluster().quorumLease();
-            long epoch = lease.epoch();
-            assertTrue(lease.isHeld() && epoch > 0);
+            assertTrue(lease.isHeld() && lease.epoch() > 0);
+
             two.cluster().join(one.address());
             two.cluster().waitUp(LONG);
-
-            Member member = events.find(MemberUp.class).member();
-            while (!member.address().equals(two.address())) {
-                member = events.find(MemberUp.class).member();
-            }
-            assertEquals("up", member.status());
-            assertEquals(two.uid(), member.uid());
-            assertTrue(member.hasRole("back"));
-            ClusterState state = one.cluster().state();
-            assertEquals(2, state.members().size());
-            assertTrue(
-                    state.members().stream().anyMatch(m -> m.address().equals(two.address()) && m.uid() == two.uid()));
-
-            workAcross(one, two);
-
             two.cluster().leave();
             Member removed = events.find(MemberRemoved.class).member();
-            assertEquals(two.address(), removed.address());
             assertTrue(lease.takeoverWait(removed.uid()).compareTo(Duration.ofSeconds(7)) < 0);
-            assertTrue(lease.epoch() >= epoch);
-            MotetException refused = assertThrows(MotetException.class, () -> lease.takeoverWait(one.uid()));
-            assertEquals(Code.INVALID_STATE, refused.code());
+            CodecTest.assertTells(() -> lease.takeoverWait(one.uid()), Code.INVALID_STATE);
         }
     }
 
     @Test
-    void stateHasRoleLeadersAndMembersPrepareForShutdown() throws Exception {
+    void loadsAndSharesAreTyped() {
+        try (ActorSystem one = member()) {
+            ActorRef load = one.ref("/system/load");
+            load.tell(new SetLoad("gpu", 70));
+            assertEquals(
+                    new Loads("gpu", Map.of(one.address(), 70L)),
+                    load.ask(new GetLoads("gpu"), LONG).join());
+            Props adaptive = Props.group(new Routing.Adaptive("gpu"), List.of("/user/echo"));
+            assertEquals("gpu", adaptive.settings.get("router.metrics"));
+            one.spawn(adaptive.acrossCluster(ClusterRouter.of()));
+
+            Props echoes = Props.partitions(
+                    Props.of(() -> Context::reply), Partitions.of(4).key("text").weight(1));
+            ActorRef partitions = one.spawn(echoes, "echoes");
+            ActorTest.Text text = new ActorTest.Text("a");
+            assertEquals(text, partitions.ask(text, LONG).join());
+            assertEquals(
+                    new PartitionShare(7, "0-3"),
+                    partitions.ask(new SetPartitionShare(7, "0-3"), LONG).join());
+        }
+    }
+
+    @Test
+    void keysAreCreatedAndReloaded(@TempDir Path folder) {
+        Keys.create(folder.resolve("node.key"));
+        CodecTest.assertTells(() -> Keys.create(folder.resolve("node.key")), Code.ALREADY_EXISTS, "node.key");
         try (ActorSystem one = node("front")) {
-            one.cluster().joinSeeds(List.of(one.address()));
-            one.cluster().waitUp(LONG);
+            CodecTest.assertTells(one::reloadKeys, Code.INVALID_STATE, "remote.curve.enabled");
+        }
+    }
+
+    @Test
+    void stateDataAndHealthAreTyped() throws Exception {
+        try (ActorSystem one = member()) {
             ClusterState state = one.cluster().state();
             assertEquals(Map.of("front", one.address()), state.roleLeaders());
             assertEquals("0.0.0", state.members().get(0).version());
             assertEquals(1, state.members().get(0).upNumber());
             assertEquals(List.of(), one.cluster().suspicions());
             assertTrue(one.cluster().snapshot().contains(one.address()));
+            one.cluster().setData("port", new byte[] {8, 0});
+            one.cluster().setData("empty", new byte[0]);
+            assertArrayEquals(
+                    new byte[] {8, 0}, one.cluster().data().get(one.address()).get("port"));
+            assertArrayEquals(
+                    new byte[0], one.cluster().data().get(one.address()).get("empty"));
+            List.of("port", "empty").forEach(one.cluster()::removeData);
+            assertEquals(Map.of(), one.cluster().data());
             one.checkAlive();
             one.reportHealth("catalogue", "is being loaded");
             assertEquals(
@@ -95,38 +134,6 @@ class ClusterTest {
             assertEquals(
                     one.address(),
                     events.find(MemberReadyForShutdown.class).member().address());
-        }
-    }
-
-    @Test
-    void membersShareData() {
-        try (ActorSystem one = node("front")) {
-            one.cluster().setData("port", new byte[] {8, 0});
-            one.cluster().setData("raw", new byte[0]);
-            one.cluster().join(one.address());
-            one.cluster().waitUp(LONG);
-            Map<String, byte[]> data = one.cluster().data().get(one.address());
-            assertEquals(List.of("port", "raw"), List.copyOf(data.keySet()));
-            assertArrayEquals(new byte[] {8, 0}, data.get("port"));
-            assertEquals(0, data.get("raw").length);
-            one.cluster().removeData("port");
-            one.cluster().removeData("raw");
-            assertEquals(Map.of(), one.cluster().data());
-            MotetException large =
-                    assertThrows(MotetException.class, () -> one.cluster().setData("large", new byte[2048]));
-            assertEquals(Code.TOO_LARGE, large.code());
-        }
-    }
-
-    @Test
-    void theStateCanComeAsEvents() throws Exception {
-        try (ActorSystem one = node("front")) {
-            one.cluster().join(one.address());
-            one.cluster().waitUp(LONG);
-            Probe events = new Probe(one);
-            one.cluster().subscribe(events.ref(), InitialState.AS_EVENTS);
-            assertEquals(one.uid(), events.expect(MemberUp.class).member().uid());
-            assertEquals(one.address(), events.expect(LeaderChanged.class).leader());
         }
     }
 
@@ -213,18 +220,9 @@ class ClusterTest {
     }
 
     @Test
-    void nodeThatOnlySendsNeedsNoHandler() throws Exception {
-        try (ActorSystem office = node("office");
-                ActorSystem shop = node("shop")) {
-            shop.cluster().join(shop.address());
-            shop.cluster().waitUp(LONG);
-            office.cluster().join(shop.address());
-            office.cluster().waitUp(LONG);
-            Props till = Props.of(() -> (context, message) -> context.reply(message));
-            shop.spawn(Props.singleton(till, Singleton.of().role("shop")), "till");
-            Props none = Props.singleton(Props.of(null), Singleton.of().role("shop"));
-            ActorTest.Text bread = new ActorTest.Text("bread");
-            assertEquals(bread, office.spawn(none, "till").ask(bread, LONG).get(60, TimeUnit.SECONDS));
+    void aSingletonNeedsNoHandler() {
+        try (ActorSystem office = node("office")) {
+            office.spawn(Props.singleton(Props.of(null), Singleton.of().role("shop")), "till");
         }
     }
 
@@ -246,10 +244,6 @@ class ClusterTest {
             assertThrows(
                     MotetException.class,
                     () -> here.registerActor("test.Greeter", Greeting.class, ClusterTest::greeter));
-            assertThrows(
-                    MotetException.class,
-                    () -> here.registerActor("motet.Greeter", Greeting.class, ClusterTest::greeter));
-            assertThrows(MotetException.class, () -> here.spawn(Props.ofType("test.Nothing", null)));
 
             ActorRef near = here.spawn(Props.ofType("test.Greeter", null));
             ActorRef far = here.spawn(
@@ -262,33 +256,5 @@ class ClusterTest {
             watcher.watch(wrong);
             watcher.expectTerminated(wrong);
         }
-    }
-
-    private void workAcross(ActorSystem one, ActorSystem two) throws Exception {
-        ActorRef echo = two.spawn(Props.of(() -> (context, message) -> context.reply(message)), "echo");
-        ActorRef far = one.ref(echo.path());
-        ActorTest.Text text = new ActorTest.Text("über die Grenze 🎵");
-        assertEquals(text, far.ask(text, LONG).get(60, TimeUnit.SECONDS));
-
-        Probe probe = new Probe(one);
-        ActorTest.Refs refs = new ActorTest.Refs(probe.ref(), List.of(), far);
-        far.tell(refs, probe.ref());
-        Probe.Received received = probe.next();
-        assertEquals(refs, received.message());
-        assertEquals(far, received.sender());
-
-        one.spawn(Props.of(() -> new Actor() {
-            @Override
-            public void preStart(Context context) {
-                context.watch(far);
-                far.tell(new PoisonPill());
-            }
-
-            @Override
-            public void receive(Context context, Object message) {
-                probe.ref().tell(new ActorTest.Text(((Terminated) message).ref().path()));
-            }
-        }));
-        probe.expect(new ActorTest.Text(far.path()));
     }
 }

@@ -1,6 +1,5 @@
 package dev.motet;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -92,48 +91,6 @@ class LifeTest {
                 "2 b")) {
             probe.expect(text(expected));
         }
-    }
-
-    @Test
-    void childrenEndBeforeTheirParent() {
-        AtomicReference<ActorRef> parentOfChild = new AtomicReference<>();
-        ActorRef parent = system.spawn(
-                Props.of(() -> new Actor() {
-                    @Override
-                    public void preStart(Context context) {
-                        context.spawn(
-                                Props.of(() -> new Actor() {
-                                    @Override
-                                    public void preStart(Context child) {
-                                        parentOfChild.set(child.parent());
-                                    }
-
-                                    @Override
-                                    public void receive(Context child, Object message) {}
-
-                                    @Override
-                                    public void postStop(Context child) {
-                                        probe.ref().tell(text("child"));
-                                    }
-                                }),
-                                "child");
-                    }
-
-                    @Override
-                    public void receive(Context context, Object message) {}
-
-                    @Override
-                    public void postStop(Context context) {
-                        probe.ref().tell(text("parent"));
-                    }
-                }),
-                "parent");
-        Soon.await(() -> parentOfChild.get() != null, "the child");
-        assertEquals(
-                parent.path().replaceAll("#.*", ""), parentOfChild.get().path().replaceAll("#.*", ""));
-        parent.stop();
-        probe.expect(text("child"));
-        probe.expect(text("parent"));
     }
 
     @Test

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.motet.internal.ffi.Motet;
 import dev.motet.map.AddToCounter;
 import dev.motet.map.Consistency;
-import dev.motet.map.Counter;
 import dev.motet.map.Crdt;
 import dev.motet.map.DataUpdated;
 import dev.motet.map.Entry;
@@ -44,14 +43,6 @@ class MapTest {
                 .set("log.level", "off")
                 .set("system.name", "Kit")
                 .set("cluster.seed-nodes", "motet.tcp://Kit@10.0.0.1:2551"));
-    }
-
-    @Test
-    void aMapDoesNotTakeTheNameOfAnotherActor() {
-        try (ActorSystem system = startAlone()) {
-            system.spawn(Props.of(() -> (context, message) -> {}), "taken");
-            CodecTest.assertTells(() -> system.replicatedMap("taken"), Code.ALREADY_EXISTS, "another actor");
-        }
     }
 
     private static void withShop(Consumer<ReplicatedMap> test) {
@@ -209,41 +200,20 @@ class MapTest {
     }
 
     @Test
-    void handlersChangeAMapUntilTheClose() throws Exception {
+    void optionsOfRequestsReachTheEngine() throws Exception {
         TestKit.run(1, kit -> {
-            ActorSystem first = startMember();
+            ReplicatedMap shop = startMember().replicatedMap("shop").withTimeout(MOMENT);
             ActorSystem second = startMember();
-            ReplicatedMap shop = first.replicatedMap("shop");
-            Counter visits = shop.counter("visits");
-            second.spawn(Props.of(() -> new Actor() {
-                @Override
-                public void preStart(Context context) {
-                    context.system().replicatedMap("shop").counter("visits").add(1, Consistency.ALL);
-                }
-
-                @Override
-                public void receive(Context context, Object message) {}
-
-                @Override
-                public void postStop(Context context) {
-                    context.system().replicatedMap("shop").counter("visits").add(10);
-                }
-            }));
             second.cluster().waitUp(Duration.ofSeconds(60));
-            kit.advance(Duration.ofSeconds(5));
             second.replicatedMap("shop").putEphemeral("till", new Price(1)).join();
-            assertEquals(
-                    Optional.of(new Price(1)), shop.get("till", Price.class).join());
+            kit.advance(Duration.ofSeconds(5));
+            assertTrue(shop.get("till", Price.class).join().isPresent());
             kit.block(1, 2);
-            assertEquals(1, visits.get().join());
-            assertEquals(
-                    Code.TIMEOUT,
-                    codeOf(shop.withTimeout(MOMENT).counter("visits").get(Consistency.MAJORITY)));
+            assertEquals(Code.TIMEOUT, codeOf(shop.counter("visits").get(Consistency.MAJORITY)));
             kit.heal(1, 2);
             second.close();
             kit.advance(Duration.ofSeconds(10));
-            assertEquals(11, visits.get().join());
-            assertEquals(Map.of(), shop.entries("", Object.class).join());
+            assertEquals(Optional.empty(), shop.get("till", Price.class).join());
         });
     }
 }

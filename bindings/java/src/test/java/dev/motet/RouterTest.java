@@ -19,16 +19,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Routers: pools by code, by type and by configuration, and groups. Every routee is a separate instance. */
+/** The options and messages of routers, and the objects of their routees. tests/unit/features/router has the rules. */
 class RouterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -36,28 +33,22 @@ class RouterTest {
     record Job(String name) {}
 
     @MessageType("test.Done")
-    record Done(String name, int handled, int instance) {}
+    record Done(String name, int instance) {}
 
     private final AtomicInteger made = new AtomicInteger();
     private final Map<Integer, Integer> stopped = new ConcurrentHashMap<>();
-    private final CountDownLatch latch = new CountDownLatch(1);
 
-    /** Replies with its name. Fails, stops or waits on request. */
+    /** Replies with its name. Fails on request. */
     private final class Worker implements Actor {
         private final int instance = made.incrementAndGet();
-        private int handled;
 
         @Override
-        public void receive(Context context, Object message) throws Exception {
+        public void receive(Context context, Object message) {
             String name = ((Job) message).name();
-            handled++;
-            switch (name) {
-                case "fail" -> throw new IllegalStateException("as told");
-                case "stop" -> context.stop();
-                case "wait" -> latch.await();
-                default -> {}
+            if (name.equals("fail")) {
+                throw new IllegalStateException("as told");
             }
-            context.reply(new Done(name, handled, instance));
+            context.reply(new Done(name, instance));
         }
 
         @Override
@@ -73,19 +64,12 @@ class RouterTest {
         system = start(new Config().set("remote.enabled", "off"));
     }
 
-    /** Handlers wait in these tests, so each needs a thread. */
     private static ActorSystem start(Config config) {
-        return ActorSystem.start(config.set("log.level", "off"), task -> {
-                    Thread thread = new Thread(task);
-                    thread.setDaemon(true);
-                    thread.start();
-                })
-                .register(Job.class, Done.class);
+        return ActorSystem.start(config.set("log.level", "off")).register(Job.class, Done.class);
     }
 
     @AfterEach
     void close() {
-        latch.countDown();
         system.close();
     }
 
@@ -105,11 +89,6 @@ class RouterTest {
         return instances;
     }
 
-    private static void askToFail(ActorRef router) {
-        ExecutionException told = assertThrows(ExecutionException.class, () -> ask(router, new Job("fail")));
-        assertInstanceOf(MotetException.Failed.class, told.getCause());
-    }
-
     private static List<ActorRef> routeesOf(ActorRef router) {
         return router.ask(new GetRoutees(), LONG, Routees.class).join().routees();
     }
@@ -123,52 +102,12 @@ class RouterTest {
         ActorRef pool = system.spawn(Props.pool(worker(), new Routing.RoundRobin(), 3), "pool");
         List<Integer> first = askEach(pool, 3);
         assertEquals(Set.of(1, 2, 3), new HashSet<>(first));
-        assertEquals(first, askEach(pool, 3));
-        askToFail(pool);
+        assertInstanceOf(MotetException.Failed.class, ActorTest.failure(pool.ask(new Job("fail"), LONG)));
         assertEquals(Set.of(first.get(1), first.get(2), 4), new HashSet<>(askEach(pool, 6)));
-        ask(pool, new Job("stop"));
-        awaitRoutees(pool, 2);
-        assertEquals(2, new HashSet<>(askEach(pool, 4)).size());
         pool.stop();
         Soon.await(() -> system.runner().cells() == 0, "nothing is kept of the pool");
         assertEquals(4, made.get());
         assertTrue(stopped.values().stream().allMatch(times -> times == 1));
-    }
-
-    @Test
-    void whatARouteeEscalatesRestartsThePool() throws Exception {
-        Props routee = worker().supervised(Supervision.of().directive(Directive.ESCALATE));
-        ActorRef pool = system.spawn(Props.pool(routee, new Routing.RoundRobin(), 3));
-        askEach(pool, 3);
-        pool.tell(new Job("fail"));
-        Soon.await(() -> made.get() == 6, "three new ones");
-        awaitRoutees(pool, 3); // Now all have started before the pool sends to them.
-        assertEquals(Set.of(4, 5, 6), new HashSet<>(askEach(pool, 3)));
-    }
-
-    @Test
-    void routeesOfABalancingPoolShareOneMailbox() throws Exception {
-        shareOneMailbox(worker());
-    }
-
-    @Test
-    void routeesOfARegisteredTypeShareOneMailbox() throws Exception {
-        system.registerActor("test.Worker", Object.class, nothing -> new Worker());
-        shareOneMailbox(Props.ofType("test.Worker", null));
-    }
-
-    private void shareOneMailbox(Props routee) throws Exception {
-        ActorRef pool = system.spawn(Props.pool(routee, new Routing.Balancing(), 3));
-        List<CompletableFuture<Object>> waiting =
-                List.of(pool.ask(new Job("wait"), LONG), pool.ask(new Job("wait"), LONG));
-        Soon.await(() -> made.get() == 3, "all have begun");
-        assertEquals(1, new HashSet<>(askEach(pool, 6)).size());
-        askToFail(pool);
-        assertEquals(List.of(4), askEach(pool, 1));
-        latch.countDown();
-        for (CompletableFuture<Object> answer : waiting) {
-            answer.get();
-        }
     }
 
     @Test
@@ -194,35 +133,23 @@ class RouterTest {
     void aRouterThatIsRefusedLeavesNothing() {
         system.spawn(worker(), "taken");
         assertThrows(MotetException.class, () -> system.spawn(Props.pool(worker(), new Routing.Random(), 3), "taken"));
-        List.of(
-                        Props.pool(worker(), new Routing.RoundRobin(), 0),
-                        Props.pool(worker(), new Routing.ConsistentHashing(null, 0), 1),
-                        Props.group(new Routing.RoundRobin(), List.of()),
-                        Props.group(new Routing.Balancing(), List.of("/user/taken")))
-                .forEach(wrong -> assertThrows(MotetException.class, () -> system.spawn(wrong)));
+        Props withoutNodes = Props.pool(worker(), new Routing.ConsistentHashing(null, 0), 1);
+        CodecTest.assertTells(() -> system.spawn(withoutNodes), Code.BAD_VALUE, "virtual-nodes-factor");
+        Props withoutPaths = Props.group(new Routing.RoundRobin(), List.of());
+        CodecTest.assertTells(() -> system.spawn(withoutPaths), Code.BAD_VALUE, "router.paths");
         Soon.await(() -> system.runner().cells() == 1, "nothing is kept of what was refused");
     }
 
     @Test
-    void theRouteesOfAPoolAreSpreadOverNodes() throws Exception {
+    void aPoolOnAnotherNodeHasInstancesOfARegisteredType() throws Exception {
         try (ActorSystem here = start(new Config());
                 ActorSystem there = start(new Config())) {
-            AtomicInteger far = new AtomicInteger();
-            here.registerActor("test.Worker", Object.class, nothing -> new Worker());
-            there.registerActor("test.Worker", Object.class, nothing -> {
-                far.incrementAndGet();
-                return new Worker();
-            });
-            ActorRef pool = here.spawn(Props.pool(Props.ofType("test.Worker", null), new Routing.RoundRobin(), 4)
-                    .acrossNodes(here.address(), there.address()));
-            assertEquals(Set.of(1, 2, 3, 4), new HashSet<>(askEach(pool, 8)));
-            assertEquals(2, far.get());
-            pool.stop();
-            Soon.await(() -> stopped.size() == 4, "all ended, on both nodes");
+            there.registerActor("test.Worker", Object.class, nothing -> new Worker());
+            Props pool = Props.pool(Props.ofType("test.Worker", null), new Routing.RoundRobin(), 2);
+            assertEquals(Set.of(1, 2), new HashSet<>(askEach(here.spawn(pool.acrossNodes(there.address())), 2)));
         }
     }
 
-    /** How each logic chooses a routee is tested with the engine, in tests/unit/features/router. */
     @Test
     void theEngineAcceptsEveryLogicAndAResizer() throws Exception {
         system.spawn(worker(), "member");
@@ -238,7 +165,7 @@ class RouterTest {
             askEach(system.spawn(Props.group(logic, List.of("/user/member"))), 1);
         }
         Routing.Resizer size = new Routing.Pressure(2, 2).withBackoffRate(1e-4); // Java writes this as 1.0E-4.
-        awaitRoutees(system.spawn(Props.pool(worker(), new Routing.RoundRobin(), size)), 2);
+        awaitRoutees(system.spawn(Props.pool(worker(), new Routing.Balancing(), size)), 2);
     }
 
     @Test

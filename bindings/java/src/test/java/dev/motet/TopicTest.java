@@ -1,19 +1,17 @@
 package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import dev.motet.load.GetLoads;
-import dev.motet.load.Loads;
-import dev.motet.load.SetLoad;
 import dev.motet.testkit.Probe;
 import dev.motet.topic.Service;
 import dev.motet.topic.Topic;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Topics, services and the load of members. */
+/** The handles of topics and services. tests/sim/topic_test.cpp has their rules. */
 class TopicTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -49,37 +47,20 @@ class TopicTest {
         try (ActorSystem system = startAlone()) {
             Topic news = system.topic("General Chat");
             Probe alone = new Probe(system);
-            List<Probe> readers = List.of(new Probe(system), new Probe(system));
+            Probe first = new Probe(system);
+            Probe second = new Probe(system);
             news.subscribe(alone.ref()).join();
-            readers.forEach(reader -> news.subscribe(reader.ref(), "readers").join());
+            news.subscribe(first.ref(), "readers").join();
+            news.subscribe(second.ref(), "readers").join();
             news.publish(new News("rain"));
             news.publish(new News("sun"));
             alone.expect(new News("rain"));
-            alone.expect(new News("sun"));
+            assertNotEquals(first.expect(News.class), second.expect(News.class));
+            news.unsubscribe(first.ref()).join();
             assertEquals(
-                    List.of("rain", "sun"),
-                    readers.stream()
-                            .map(reader -> reader.expect(News.class).text())
-                            .sorted()
-                            .toList());
-            readers.forEach(reader -> news.unsubscribe(reader.ref()).join());
-            assertEquals(List.of(alone.ref()), news.actors().join());
+                    Set.of(alone.ref(), second.ref()), Set.copyOf(news.actors().join()));
             assertEquals(Code.OK, system.topic("empty").publish(new News("lost")));
             assertEquals(Code.STOPPED, system.requiredTopic("empty").publish(new News("lost")));
-        }
-    }
-
-    @Test
-    void metricOfTheProgramCanBeRead() throws Exception {
-        try (ActorSystem system = ActorSystem.start(
-                new Config().set("cluster.load.interval", "1s").set("log.level", "off"))) {
-            system.cluster().join(system.address());
-            system.cluster().waitUp(LONG);
-            ActorRef load = system.ref("/system/load");
-            load.tell(new SetLoad("gpu", 70));
-            assertEquals(
-                    new Loads("gpu", Map.of(system.address(), 70L)),
-                    load.ask(new GetLoads("gpu"), LONG).get());
         }
     }
 }
