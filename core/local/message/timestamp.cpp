@@ -1,16 +1,18 @@
 #include "core/local/message/timestamp.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
-#include <cstdio>
+
+#include <cctz/time_zone.h>
 
 namespace motet {
 
 namespace {
 
 constexpr uint32_t kNanoseconds = 1'000'000'000;  // in a second
-constexpr int64_t kDay = 86'400;                  // in seconds
+
+// Nanoseconds in 64 bits would cover only the years 1677 to 2262.
+using WideNanoseconds = std::chrono::duration<__int128_t, std::nano>;
 
 uint64_t number_of(std::string_view bytes) {
     uint64_t number = 0;
@@ -26,60 +28,17 @@ void put_number(std::string &out, uint64_t number, int size) {
     }
 }
 
-// Reads exactly this number of digits from the front of a text; -1 if there are fewer.
-int take_digits(std::string_view &text, size_t count) {
-    int number = 0;
-    const char *end = text.data() + std::min(count, text.size());
-    if (text.size() < count || text[0] == '-' || std::from_chars(text.data(), end, number).ptr != end) {
-        return -1;
-    }
-    text.remove_prefix(count);
-    return number;
-}
-
-bool take(std::string_view &text, char wanted) {
-    const bool there = !text.empty() && text[0] == wanted;
-    text.remove_prefix(there ? 1 : 0);
-    return there;
-}
-
-// Reads ".000006", with at most nine digits. Returns nullopt for another text.
-std::optional<uint32_t> take_fraction(std::string_view &text) {
-    uint32_t fraction = 0;
-    if (take(text, '.')) {
-        size_t digits = 0;
-        for (; !text.empty() && text[0] >= '0' && text[0] <= '9'; text.remove_prefix(1), ++digits) {
-            fraction = fraction * 10 + static_cast<uint32_t>(text[0] - '0');
-            if (digits == 9) {
-                return std::nullopt;
-            }
-        }
-        if (digits == 0) {
-            return std::nullopt;
-        }
-        for (; digits < 9; ++digits) {
-            fraction *= 10;
-        }
-    }
-    return fraction;
-}
-
-// Reads "Z" or "+02:00". Returns seconds.
-std::optional<int64_t> take_offset(std::string_view &text) {
-    if (take(text, 'Z')) {
-        return 0;
-    }
-    const bool west = take(text, '-');
-    if (!west && !take(text, '+')) {
-        return std::nullopt;
-    }
-    const int hours = take_digits(text, 2);
-    const bool colon = take(text, ':');
-    const int minutes = take_digits(text, 2);
-    if (hours < 0 || hours > 23 || !colon || minutes < 0 || minutes > 59) {
-        return std::nullopt;
-    }
-    return (west ? -60 : 60) * (int64_t{hours} * 60 + minutes);
+// cctz::parse() accepts more than Motet does: blanks, fields with fewer digits, other forms of the offset, a tenth
+// digit of the fraction, and a leap second. It also stops at a NUL.
+bool has_strict_form(std::string_view text) {
+    constexpr std::string_view kLongest = "0000-00-00T00:00:00.000000000";
+    constexpr size_t kWithoutFraction = kLongest.find('.');
+    std::string form(text);
+    std::ranges::replace_if(form, [](char c) { return c >= '0' && c <= '9'; }, '0');
+    const size_t offset = form.ends_with('Z') ? 1 : form.ends_with("+00:00") || form.ends_with("-00:00") ? 6 : 0;
+    form.resize(form.size() - offset);
+    return offset > 0 && form.size() >= kWithoutFraction && kLongest.starts_with(form) && !form.ends_with('.') &&
+           text.substr(kWithoutFraction - 2, 2) != "60";
 }
 
 }  // namespace
@@ -114,47 +73,21 @@ std::string write_timestamp(Timestamp time) {
 }
 
 std::optional<std::string> timestamp_text(Timestamp time) {
-    const int64_t second = (time.seconds % kDay + kDay) % kDay;
-    const int64_t day = (time.seconds - second) / kDay;
-    if (day < -719'528 || day > 2'932'896) {  // 0000-01-01 and 9999-12-31
+    if (time.seconds < -62'167'219'200 || time.seconds > 253'402'300'799) {  // the years 0 to 9999
         return std::nullopt;
     }
-    const std::chrono::year_month_day date{std::chrono::sys_days(std::chrono::days(day))};
-    char text[64];
-    std::snprintf(text, sizeof text, "%04d-%02u-%02uT%02d:%02d:%02d", static_cast<int>(date.year()),
-                  static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                  static_cast<int>(second / 3600), static_cast<int>(second / 60 % 60), static_cast<int>(second % 60));
-    std::string written = text;
-    if (time.nanoseconds != 0) {
-        std::snprintf(text, sizeof text, ".%09u", time.nanoseconds);
-        written += text;
-        written.erase(written.find_last_not_of('0') + 1);
-    }
-    return written + 'Z';
+    const WideNanoseconds since_1970(__int128_t{time.seconds} * kNanoseconds + time.nanoseconds);
+    return cctz::format("%E4Y-%m-%dT%H:%M:%E*SZ", cctz::time_point<WideNanoseconds>(since_1970), cctz::utc_time_zone());
 }
 
 std::optional<Timestamp> parse_timestamp(std::string_view text) {
-    const int year = take_digits(text, 4);
-    const bool first = take(text, '-');
-    const int month = take_digits(text, 2);
-    const bool second = take(text, '-');
-    const int day = take_digits(text, 2);
-    const bool between = take(text, 'T');
-    const int hour = take_digits(text, 2);
-    const bool third = take(text, ':');
-    const int minute = take_digits(text, 2);
-    const bool fourth = take(text, ':');
-    const int seconds = take_digits(text, 2);
-    const std::optional<uint32_t> fraction = take_fraction(text);
-    const std::optional<int64_t> offset = take_offset(text);
-    const std::chrono::year_month_day date{std::chrono::year(year), std::chrono::month(static_cast<unsigned>(month)),
-                                           std::chrono::day(static_cast<unsigned>(day))};
-    if (year < 0 || !first || !second || !between || !third || !fourth || !fraction || !offset || !text.empty() ||
-        !date.ok() || hour < 0 || hour > 23 || minute < 0 || minute > 59 || seconds < 0 || seconds > 59) {
+    cctz::time_point<WideNanoseconds> time;
+    if (!has_strict_form(text) ||
+        !cctz::parse("%E4Y-%m-%dT%H:%M:%E*S%Ez", std::string(text), cctz::utc_time_zone(), &time)) {
         return std::nullopt;
     }
-    const int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
-    return Timestamp{days * kDay + hour * 3600 + minute * 60 + seconds - *offset, *fraction};
+    const auto second = std::chrono::floor<std::chrono::seconds>(time);
+    return Timestamp{second.time_since_epoch().count(), static_cast<uint32_t>((time - second).count())};
 }
 
 }  // namespace motet
