@@ -5,35 +5,52 @@
 #include <cstdio>
 #include <map>
 
+#include <nlohmann/json.hpp>
+
 #include "core/base/hash.h"
-#include "core/base/json.h"
 #include "core/base/text.h"
 
 namespace motet::contract {
 
 namespace {
 
-std::string json_text(std::string_view text) {
-    std::string out;
-    put_json_text(out, text);
-    return out;
+// Nodes compare and store hashes of the text that this file writes, so not even the order of its keys may change.
+using OrderedJson = nlohmann::ordered_json;
+
+// The names in a Hosting come from properties, which can have any bytes.
+std::string json_text(const OrderedJson &value) {
+    return value.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
 }
 
-std::string json_texts(std::vector<std::string> texts) {
-    std::transform(texts.begin(), texts.end(), texts.begin(), json_text);
-    std::sort(texts.begin(), texts.end());
-    return '[' + joined(texts, ",") + ']';
+// The order is that of the names in quotes, so "a b" comes before "a".
+OrderedJson sorted_names(std::vector<std::string> names) {
+    std::ranges::sort(names, {}, json_text);
+    return names;
 }
 
-std::string json_of(const Hosting &hosting) {
-    return std::string(hosting.is_stored ? "{\"stored\":true," : "{") +
-           "\"version\":" + std::to_string(hosting.version) + ",\"retired\":" + json_texts(hosting.retired) +
-           ",\"lists\":" + json_texts(hosting.lists) + ",\"maps\":" + json_texts(hosting.maps) +
-           ",\"followed\":" + json_texts(hosting.followed) + ",\"open\":" + json_texts(hosting.open) +
-           (hosting.sql.empty() ? "" : ",\"sql\":" + json_texts(hosting.sql)) +
-           (hosting.publishes_state ? ",\"published\":true" : "") +
-           (hosting.indexes.empty() ? "" : ",\"indexes\":" + json_text(hosting.indexes)) +
-           (hosting.spawned_as.empty() ? "" : ",\"spawned-as\":" + json_text(hosting.spawned_as)) + '}';
+// Removes the options that are off from an object.
+OrderedJson without_unset(OrderedJson object, std::initializer_list<const char *> options) {
+    for (const char *key : options) {
+        if (const OrderedJson &value = object[key]; value.empty() || value == false || value == "") {
+            object.erase(key);
+        }
+    }
+    return object;
+}
+
+OrderedJson json_of(const Hosting &hosting) {
+    return without_unset({{"stored", hosting.is_stored},
+                          {"version", hosting.version},
+                          {"retired", sorted_names(hosting.retired)},
+                          {"lists", sorted_names(hosting.lists)},
+                          {"maps", sorted_names(hosting.maps)},
+                          {"followed", sorted_names(hosting.followed)},
+                          {"open", sorted_names(hosting.open)},
+                          {"sql", sorted_names(hosting.sql)},
+                          {"published", hosting.publishes_state},
+                          {"indexes", hosting.indexes},
+                          {"spawned-as", hosting.spawned_as}},
+                         {"stored", "sql", "published", "indexes", "spawned-as"});
 }
 
 Hosting canonical_hosting(Hosting hosting) {
@@ -52,65 +69,70 @@ class CanonicalWriter {
     explicit CanonicalWriter(const Schema &schema) : schema_(schema) {}
 
     std::string write() {
-        const std::string root = type(schema_.type);
-        std::vector<std::string> records;
+        OrderedJson form =
+            without_unset({{"name", schema_.name},
+                           {"was", sorted_names(schema_.was)},
+                           {"reply", schema_.reply},
+                           {"receive-only", schema_.receive_only},
+                           {"stream", schema_.is_stream},
+                           {"host", schema_.hosting ? json_of(canonical_hosting(*schema_.hosting)) : OrderedJson()},
+                           {"type", type(schema_.type)}},
+                          {"receive-only", "stream", "host"});
+        OrderedJson &records = form["records"] = OrderedJson::array();
         while (records.size() < used_.size()) {
             records.push_back(record(schema_.records[used_[records.size()]]));
         }
-        return "{\"name\":" + json_text(schema_.name) + ",\"was\":" + json_texts(schema_.was) +
-               ",\"reply\":" + json_text(schema_.reply) + (schema_.receive_only ? ",\"receive-only\":true" : "") +
-               (schema_.is_stream ? ",\"stream\":true" : "") +
-               (schema_.hosting ? ",\"host\":" + json_of(canonical_hosting(*schema_.hosting)) : "") +
-               ",\"type\":" + root + ",\"records\":[" + joined(records, ",") + "]}";
+        return json_text(form);
     }
 
   private:
-    std::string record(const Record &written) {
+    OrderedJson record(const Record &written) {
         std::map<std::string_view, const Field *> sorted;
         for (const Field &field : written.fields) {
             sorted[field.key] = &field;
         }
-        std::vector<std::string> fields;
+        OrderedJson::object_t fields;
         for (const auto &[key, field] : sorted) {
+            OrderedJson &made = fields.emplace_back(key, nullptr).second;
             if (field->is_outcome) {  // it is never sent, so its type concerns only this program
-                fields.push_back(json_text(key) + ":null");
                 continue;
             }
-            const std::string preset = field->required         ? ""
-                                       : field->preset.empty() ? ",\"computed-default\":true"
-                                                               : ",\"default\":" + field->preset;
-            fields.push_back(json_text(key) + ":{\"type\":" + type(field->type) + ",\"was\":" + json_texts(field->was) +
-                             preset + '}');
+            made = {{"type", type(field->type)}, {"was", sorted_names(field->was)}};
+            if (!field->required && field->preset.empty()) {
+                made["computed-default"] = true;
+            } else if (!field->required) {  // OrderedJson::parse() takes quadratic time for the keys of an object
+                made["default"] = nlohmann::json::parse(field->preset);
+            }
         }
-        return '{' + joined(fields, ",") + '}';
+        return fields;
     }
 
-    std::string type(const Type &written) {
-        const std::string word = json_text(word_of(written.kind));
+    OrderedJson type(const Type &written) {
         if (written.kind <= Kind::opaque) {
-            return word;
+            return word_of(written.kind);
         }
-        std::vector<std::string> details;
+        OrderedJson details = OrderedJson::array();
         if (written.kind == Kind::record) {
             const auto [place, is_new] = numbers_.emplace(written.record, used_.size());
             if (is_new) {
                 used_.push_back(written.record);
             }
-            details = {std::to_string(place->second)};
+            details.push_back(place->second);
         } else if (written.kind == Kind::array) {
-            details = {json_text(written.dtype), written.rank ? std::to_string(*written.rank) : "null"};
+            details = OrderedJson::array({written.dtype, written.rank ? OrderedJson(*written.rank) : OrderedJson()});
         } else if (!written.names.empty()) {
             std::vector<std::string> names = written.names;
             if (written.kind == Kind::named_enum) {
                 std::transform(names.begin(), names.end(), names.begin(), folded);
             }
-            details = {json_texts(names), written.fallback ? json_text(names[*written.fallback]) : "null",
-                       written.kind == Kind::numbered_enum ? "true" : "false"};
+            details = OrderedJson::array({sorted_names(names),
+                                          written.fallback ? OrderedJson(names[*written.fallback]) : OrderedJson(),
+                                          written.kind == Kind::numbered_enum});
         }
         for (const Type &part : written.parts) {
             details.push_back(type(part));
         }
-        return '{' + word + ":[" + joined(details, ",") + "]}";
+        return {{word_of(written.kind), std::move(details)}};
     }
 
     const Schema &schema_;
@@ -127,7 +149,7 @@ void put_names(std::string &out, const Type &type, std::vector<size_t> &used) {
     }
     std::vector<std::string> members;
     std::ranges::transform(type.names, std::back_inserter(members), folded);
-    out += members.empty() ? "" : json_texts(members);
+    out += members.empty() ? "" : json_text(sorted_names(members));
     for (const Type &part : type.parts) {
         put_names(out, part, used);
     }
@@ -138,7 +160,8 @@ void put_names(std::string &out, const Type &type, std::vector<size_t> &used) {
 std::string canonical_form(const Schema &schema) { return CanonicalWriter(schema).write(); }
 
 std::string names_in(const Schema &schema) {
-    std::string out = schema.name + (schema.hosting ? json_of(canonical_hosting(*schema.hosting)) : "") + ' ';
+    std::string out =
+        schema.name + (schema.hosting ? json_text(json_of(canonical_hosting(*schema.hosting))) : "") + ' ';
     std::vector<size_t> used;
     put_names(out, schema.type, used);
     for (size_t next = 0; next < used.size(); ++next) {
@@ -169,9 +192,12 @@ bool has_name(const std::vector<std::string> &names, std::string_view name) {
 }
 
 std::string Hosting::schema(std::string_view of_class, bool replaces) const {
-    return "{\"name\":" + json_text(std::string(of_class).append(kSuffix)) +
-           ",\"type\":\"opaque\",\"receive-only\":true," + (replaces ? "\"replaces\":true," : "") +
-           "\"host\":" + json_of(*this) + '}';
+    return json_text(without_unset({{"name", std::string(of_class).append(kSuffix)},
+                                    {"type", "opaque"},
+                                    {"receive-only", true},
+                                    {"replaces", replaces},
+                                    {"host", json_of(*this)}},
+                                   {"replaces"}));
 }
 
 std::string_view Schema::class_name() const {
