@@ -4,7 +4,7 @@ add_executable(motet-command ${sources} ${PROJECT_SOURCE_DIR}/core/features/cont
 motet_unity(motet-command)
 target_include_directories(motet-command PRIVATE ${PROJECT_SOURCE_DIR})
 target_include_directories(motet-command SYSTEM PRIVATE ${CLI11_INCLUDE_DIR})
-target_link_libraries(motet-command PRIVATE motet_cpp motet_warnings nlohmann_json::nlohmann_json)
+target_link_libraries(motet-command PRIVATE motet_cpp motet_warnings nlohmann_json::nlohmann_json PkgConfig::libsodium)
 if(NOT MOTET_BUNDLED)
     target_compile_options(motet-command PRIVATE -O0)  # it only reads arguments, and optimizing CLI11 doubles the time of its build
 endif()

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "ask_way.h"
+#include "core/base/percent.h"
 #include "generate/text.h"
 #include "json_payload.h"
 #include "methods.h"
@@ -43,15 +44,7 @@ std::string path_of_entity(const std::string &text) {
         throw UsageError(quote_argument(text) +
                          ": expected an entity such as orders/4711, or a path such as /user/till");
     }
-    std::string key;
-    for (const unsigned char byte : *target.key) {
-        const bool is_plain =
-            std::isalnum(byte) != 0 || byte == '-' || byte == '_' || byte == '@' || (byte == '.' && !key.empty());
-        constexpr const char *kDigits = "0123456789ABCDEF";
-        key += is_plain ? std::string(1, static_cast<char>(byte))
-                        : std::string{'%', kDigits[byte >> 4], kDigits[byte & 15]};
-    }
-    return text.substr(0, text.find('/') + 1) + key;
+    return text.substr(0, text.find('/') + 1) + percent_encoded_key(*target.key);
 }
 
 void ask_on(AskWay &way, const std::string &path, const AskOptions &options) {

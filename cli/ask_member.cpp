@@ -2,6 +2,7 @@
 #include <sstream>
 
 #include "ask_way.h"
+#include "core/base/percent.h"
 
 namespace motet::cli {
 namespace {
@@ -43,7 +44,7 @@ class MemberWay : public AskWay {
             const std::string reply = run(node, line, left_ns() + kForErrorNs);
             const size_t space = reply.find(' ');
             wants_more = !reply.empty() &&
-                         on_reply(unescaped(reply.substr(0, space)), unescaped(reply.substr(space + 1))) &&
+                         on_reply(percent_decoded(reply.substr(0, space)), percent_decoded(reply.substr(space + 1))) &&
                          request.is_stream;
         }
     }

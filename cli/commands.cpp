@@ -2,12 +2,13 @@
 #include "commands.h"
 
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <cstring>
 #include <fstream>
 #include <iostream>
 #include <sstream>
+
+#include "core/base/percent.h"
 
 namespace motet::cli {
 
@@ -64,19 +65,6 @@ std::string quote_argument(const std::string &argument) {
     return '"' + (colon == std::string::npos ? argument : argument.substr(0, colon) + ":...") + '"';
 }
 
-std::string unescaped(std::string_view text) {
-    std::string bytes;
-    for (size_t at = 0; at < text.size(); ++at) {
-        unsigned char byte = 0;
-        const char *const digits = text.data() + at + 1;
-        const bool is_escape =
-            text[at] == '%' && at + 2 < text.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-        bytes += is_escape ? static_cast<char>(byte) : text[at];
-        at += is_escape ? 2 : 0;
-    }
-    return bytes;
-}
-
 Target parse_target(const std::string &text) {
     if (text.empty() || text.starts_with('/')) {
         return {text, std::nullopt};
@@ -91,7 +79,7 @@ Target parse_target(const std::string &text) {
     if (slash == std::string::npos) {
         return {"/user/" + name, std::nullopt};
     }
-    return {"/user/" + name, unescaped(text.substr(slash + 1))};
+    return {"/user/" + name, percent_decoded(text.substr(slash + 1))};
 }
 
 std::string read_file(const std::string &path) {

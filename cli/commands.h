@@ -205,9 +205,6 @@ std::string json_string(std::string_view text);
 // Returns a wrong argument for an error. It cuts a URL of PostgreSQL, which can have a password.
 std::string quote_argument(const std::string &argument);
 
-// Returns the bytes of a text in which % and two hexadecimal digits stand for one.
-std::string unescaped(std::string_view text);
-
 struct Target {
     std::string path;                // as it was spawned; empty for an empty text
     std::optional<std::string> key;  // never empty

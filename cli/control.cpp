@@ -1,22 +1,16 @@
 // The commands that inspect and control a running node.
 #include <chrono>
-#include <cstdio>
 #include <iostream>
 #include <nlohmann/json.hpp>
 #include <thread>
 
 #include "commands.h"
+#include "core/base/percent.h"
 
 namespace motet::cli {
 
 std::string command_argument(const char *name, const std::string &value) {
-    std::string text;
-    for (const char byte : value) {
-        char escaped[sizeof "%00"];
-        std::snprintf(escaped, sizeof escaped, "%%%02x", static_cast<unsigned char>(byte));
-        text += byte > ' ' && byte < 0x7f && byte != '%' ? std::string(1, byte) : escaped;
-    }
-    return text.empty() ? text : std::string(" ") + name + "=" + text;
+    return value.empty() ? value : std::string(" ") + name + "=" + percent_encoded(value);
 }
 
 ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json) {

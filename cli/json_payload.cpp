@@ -1,14 +1,14 @@
 #include "json_payload.h"
 
+#include <motet/binding/support.h>
 #include <motet/contract.h>
 
-#include <algorithm>
-#include <cmath>
 #include <set>
 
 #include <msgpack.hpp>
 
 #include "commands.h"
+#include "core/base/base64.h"
 #include "core/features/contract/json_payload.h"
 #include "generate/model.h"
 #include "generate/text.h"
@@ -72,39 +72,9 @@ std::string packed_by_schema(const std::string &type, const Json &schema, const 
     }
 }
 
-std::string json_of(const msgpack::object &value) {
-    generate::Texts parts;
-    if (value.type == msgpack::type::ARRAY) {
-        for (const msgpack::object &item : value.via.array) {
-            parts.push_back(json_of(item));
-        }
-        return '[' + generate::joined(parts, ",") + ']';
-    }
-    if (value.type == msgpack::type::MAP) {
-        for (const msgpack::object_kv &entry : value.via.map) {
-            const std::string key = json_of(entry.key);
-            parts.push_back((key[0] == '"' ? key : json_string(key)) + ':' + json_of(entry.val));
-        }
-        return '{' + generate::joined(parts, ",") + '}';
-    }
-    if (value.type == msgpack::type::BIN) {
-        return json_string(contract::base64_of({value.via.bin.ptr, value.via.bin.size}));
-    }
-    if (value.type == msgpack::type::FLOAT32 || value.type == msgpack::type::FLOAT64) {
-        const double number = value.via.f64;
-        return std::isfinite(number) ? Json(number).dump()
-                                     : json_string(std::isnan(number) ? "NaN"
-                                                   : number > 0       ? "Infinity"
-                                                                      : "-Infinity");
-    }
-    msgpack::sbuffer packed;
-    msgpack::pack(packed, value);
-    return converted(motet_json_from_msgpack, {packed.data(), packed.size()}, "the reply");
-}
-
-msgpack::object_handle unpacked_reply(std::string_view packed) {
+std::string json_of_reply(std::string_view packed) {
     throw_if(motet_msgpack_check(reinterpret_cast<const uint8_t *>(packed.data()), packed.size()), "the reply: ");
-    return msgpack::unpack(packed.data(), packed.size());
+    return converted(motet_json_for_people, packed, "the reply");
 }
 
 }  // namespace
@@ -181,13 +151,12 @@ std::string with_defaults(const Json &schema, const std::string &json) {
 std::string json_from_payload(const std::string &type, std::string_view payload) {
     const std::string codec = codec_of(type);
     if (codec != "msgpack" && codec != "json") {
-        return json_string(codec == "utf8" ? std::string(payload) : contract::base64_of(payload));
+        return json_string(codec == "utf8" ? std::string(payload) : base64_of(payload));
     }
     if (payload.empty()) {
         return "{}";
     }
-    const std::string packed(codec == "json" ? converted(motet_json_to_msgpack, payload, "the reply") : payload);
-    return json_of(unpacked_reply(packed).get());
+    return json_of_reply(codec == "json" ? converted(motet_json_to_msgpack, payload, "the reply") : payload);
 }
 
 std::string json_from_stored(const Json &stored) {
@@ -205,13 +174,21 @@ std::optional<std::string> json_from_result(std::string_view payload) {
     if (payload.empty()) {
         return std::nullopt;
     }
-    const msgpack::object_handle reply = unpacked_reply(payload);
-    if (reply->type != msgpack::type::MAP) {
-        throw Failure(MOTET_E_TYPE_MISMATCH, "the reply: a record is expected, not " + json_of(*reply).substr(0, 60));
+    const std::string whole = json_of_reply(payload);
+    if (!whole.starts_with('{')) {
+        throw Failure(MOTET_E_TYPE_MISMATCH, "the reply: a record is expected, not " + whole.substr(0, 60));
     }
-    for (const msgpack::object_kv &entry : reply->via.map) {
-        if (generate::folded(json_of(entry.key)) == R"("value")") {
-            return json_of(entry.val);
+    // The result is cut from the bytes, because a parser of JSON would sort its fields, or take quadratic time.
+    size_t at = payload[0] == '\xde' ? 3 : payload[0] == '\xdf' ? 5 : 1;  // after the head of the map
+    const auto next = [&] {
+        const size_t begin = at;
+        msgpack::unpack(payload.data(), payload.size(), at);
+        return json_of_reply(payload.substr(begin, at - begin));
+    };
+    while (at < payload.size()) {
+        const std::string key = next(), value = next();
+        if (generate::folded(key) == R"("value")") {
+            return value;
         }
     }
     return std::nullopt;

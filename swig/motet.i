@@ -54,6 +54,7 @@
 %ignore motet_discovery_request_complete;
 %rename("$ignore", regextarget=1, %$isfunction) "^motet_cluster_state";
 %ignore motet_utf8_valid;
+%ignore motet_json_for_people;
 %ignore motet_schemas_compare;
 %ignore motet_system_schemas_of;
 #ifndef SWIGPYTHON /* its decoder does not make all these checks */

@@ -46,6 +46,11 @@ motet_error_t *motet_json_from_msgpack(const uint8_t *data, size_t size, motet_b
     return make_bytes(data, size, out, [&] { return motet::json_from_msgpack({data, size}); });
 }
 
+motet_error_t *motet_json_for_people(const uint8_t *data, size_t size, motet_bytes_t **out) {
+    return make_bytes(data, size, out,
+                      [&] { return motet::json_from_msgpack({data, size}, motet::JsonReader::person); });
+}
+
 motet_error_t *motet_json_to_msgpack(const uint8_t *data, size_t size, motet_bytes_t **out) {
     return make_bytes(data, size, out, [&] { return motet::json_to_msgpack(to_text(data, size)); });
 }

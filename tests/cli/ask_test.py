@@ -146,6 +146,7 @@ class Ask(Scratch):
             '{"items": [{"$type": "Item", "name": 5}]}': "shop.Order.items[0].name: text is expected",
             '{"items": [{"$type": "Box"}]}': "shop.Order.items[0].$type: one of Gift, Item is expected",
             '{"items": [{"$type": "Gift", "seal": "a"}]}': "shop.Order.items[0].seal: bytes in base64 are expected",
+            '{"items": [], "by_number": {"1": "YWé"}}': "shop.Order.by_number[...]: bytes in base64 are expected",
             '{"items": [], "by_number": {"x": ""}}': "shop.Order.by_number[key]: an integer is expected",
             '{"items": [], "at": "noon"}': "shop.Order.at: ",
             '{"items": ': "shop.Order: ",

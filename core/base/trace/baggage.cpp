@@ -1,9 +1,9 @@
 #include "core/base/trace/baggage.h"
 
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
+#include "core/base/percent.h"
 #include "core/base/text.h"
 
 namespace motet {
@@ -51,18 +51,6 @@ std::string checked_member(std::string_view member) {
         result.append(result.empty() ? "" : ";").append(key).append(has_value ? "=" : "").append(value);
     }
     return result;
-}
-
-std::string percent_decoded(std::string_view text) {
-    std::string decoded;
-    while (!text.empty()) {
-        uint8_t byte = 0;
-        const bool is_escape = text.size() >= 3 && text[0] == '%' &&
-                               std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr == text.data() + 3;
-        decoded += is_escape ? static_cast<char>(byte) : text[0];
-        text.remove_prefix(is_escape ? 3 : 1);
-    }
-    return decoded;
 }
 
 constexpr std::string_view kTracestateKey = "$tracestate";
@@ -139,16 +127,7 @@ Result<std::string> baggage_member(std::string_view key, std::string_view value)
         return Status(Code::MALFORMED,
                       "baggage: " + excerpt(key) + " is not a key; use letters, digits and !#$%&'*+-.^_`|~");
     }
-    std::string member = std::string(key) + "=";
-    for (const char c : value) {
-        if (is_baggage_value_char(c) && c != '%') {
-            member += c;
-        } else {
-            const auto byte = static_cast<uint8_t>(c);
-            member += {'%', "0123456789ABCDEF"[byte >> 4], "0123456789ABCDEF"[byte & 15]};
-        }
-    }
-    return member;
+    return std::string(key) + "=" + percent_encoded(value, is_baggage_value_char);
 }
 
 std::string baggage_value(std::string_view baggage, std::string_view key) {

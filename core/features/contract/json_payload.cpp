@@ -7,11 +7,11 @@
 #include <msgpack.hpp>
 #include <nlohmann/json.hpp>
 
+#include "core/base/base64.h"
+
 namespace motet::contract {
 
 namespace {
-
-constexpr std::string_view kBase64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 // A float cannot hold all digits of a decimal. So this parser keeps the text of each number with a fraction, in a
 // binary value, which JSON has no other use for.
@@ -238,27 +238,15 @@ std::string payload_of_json(const JsonConversion &how, std::string_view json) {
     return PayloadWriter(how).whole(parser.root);
 }
 
-std::string base64_of(std::string_view bytes) {
-    std::string text;
-    for (size_t bit = 0; bit < 8 * bytes.size(); bit += 6) {
-        const auto byte = [&](size_t at) { return at < bytes.size() ? size_t{static_cast<uint8_t>(bytes[at])} : 0; };
-        text += kBase64[(byte(bit / 8) << 8 | byte(bit / 8 + 1)) >> (10 - bit % 8) & 63];
-    }
-    return text + std::string((4 - text.size() % 4) % 4, '=');
-}
-
-// PostgreSQL breaks the lines of its base64.
 std::string bytes_of_base64(const std::string &written, const std::string &place) {
-    std::string text = written, bytes;
-    std::erase(text, '\n');
-    size_t bits = 0;
-    for (size_t at = 0; at < text.size() && kBase64.find(text[at]) != kBase64.npos; ++at) {
-        bits = bits << 6 | kBase64.find(text[at]);
-        if (at % 4 != 0) {
-            bytes += static_cast<char>(bits >> (6 - 2 * (at % 4)));
-        }
-    }
-    if (base64_of(bytes) != text) {
+    std::string text = written, bytes(written.size(), '\0');
+    std::erase(text, '\n');  // PostgreSQL breaks the lines of its base64
+    size_t size = 0;
+    const int error = sodium_base642bin(reinterpret_cast<uint8_t *>(bytes.data()), bytes.size(), text.data(),
+                                        text.size(), nullptr, &size, nullptr, sodium_base64_VARIANT_ORIGINAL);
+    bytes.resize(size);
+    // Where char is signed, b64_char_to_byte() of libsodium 1.0.18 reads each byte from 0x80 on as '/'.
+    if (error != 0 || base64_of(bytes) != text) {
         throw UnfitJson(place + ": bytes in base64 are expected, not the given text");
     }
     return bytes;

@@ -1,7 +1,7 @@
 // Converts the JSON of a person or of a database to the payload of a message. JSON has fewer types than MessagePack, so
 // the schema says what a value stands for: bytes are in base64, and the keys of a map are read from their text.
 //
-// The command `motet` compiles this source too, so it uses nothing else of the engine.
+// The command `motet` compiles this source too, so it links nothing else of the engine.
 #pragma once
 
 #include <functional>
@@ -30,6 +30,5 @@ std::string payload_of_json(const JsonConversion &how, std::string_view json);
 
 // Throws UnfitJson.
 std::string bytes_of_base64(const std::string &text, const std::string &place);
-std::string base64_of(std::string_view bytes);
 
 }  // namespace motet::contract

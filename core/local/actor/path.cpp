@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "core/base/json.h"
+#include "core/base/percent.h"
 #include "core/base/secret_numbers.h"
 #include "core/local/actor/name.h"
 #include "core/local/message/actor_ref.h"
@@ -173,35 +174,9 @@ std::optional<Address> node_in(std::string_view path) {
     return parsed.ok() ? parsed.value().address : std::nullopt;
 }
 
-std::string name_of_key(std::string_view key) {
-    static constexpr char kHexDigits[] = "0123456789ABCDEF";
-    std::string name;
-    for (const char c : key) {
-        const auto byte = static_cast<uint8_t>(c);
-        const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-        if (plain || c == '-' || c == '_' || c == '@' || (c == '.' && !name.empty())) {
-            name += c;
-        } else {
-            name += {'%', kHexDigits[byte >> 4], kHexDigits[byte & 15]};
-        }
-    }
-    return name;
-}
+std::string name_of_key(std::string_view key) { return percent_encoded_key(key); }
 
-std::string unescape_name(std::string_view name) {
-    std::string readable;
-    for (size_t i = 0; i < name.size(); ++i) {
-        uint8_t byte = 0;
-        const char *const digits = name.data() + i + 1;
-        if (name[i] == '%' && i + 2 < name.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
-            readable += static_cast<char>(byte);
-            i += 2;
-        } else {
-            readable += name[i];
-        }
-    }
-    return readable;
-}
+std::string unescape_name(std::string_view name) { return percent_decoded(name); }
 
 std::string readable_name(std::string_view path) {
     path.remove_prefix(path.rfind('/') + 1);

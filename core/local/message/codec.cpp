@@ -6,11 +6,13 @@
 #include <cmath>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include <msgpack.hpp>
 #include <nlohmann/json.hpp>
 
+#include "core/base/base64.h"
 #include "core/base/json.h"
 #include "core/local/message/scanner.h"
 #include "core/local/message/timestamp.h"
@@ -37,7 +39,7 @@ std::string too_deep() { return "it is nested deeper than " + std::to_string(kMa
 // Writes a value of MessagePack as JSON. Throws a Refusal, except for malformed bytes, which only fail the scanner.
 class JsonWriter {
   public:
-    explicit JsonWriter(Bytes value) : scanner(value) {}
+    JsonWriter(Bytes value, JsonReader reader) : scanner(value), is_for_people_(reader == JsonReader::person) {}
 
     void write(size_t depth, bool is_key = false) {
         const Field value = scanner.next();
@@ -67,7 +69,7 @@ class JsonWriter {
         case Field::Kind::text:
             return write_text(value.bytes);
         case Field::Kind::binary:
-            throw Refusal{"JSON has no binaries"};
+            return is_for_people_ ? write_text(base64_of(value.bytes)) : throw Refusal{"JSON has no binaries"};
         case Field::Kind::ref:
             return write_alone(kRefKey, value.bytes, depth);
         case Field::Kind::extension:
@@ -95,6 +97,14 @@ class JsonWriter {
     }
 
     void write_real(double value) {
+        if (is_for_people_) {  // 100000.0, where the shortest form is 1e+05
+            text += (std::isfinite(value) ? Json(value)
+                                          : Json(std::isnan(value) ? "NaN"
+                                                 : value > 0       ? "Infinity"
+                                                                   : "-Infinity"))
+                        .dump();
+            return;
+        }
         if (!std::isfinite(value)) {
             throw Refusal{"JSON has no infinity and no NaN"};
         }
@@ -111,6 +121,13 @@ class JsonWriter {
         put_json_text(text, value);
     }
 
+    void write_as_text(size_t depth) {
+        std::string before = std::exchange(text, {});
+        write(depth);
+        const std::string written = std::exchange(text, std::move(before));
+        written.starts_with('"') ? void(text += written) : write_text(written);
+    }
+
     void open(char bracket, size_t depth) {
         if (depth >= kMaxValueDepth) {
             throw Refusal{too_deep()};
@@ -119,7 +136,7 @@ class JsonWriter {
     }
 
     void write_alone(std::string_view key, std::string_view value, size_t depth) {
-        open('{', depth);
+        open('{', is_for_people_ ? 0 : depth);  // no parser has to accept this further level
         write_text(key);
         text += ':';
         write_text(value);
@@ -132,13 +149,15 @@ class JsonWriter {
         for (uint32_t i = 0; i < container.count && !scanner.failed(); ++i) {
             text += i == 0 ? "" : ",";
             if (is_map) {
-                write(depth + 1, true);
+                is_for_people_ ? write_as_text(depth + 1) : write(depth + 1, true);
                 text += ':';
             }
             write(depth + 1);
         }
         text += is_map ? '}' : ']';
     }
+
+    const bool is_for_people_;
 };
 
 // Appends the output of msgpack-cxx to a buffer.
@@ -240,8 +259,8 @@ bool names_codec_well(std::string_view type_name) {
            });
 }
 
-Result<std::string> json_from_msgpack(Bytes value) {
-    JsonWriter writer(value);
+Result<std::string> json_from_msgpack(Bytes value, JsonReader reader) {
+    JsonWriter writer(value, reader);
     try {
         writer.write(0);
     } catch (const Refusal &refusal) {

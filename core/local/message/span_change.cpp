@@ -1,64 +1,52 @@
 #include "core/local/message/span_change.h"
 
-#include <sodium.h>
-
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
-#include "core/base/json.h"
+#include <nlohmann/json.hpp>
+
+#include "core/base/base64.h"
 #include "core/local/message/scanner.h"
 #include "core/local/message/value_check.h"
 
 namespace motet {
 namespace {
 
-// Jaeger cannot show a trace with a doubleValue that is not finite.
-std::string otlp_double(double number) {
-    char digits[32];
-    const std::string text(digits, std::to_chars(digits, digits + sizeof digits, number).ptr);
-    return std::isfinite(number) ? "{\"doubleValue\":" + text + "}" : "{\"stringValue\":\"" + text + "\"}";
-}
-
-std::string otlp_bytes(std::string_view bytes) {
-    std::string text(sodium_base64_ENCODED_LEN(bytes.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
-    return sodium_bin2base64(text.data(), text.size(), reinterpret_cast<const uint8_t *>(bytes.data()), bytes.size(),
-                             sodium_base64_VARIANT_ORIGINAL);
-}
+using Json = nlohmann::ordered_json;
 
 // Returns the next value as an AnyValue of OTLP. REQUIRES: check_value() has accepted it, which limits its depth.
-std::string read_any_value(Scanner &scanner) {
+Json read_any_value(Scanner &scanner) {
     const Field field = scanner.next();
     const std::string_view bytes = field.bytes.substr(0, SpanNotes::kMaxText);
-    std::string out;
+    Json values = Json::array();
     switch (field.kind) {
     case Field::Kind::text:
-        put_json_text(out, bytes);
-        return "{\"stringValue\":" + out + "}";
+        return {{"stringValue", bytes}};
     case Field::Kind::binary:
-        return "{\"bytesValue\":\"" + otlp_bytes(bytes) + "\"}";
+        return {{"bytesValue", base64_of(bytes)}};
     case Field::Kind::boolean:
-        return field.integer != 0 ? "{\"boolValue\":true}" : "{\"boolValue\":false}";
-    case Field::Kind::real:
-        return otlp_double(field.real);
+        return {{"boolValue", field.integer != 0}};
+    case Field::Kind::real:  // Jaeger cannot show a trace with a doubleValue that is not finite
+        return std::isfinite(field.real) ? Json{{"doubleValue", field.real}}
+                                         : Json{{"stringValue", std::to_string(field.real)}};
     case Field::Kind::integer:  // a collector would refuse the whole request for an intValue that is too large
         return field.negative || field.integer <= INT64_MAX
-                   ? "{\"intValue\":\"" + std::to_string(static_cast<int64_t>(field.integer)) + "\"}"
-                   : "{\"stringValue\":\"" + std::to_string(field.integer) + "\"}";
+                   ? Json{{"intValue", std::to_string(static_cast<int64_t>(field.integer))}}
+                   : Json{{"stringValue", std::to_string(field.integer)}};
     case Field::Kind::array:
         for (uint32_t i = 0; i < field.count; ++i) {
-            out += (i == 0 ? "" : ",") + read_any_value(scanner);
+            values.push_back(read_any_value(scanner));
         }
-        return "{\"arrayValue\":{\"values\":[" + out + "]}}";
+        return {{"arrayValue", {{"values", std::move(values)}}}};
     case Field::Kind::map:
         for (uint32_t i = 0; i < field.count; ++i) {
-            put_json_text(out += i == 0 ? "{\"key\":" : ",{\"key\":", Scanner(scanner).next().bytes);
+            const std::string_view key = Scanner(scanner).next().bytes;
             (void)read_any_value(scanner);  // skips the key, whatever it is
-            out += ",\"value\":" + read_any_value(scanner) + "}";
+            values.push_back({{"key", key}, {"value", read_any_value(scanner)}});
         }
-        return "{\"kvlistValue\":{\"values\":[" + out + "]}}";
+        return {{"kvlistValue", {{"values", std::move(values)}}}};
     default:
-        return "{}";
+        return Json::object();
     }
 }
 
@@ -84,7 +72,9 @@ std::optional<SpanChange> read_span_change(Bytes bytes, Nanos now) {
         if (!key.is(Field::Kind::text)) {
             return std::nullopt;
         }
-        change.attributes[std::string(key.bytes)] = read_any_value(scanner);
+        // A text can be cut inside a character.
+        change.attributes[std::string(key.bytes)] =
+            read_any_value(scanner).dump(-1, ' ', false, Json::error_handler_t::replace);
     }
     return change;
 }

@@ -9,6 +9,7 @@
 
 #include "core/base/config/value.h"
 #include "core/base/json.h"
+#include "core/base/percent.h"
 #include "core/base/text.h"
 #include "core/call/deferral.h"
 #include "core/durable/discard.h"
@@ -657,24 +658,12 @@ Status request_about_tasks(const StateCommand &command, store::Store &store, sto
 
 }  // namespace
 
-std::string escape_argument(std::string_view bytes) {
-    std::string text;
-    for (const char byte : bytes) {
-        text += byte > ' ' && byte < 0x7f && byte != '%' ? std::string(1, byte) : "%" + hex_of_key({&byte, 1});
-    }
-    return text;
-}
+std::string escape_argument(std::string_view bytes) { return percent_encoded(bytes); }
 
 std::optional<std::string> unescape_argument(std::string_view text) {
-    std::string bytes;
-    for (; !text.empty(); text.remove_prefix(text[0] == '%' ? 3 : 1)) {
-        auto byte = static_cast<uint8_t>(text[0]);
-        if (byte == '%' && (text.size() < 3 || std::from_chars(&text[1], &text[1] + 2, byte, 16).ptr != &text[1] + 2)) {
-            return std::nullopt;
-        }
-        bytes += static_cast<char>(byte);
-    }
-    return bytes;
+    std::string bytes = percent_decoded(text);
+    const bool has_only_escapes = std::ssize(text) - std::ssize(bytes) == 2 * std::ranges::count(text, '%');
+    return has_only_escapes ? std::optional(std::move(bytes)) : std::nullopt;
 }
 
 std::string_view take_command_word(std::string_view &words) {

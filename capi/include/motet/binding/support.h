@@ -65,6 +65,11 @@ MOTET_API int64_t motet_public_path(const char *path, char *buffer, size_t capac
  * as the name. NULL for NULL. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_type_codec(MOTET_NULLABLE const char *type_name);
 
+/* Does the same as motet_json_from_msgpack(), but writes bytes in base64, and each key, NaN and infinity as a text.
+ * Free out with motet_bytes_free(). Since 0.2. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_json_for_people(MOTET_NULLABLE const uint8_t *data,
+                                                                          size_t size, MOTET_GIVES motet_bytes_t **out);
+
 /* Finds the large arrays in a MessagePack value, except those of booleans. Writes two numbers for each into extents, at
  * most capacity numbers: the offset of its elements, and their size in bytes. Returns how many numbers there are; 0 if
  * the value is malformed; or INVALID or NO_MEMORY. Since 0.1. */

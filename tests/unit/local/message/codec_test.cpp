@@ -70,6 +70,14 @@ TEST(JsonCodec, ValuesSurviveARoundTrip) {
     EXPECT_EQ(value_of("18446744073709551616"), packed({0xcb, 0x43, 0xf0, 0, 0, 0, 0, 0, 0}));
 }
 
+TEST(JsonCodec, PersonGetsTextsForWhatJsonLacks) {
+    const std::string value =
+        packed({0x84, 0x07, 0xc4, 0x01, 'a',  0x91, 0xa0, 0xca, 0xff, 0x80, 0,    0,    0xa4, '$',  'r',
+                'e',  'f',  0xca, 0x7f, 0xc0, 0,    0,    0xc4, 0x01, 'b',  0xca, 0x47, 0xc3, 0x50, 0});
+    EXPECT_EQ(json_from_msgpack(bytes_of(value), JsonReader::person).value(),
+              R"({"7":"YQ==","[\"\"]":"-Infinity","$ref":"NaN","Yg==":100000.0})");
+}
+
 TEST(JsonCodec, ValuesWithoutJsonFormAreRefused) {
     const std::string refused = "MALFORMED: the value cannot be JSON: ";
     EXPECT_EQ(json_of(packed({0xc4, 0x01, 0x00})), refused + "JSON has no binaries");
