@@ -71,7 +71,7 @@ void ask_on(AskWay &way, const std::string &path, const AskOptions &options) {
         const std::optional<std::string> value =
             is_method ? json_from_result(payload) : json_from_payload(type, payload);
         if (options.node.json) {
-            std::cout << R"({"type":)" << json_string(type) << R"(,"value":)" << value.value_or("null") << "}\n";
+            std::cout << R"({"type":)" << json_text(type) << R"(,"value":)" << value.value_or("null") << "}\n";
         } else if (value) {
             std::cout << *value << '\n';
         }

@@ -1,5 +1,5 @@
 // `motet ask` with the login of the members, or with the control socket of one: a member sends the request.
-#include <sstream>
+#include <nlohmann/json.hpp>
 
 #include "ask_way.h"
 #include "core/base/percent.h"
@@ -15,11 +15,9 @@ class MemberWay : public AskWay {
 
     // The first one is a member that answers.
     std::vector<std::string> members() override {
-        const std::string status = run("", "status", left_ns());
+        const std::string self = nlohmann::json::parse(run("", "json status", left_ns())).at("self");
         std::vector<std::string> all = members_of(control_.get());
-        std::stable_partition(all.begin(), all.end(), [&status](const std::string &member) {
-            return status.starts_with("address\t" + member + '\n');
-        });
+        std::stable_partition(all.begin(), all.end(), [&self](const std::string &member) { return member == self; });
         return all;
     }
 
@@ -28,10 +26,11 @@ class MemberWay : public AskWay {
     }
 
     bool has_actor(const std::string &node, const std::string &path) override {
-        Reply reply;
-        motet_error_free(
-            call_member(control_.get(), node, "find" + command_argument("path", path), (left_ns() + 2) / 3, reply));
-        return reply.done;
+        try {
+            return run(node, "find" + command_argument("path", path), (left_ns() + 2) / 3).empty();
+        } catch (const Failure &) {
+            return false;
+        }
     }
 
     // The member gets less time than this waits, because its error tells where the request has waited.
@@ -51,17 +50,12 @@ class MemberWay : public AskWay {
 
   protected:
     std::string run(const std::string &member, const std::string &line, int64_t timeout_ns) {
-        Reply reply;
         try {
-            throw_if(call_member(control_.get(), member, line, timeout_ns, reply));
-        } catch (Failure &failure) {
+            return call_member(control_.get(), member, line, timeout_ns);
+        } catch (NoAnswer &failure) {
             failure.code = failure.code == MOTET_E_NOT_FOUND ? MOTET_E_UNREACHABLE : failure.code;
             throw;
         }
-        if (!reply.done) {
-            throw Failure(reply.code, reply.text);
-        }
-        return reply.text;
     }
 
     const Owned<motet_control_t> control_;
@@ -75,13 +69,13 @@ class SocketWay final : public MemberWay {
     // The first one is empty, and stands for the node of the socket.
     std::vector<std::string> members() override {
         std::vector<std::string> all = {""};
-        Reply reply;  // a node that cannot be a member refuses it
-        throw_if(call_member(control_.get(), "", "members", left_ns(), reply));
-        std::istringstream lines(reply.done ? reply.text : "");
-        for (std::string line; std::getline(lines, line);) {
-            if (line.find("\treachable\t") != std::string::npos) {
-                all.push_back(line.substr(0, line.find('\t')));
+        try {
+            for (const nlohmann::json &member : nlohmann::json::parse(run("", "json members", left_ns()))) {
+                if (member.at("reachable") == true) {
+                    all.push_back(member.at("address"));
+                }
             }
+        } catch (const Refusal &) {  // the node cannot be a member
         }
         return all;
     }
@@ -96,9 +90,11 @@ class SocketWay final : public MemberWay {
         const int64_t timeout_ns = (left_ns() + 2) / 3;
         const std::string line =
             "find" + command_argument("path", node + path) + " timeout=" + std::to_string(timeout_ns) + "ns";
-        Reply reply;
-        throw_if(call_member(control_.get(), "", line, timeout_ns + kForErrorNs, reply));
-        return reply.done;
+        try {
+            return run("", line, timeout_ns + kForErrorNs).empty();
+        } catch (const Refusal &) {
+            return false;
+        }
     }
 
     void send(const std::string &node, const std::string &path, const Request &request,

@@ -2,18 +2,18 @@
 #include "commands.h"
 
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
 #include <fstream>
 #include <iostream>
+#include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "core/base/percent.h"
 
 namespace motet::cli {
 
-static Failure take_error(motet_error_t *error, const std::string &before) {
-    Failure failure(motet_error_code(error), before + motet_error_message(error));
+template <typename Error = Failure> static Error take_error(motet_error_t *error, const std::string &before) {
+    Error failure(motet_error_code(error), before + motet_error_message(error));
     motet_error_free(error);
     return failure;
 }
@@ -24,9 +24,9 @@ ExitCode report(motet_error_t *error, bool json, ExitCode exit_code) {
 
 ExitCode report(const Failure &failure, bool json, ExitCode exit_code) {
     if (json) {
-        std::cout << R"({"error":{"code":)" << failure.code << R"(,"name":)"
-                  << json_string(motet_code_name(failure.code)) << R"(,"message":)" << json_string(failure.what())
-                  << "}}\n";
+        const nlohmann::ordered_json error = {
+            {"code", failure.code}, {"name", motet_code_name(failure.code)}, {"message", failure.what()}};
+        std::cout << json_text({{"error", error}}) << '\n';
     } else {
         std::cerr << "motet: " << failure.what() << '\n';
     }
@@ -39,25 +39,20 @@ void throw_if(motet_error_t *error, const std::string &before) {
     }
 }
 
+void throw_if_unanswered(motet_error_t *error) {
+    if (error != nullptr) {
+        throw take_error<NoAnswer>(error, "");
+    }
+}
+
 std::string take_bytes(motet_bytes_t *bytes) {
     std::string taken(reinterpret_cast<const char *>(motet_bytes_data(bytes)), motet_bytes_size(bytes));
     motet_bytes_free(bytes);
     return taken;
 }
 
-std::string json_string(std::string_view text) {
-    std::string quoted = "\"";
-    for (const char letter : text) {
-        if (static_cast<unsigned char>(letter) < 0x20) {
-            char escaped[sizeof "\\u0000"];
-            std::snprintf(escaped, sizeof escaped, "\\u%04x", static_cast<unsigned char>(letter));
-            quoted += escaped;
-        } else {
-            quoted += letter == '"' || letter == '\\' ? "\\" : "";
-            quoted += letter;
-        }
-    }
-    return quoted + '"';
+std::string json_text(const nlohmann::ordered_json &value) {
+    return value.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 
 std::string quote_argument(const std::string &argument) {

@@ -9,6 +9,7 @@
 #include <motet/error.h>
 
 #include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -32,6 +33,16 @@ struct MemberNotChosen : UsageError {
 struct Failure : std::runtime_error {
     Failure(int32_t its_code, const std::string &message) : std::runtime_error(message), code(its_code) {}
     int32_t code;
+};
+
+// A node or the store has refused a command.
+struct Refusal : Failure {
+    using Failure::Failure;
+};
+
+// No node has answered a command.
+struct NoAnswer : Failure {
+    using Failure::Failure;
 };
 
 struct NodeOptions {
@@ -84,19 +95,14 @@ struct ControlOptions {
 // Sends a command to a running node, and prints the reply.
 ExitCode control_node(const std::string &command, const ControlOptions &options);
 
-struct Reply {
-    bool done = false;  // else the node has refused the command
-    std::string text;
-    int code = 0;  // of a refusal
-};
-// The two steps of control_node(). The second frees the error of the first.
-motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out);
-ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json);
+// Return the result of a command in the format of the options, or as JSON in any case. They throw Refusal and NoAnswer.
+std::string call_node(const std::string &command, const ControlOptions &options);
+std::string call_for_json(const std::string &command, const ControlOptions &options);
 
-// Return the addresses of the members, and send one command. member: empty for any.
+// Return the addresses of the members, and send one command as call_node() does. member: empty for any.
 std::vector<std::string> members_of(motet_control_t *control);
-motet_error_t *call_member(motet_control_t *control, const std::string &member, const std::string &line,
-                           int64_t timeout_ns, Reply &out);
+std::string call_member(motet_control_t *control, const std::string &member, const std::string &line,
+                        int64_t timeout_ns);
 
 // Returns " NAME=VALUE" in the form of motet/control.h; nothing for an empty value.
 std::string command_argument(const char *name, const std::string &value);
@@ -174,7 +180,7 @@ struct GenerateOptions {
     std::vector<std::string> tasks;  // the classes that serve tasks
 };
 // Prints source code with a class for each message type.
-ExitCode generate_types(const GenerateOptions &options, ControlOptions control);
+ExitCode generate_types(const GenerateOptions &options, const ControlOptions &control);
 
 struct KeygenOptions {
     std::string authorized_keys;
@@ -195,12 +201,13 @@ ExitCode report(const Failure &failure, bool json, ExitCode exit_code);
 
 // Throws an error as a Failure, with a text before its message, and frees it. Does nothing for nullptr.
 void throw_if(motet_error_t *error, const std::string &before = "");
+void throw_if_unanswered(motet_error_t *error);  // as NoAnswer
 
 // Returns the bytes, and frees them.
 std::string take_bytes(motet_bytes_t *bytes);
 
-// Returns a text as a string of JSON.
-std::string json_string(std::string_view text);
+// Returns JSON on one line, in which bytes that are not UTF-8 become U+FFFD.
+std::string json_text(const nlohmann::ordered_json &value);
 
 // Returns a wrong argument for an error. It cuts a URL of PostgreSQL, which can have a password.
 std::string quote_argument(const std::string &argument);

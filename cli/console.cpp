@@ -13,16 +13,12 @@ namespace {
 
 constexpr size_t kRowsOfReport = 20;
 
-// Returns an error, or sets the snapshot.
-motet_error_t *fetch_snapshot(const ControlOptions &options, Reply &reply, nlohmann::json &snapshot) {
-    motet_error_t *error = call_node("snapshot", options, reply);
-    if (error == nullptr && reply.done) {
-        snapshot = nlohmann::json::parse(reply.text, nullptr, false);
-        if (!snapshot.is_object() || !snapshot["problems"].is_array()) {
-            throw std::runtime_error("the answer of the node is not a snapshot");
-        }
+nlohmann::json fetch_snapshot(const ControlOptions &options) {
+    nlohmann::json snapshot = nlohmann::json::parse(call_node("snapshot", options), nullptr, false);
+    if (!snapshot.is_object() || !snapshot["problems"].is_array()) {
+        throw std::runtime_error("the answer of the node is not a snapshot");
     }
-    return error;
+    return snapshot;
 }
 
 // It has only printable ASCII, so it cannot control a terminal either.
@@ -59,10 +55,12 @@ void watch_cluster(const ControlOptions &options, nlohmann::json snapshot) {
             return;
         }
         due = std::chrono::steady_clock::now() + 1s;
-        Reply reply;
-        motet_error_t *error = fetch_snapshot(options, reply, snapshot);
-        failure = error != nullptr ? motet_error_message(error) : reply.done ? "" : reply.text;
-        motet_error_free(error);
+        try {
+            snapshot = fetch_snapshot(options);
+            failure.clear();
+        } catch (const Failure &none) {
+            failure = none.what();
+        }
     }
 }
 
@@ -71,61 +69,42 @@ void watch_cluster(const ControlOptions &options, nlohmann::json snapshot) {
 // An operator with only the port of a node may not see payloads. A member without a store cannot read the state, but
 // this command may be able to.
 ExitCode show_key(const std::string &entity, ControlOptions options) {
-    const bool as_json = options.json;
     options.reach = Reach::member_or_store;
     const Target target = parse_target(entity);
     const std::string key = command_argument("key", target.key.value_or(""));
     const std::string arguments =
         command_argument("path", target.path) + key + (options.key.empty() ? " values=on" : "");
-    Reply reply;
-    if (motet_error_t *error = call_node("show" + arguments, options, reply); error != nullptr || !reply.done) {
-        return print_reply(error, reply, as_json);
-    }
-    nlohmann::json view = nlohmann::json::parse(reply.text, nullptr, false);
+    nlohmann::json view = nlohmann::json::parse(call_node("show" + arguments, options), nullptr, false);
     if (!view.is_object()) {
         throw std::runtime_error("the answer of the node is not the view of a key");
     }
     if (view.contains("store_error") && options.node.empty() && options.socket.empty()) {
         options.reach = Reach::usual;  // which tries the store before any member
-        Reply stored;
-        motet_error_free(call_node("state show" + arguments, options, stored));
-        if (const auto part = nlohmann::json::parse(stored.text, nullptr, false); stored.done && part.is_object()) {
+        try {
+            view.update(nlohmann::json::parse(call_node("state show" + arguments, options)));
             view.erase("store_error");
-            view.update(part);
+        } catch (const Failure &) {  // the error of the member stays
         }
     }
     const std::string path = command_argument("", target.path).substr(2);
     const std::string name =
         key.empty() ? path : path.substr(path.rfind('/') + 1) + "/" + key.substr(key.find('=') + 1);
-    as_json ? print_json(view) : print_lines(key_lines(view, name));
+    options.json ? print_json(view) : print_lines(key_lines(view, name));
     return view.contains("store_error") ? kRefused : kDone;
 }
 
 // A member knows only the classes that it uses, so the releases come from the snapshot.
 ExitCode show_members(const ControlOptions &options) {
-    Reply listed, reply;
-    if (motet_error_t *error = call_node("members", options, listed); error != nullptr || !listed.done) {
-        return print_reply(error, listed, options.json);
-    }
-    if (!options.json) {
-        (void)print_reply(nullptr, listed, false);
-    }
-    nlohmann::json snapshot;
-    if (motet_error_t *error = fetch_snapshot(options, reply, snapshot); error != nullptr || !reply.done) {
-        return print_reply(error, reply, options.json);
-    }
-    options.json ? print_json(with_releases(nlohmann::json::parse(listed.text), snapshot["releases"]))
+    const std::string members = call_node("members", options);
+    std::cout << (options.json ? "" : members);
+    nlohmann::json snapshot = fetch_snapshot(options);
+    options.json ? print_json(with_releases(nlohmann::json::parse(members), snapshot["releases"]))
                  : print_lines(release_lines(snapshot));
     return kDone;
 }
 
 ExitCode show_console(View view, const ControlOptions &options) {
-    Reply reply;
-    nlohmann::json snapshot;
-    motet_error_t *error = fetch_snapshot(options, reply, snapshot);
-    if (error != nullptr || !reply.done) {
-        return print_reply(error, reply, options.json);
-    }
+    nlohmann::json snapshot = fetch_snapshot(options);
     if (view == View::problems) {
         options.json ? print_json({{"problems", snapshot["problems"]}}) : print_lines(problem_lines(snapshot));
         return snapshot["problems"].empty() ? kDone : kRefused;

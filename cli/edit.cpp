@@ -11,24 +11,10 @@ namespace {
 
 using EditClock = std::chrono::steady_clock;
 
-// Ends a command with a reply that is not the expected one.
-struct Unexpected {
-    motet_error_t *error;
-    Reply reply;
-};
-
-std::string text_of_reply(const std::string &command, const ControlOptions &options) {
-    Reply reply;
-    if (motet_error_t *error = call_node(command, options, reply); error != nullptr || !reply.done) {
-        throw Unexpected{error, std::move(reply)};
-    }
-    return reply.text;
-}
-
 // All commits wait for a round, so they get as much time before the next one.
 std::string run_round(const std::string &command, const ControlOptions &options) {
     const EditClock::time_point begin = EditClock::now();
-    const std::string rest = text_of_reply(command, options);
+    const std::string rest = call_node(command, options);
     if (!rest.empty()) {
         std::this_thread::sleep_for(
             std::max<EditClock::duration>(EditClock::now() - begin, std::chrono::milliseconds(20)));
@@ -60,32 +46,31 @@ std::string arguments_of_key(const std::string &text) {
 }
 
 // During a rolling update, the members have different schemas, and that of the key's host counts. The other members
-// need not answer either. Returns an empty text if no member names a host.
-std::string host_of_key(const std::string &target, const ControlOptions &options) {
-    Reply reply;
-    motet_error_free(call_node("show" + arguments_of_key(target), options, reply));
-    const nlohmann::json view = nlohmann::json::parse(reply.text, nullptr, false);
-    return reply.done && view.contains("host") && view["host"].is_string() ? view["host"].get<std::string>() : "";
+// need not answer either.
+std::string types_for(const std::string &target, const ControlOptions &options) {
+    try {
+        if (options.node.empty() && options.socket.empty()) {
+            const auto view = nlohmann::json::parse(call_node("show" + arguments_of_key(target), options));
+            if (ControlOptions at_host = options; view.at("host").is_string()) {
+                at_host.node = view["host"];
+                return call_for_json("types", at_host);
+            }
+        }
+    } catch (const Failure &) {  // then any member will do
+    }
+    return call_for_json("types", options);
 }
 
 nlohmann::json schema_of_state(const std::string &target, const std::string &type, ControlOptions options) {
     const std::string advice = "; --unchecked stores the JSON without a check";
-    options.json = true;
     options.store.clear();
-    Reply reply;
+    nlohmann::json file;
     try {
-        if (options.node.empty() && options.socket.empty()) {
-            ControlOptions at_host = options;
-            if (at_host.node = host_of_key(target, options); !at_host.node.empty()) {
-                motet_error_free(call_node("types", at_host, reply));
-            }
-        }
-        throw_if(reply.done ? nullptr : call_node("types", options, reply));
+        file = nlohmann::json::parse(types_for(target, options));
     } catch (const std::runtime_error &error) {
-        throw Failure(MOTET_E_UNREACHABLE,
-                      "the schema of " + type + " comes from a running node: " + error.what() + advice);
+        throw NoAnswer(MOTET_E_UNREACHABLE,
+                       "the schema of " + type + " comes from a running node: " + error.what() + advice);
     }
-    const nlohmann::json file = nlohmann::json::parse(reply.text);
     for (const nlohmann::json &schema : file.value("types", nlohmann::json::array())) {
         if (schema["name"] == type) {
             return schema;
@@ -97,7 +82,7 @@ nlohmann::json schema_of_state(const std::string &target, const std::string &typ
 }
 
 std::string type_of_state(const std::string &target, const ControlOptions &options) {
-    const auto state = nlohmann::json::parse(text_of_reply("state show" + arguments_of_key(target), options))["state"];
+    const auto state = nlohmann::json::parse(call_node("state show" + arguments_of_key(target), options))["state"];
     if (state.is_null()) {
         throw Failure(MOTET_E_NOT_FOUND,
                       "the store has no state of " + quote_argument(target) +
@@ -106,8 +91,10 @@ std::string type_of_state(const std::string &target, const ControlOptions &optio
     return state["type"];
 }
 
+}  // namespace
+
 // The former state comes in the form that put reads, so that a mistake can be undone.
-ExitCode replace_state(const PutOptions &put, const ControlOptions &options) {
+ExitCode put_state(const PutOptions &put, const ControlOptions &options) {
     const std::string stored = type_of_state(put.target, options);
     const std::string type = put.type.empty() ? stored : put.type;
     const nlohmann::json schema = put.unchecked ? nlohmann::json() : schema_of_state(put.target, type, options);
@@ -115,10 +102,10 @@ ExitCode replace_state(const PutOptions &put, const ControlOptions &options) {
     const std::string payload = payload_from_json(type, schema, with_defaults(schema, json));
     const std::string arguments = arguments_of_key(put.target);
     const auto former = nlohmann::json::parse(
-        text_of_reply("state put" + arguments + command_argument("type", type) + command_argument("value", payload) +
-                          command_argument("schema", schema.is_null() ? "" : schema.dump()) +
-                          command_argument("version", put.version < 0 ? "" : std::to_string(put.version)),
-                      options));
+        call_node("state put" + arguments + command_argument("type", type) + command_argument("value", payload) +
+                      command_argument("schema", schema.is_null() ? "" : schema.dump()) +
+                      command_argument("version", put.version < 0 ? "" : std::to_string(put.version)),
+                  options));
     const std::string value = json_from_stored(former);
     if (options.json) {
         std::cout << R"({"was":{"type":)" << former["type"] << R"(,"version":)" << former["version"] << R"(,"value":)"
@@ -132,7 +119,7 @@ ExitCode replace_state(const PutOptions &put, const ControlOptions &options) {
 
 // A key without data is not an error, so that a script can erase a list of keys again after a restore. A path
 // without any state is one, because it is probably mistyped.
-ExitCode erase_in_rounds(const std::string &target, const ControlOptions &options) {
+ExitCode erase_key(const std::string &target, const ControlOptions &options) {
     const std::string arguments = arguments_of_key(target);
     std::string reply = run_round("state erase" + arguments, options);
     while (reply.find('=') != std::string::npos) {
@@ -141,37 +128,17 @@ ExitCode erase_in_rounds(const std::string &target, const ControlOptions &option
     const ExitCode code = finish_edit(arguments, options);
     if (const Target named = parse_target(target);
         reply != "erased" &&
-        (!named.key || text_of_reply("state list" + command_argument("path", named.path), options).empty())) {
+        (!named.key || call_node("state list" + command_argument("path", named.path), options).empty())) {
         throw Failure(MOTET_E_NOT_FOUND, "nothing was erased, because the store has no state at the path " +
                                              quote_argument(named.path) +
                                              "; name an entity as in orders/4711. `motet state paths` lists the paths");
     }
     if (code == kDone && options.json) {
-        std::cout << (reply == "erased" ? R"({"found":true})" : R"({"found":false})") << '\n';
+        std::cout << json_text({{"found", reply == "erased"}}) << '\n';
     } else if (code == kDone) {
         std::cout << (reply == "erased" ? "erased " : "the store has no data of ") << target << '\n';
     }
     return code;
-}
-
-ExitCode report_errors(const auto &command, bool json) {
-    try {
-        return command();
-    } catch (const Unexpected &unexpected) {
-        return print_reply(unexpected.error, unexpected.reply, json);
-    } catch (const Failure &failure) {
-        return report(failure, json, failure.code == MOTET_E_UNREACHABLE ? kNoNode : kRefused);
-    }
-}
-
-}  // namespace
-
-ExitCode put_state(const PutOptions &put, const ControlOptions &options) {
-    return report_errors([&] { return replace_state(put, options); }, options.json);
-}
-
-ExitCode erase_key(const std::string &target, const ControlOptions &options) {
-    return report_errors([&] { return erase_in_rounds(target, options); }, options.json);
 }
 
 }  // namespace motet::cli

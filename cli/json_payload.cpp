@@ -95,6 +95,9 @@ std::string json_from_arguments(const Json &schema, const generate::Texts &argum
             throw UsageError(quote_argument(argument) +
                              ": expected NAME=VALUE for each parameter, or one JSON for all");
         }
+        if (Json::parse(json_text(argument)) != argument) {
+            throw Failure(MOTET_E_MALFORMED, quote_argument(argument) + " is not UTF-8");
+        }
         const std::string name = argument.substr(0, argument.find('='));
         const std::string value = argument.substr(name.size() + 1);
         const Json *field = find_field(fields, name);
@@ -102,7 +105,7 @@ std::string json_from_arguments(const Json &schema, const generate::Texts &argum
             throw UsageError(name + " is given twice");
         }
         const bool is_text = (field && is_written_as_text((*field)["type"])) || !Json::accept(value);
-        entries.push_back(json_string(name) + ':' + (is_text ? json_string(value) : value));
+        entries.push_back(json_text(name) + ':' + (is_text ? json_text(value) : value));
     }
     return '{' + generate::joined(entries, ",") + '}';
 }
@@ -151,7 +154,7 @@ std::string with_defaults(const Json &schema, const std::string &json) {
 std::string json_from_payload(const std::string &type, std::string_view payload) {
     const std::string codec = codec_of(type);
     if (codec != "msgpack" && codec != "json") {
-        return json_string(codec == "utf8" ? std::string(payload) : base64_of(payload));
+        return json_text(codec == "utf8" ? std::string(payload) : base64_of(payload));
     }
     if (payload.empty()) {
         return "{}";

@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "commands.h"
+#include "snapshot.h"
 
 namespace motet::cli {
 namespace {
@@ -327,9 +328,8 @@ std::string version() {
     return motet_version_string() + (commit.empty() ? "" : " (" + commit + ")");
 }
 
-ExitCode run(CLI::App &program, int argc, char **argv) {
+ExitCode run(CLI::App &program, ControlOptions &control, int argc, char **argv) {
     NodeOptions node;
-    ControlOptions control;
     AskOptions ask;
     CheckOptions check;
     GenerateOptions generate;
@@ -405,8 +405,9 @@ ExitCode report_usage(const CLI::App &program, const std::string &problem) {
 int main(int argc, char **argv) {
     CLI::App program("Runs a node of Motet, and controls running nodes. `motet COMMAND --help` lists the options.",
                      "motet");
+    motet::cli::ControlOptions control;
     try {
-        return motet::cli::run(program, argc, argv);
+        return motet::cli::run(program, control, argc, argv);
     } catch (const CLI::Success &help_or_version) {
         return program.exit(help_or_version);
     } catch (const CLI::ExtrasError &) {
@@ -415,6 +416,14 @@ int main(int argc, char **argv) {
                                                      motet::cli::quote_argument(program.remaining(true).front()));
     } catch (const CLI::ParseError &error) {
         return motet::cli::report_usage(program, error.what());
+    } catch (const motet::cli::NoAnswer &none) {
+        const bool is_late = none.code == MOTET_E_TIMEOUT || none.code == MOTET_E_OUTCOME_UNKNOWN;
+        return report(none, control.json, is_late ? motet::cli::kTooLate : motet::cli::kNoNode);
+    } catch (const motet::cli::Refusal &refusal) {  // a node has not escaped the message that it has sent as JSON
+        const std::string message = control.json ? refusal.what() : motet::cli::harmless(refusal.what());
+        return report({refusal.code, message}, control.json, motet::cli::kRefused);
+    } catch (const motet::cli::Failure &failure) {
+        return report(failure, control.json, motet::cli::kRefused);
     } catch (const motet::cli::MemberNotChosen &error) {
         std::cerr << "motet: " << error.what() << '\n';
         return motet::cli::kUsage;

@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstdio>
 #include <ctime>
+#include <nlohmann/json.hpp>
 
 #include "commands.h"
 
@@ -30,12 +31,8 @@ motet_error_t *read_settings(const NodeOptions &options, motet_config_t *config)
 void print_start(const NodeOptions &options, motet_system_t *system) {
     char address[512];
     motet_system_address(system, address, sizeof address);
-    if (options.json) {
-        std::printf("{\"address\":%s,\"uid\":\"%s\"}\n", json_string(address).c_str(),
-                    std::to_string(motet_system_uid(system)).c_str());
-    } else {
-        std::puts(address);
-    }
+    const std::string uid = std::to_string(motet_system_uid(system));
+    std::puts(options.json ? json_text({{"address", std::string(address)}, {"uid", uid}}).c_str() : address);
     std::fflush(stdout);
 }
 

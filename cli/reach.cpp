@@ -1,7 +1,6 @@
 // Finds the node or the store that gets a command.
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <thread>
@@ -12,15 +11,31 @@
 namespace motet::cli {
 namespace {
 
-template <typename Call> motet_error_t *take_reply(Reply &out, const Call &call) {
-    motet_control_reply_t *reply = nullptr;
-    motet_error_t *error = call(&reply);
-    if (error == nullptr) {
-        out = {motet_control_reply_code(reply) == MOTET_OK, motet_control_reply_text(reply),
-               motet_control_reply_code(reply)};
-        motet_control_reply_free(reply);
+std::string take_reply(const std::string &line, const auto &call) {
+    motet_control_reply_t *taken = nullptr;
+    throw_if_unanswered(call(&taken));
+    const Owned<motet_control_reply_t> reply(taken, motet_control_reply_free);
+    const std::string text = motet_control_reply_text(taken);
+    if (const int32_t code = motet_control_reply_code(taken); code != MOTET_OK) {
+        const auto json = nlohmann::json::parse(line.starts_with("json ") ? text : "", nullptr, false);
+        throw Refusal(code, json.contains("error") ? json["error"].value("message", "") : text);
     }
-    return error;
+    return text;
+}
+
+std::string call_store(const std::string &url, const std::string &line, int64_t timeout_ns) {
+    return take_reply(line,
+                      [&](auto to) { return motet_control_call_store(url.c_str(), line.c_str(), timeout_ns, to); });
+}
+
+// A command can also fail with NOT_FOUND in a store that exists, but this one cannot.
+bool lacks_store(const std::string &url, int64_t timeout_ns) {
+    try {
+        call_store(url, "state paths", timeout_ns);
+        return false;
+    } catch (const Refusal &refusal) {
+        return refusal.code == MOTET_E_NOT_FOUND;
+    }
 }
 
 bool concerns_one_node(const std::string &command, const ControlOptions &options) {
@@ -50,50 +65,21 @@ std::string choose_member(const std::vector<std::string> &members, const std::st
     return matches.front();
 }
 
-// Each program declares only the types that it uses. Of two with one name, that of the older member counts.
-motet_error_t *gather_types(const std::string &line, const ControlOptions &options, Reply &out) {
-    std::map<std::string, std::string> by_name;
-    for (const std::string &member : members_of(options.control.get())) {
-        motet_error_t *error = call_member(options.control.get(), member, line, options.timeout * MOTET_SECOND, out);
-        if (error != nullptr || !out.done) {
-            return error;
-        }
-        if (options.json) {
-            const auto file = nlohmann::ordered_json::parse(out.text);
-            for (const auto &schema : file.at("types")) {
-                by_name.emplace(schema.at("name").get<std::string>(), schema.dump());
-            }
-        }
-        std::istringstream rows(options.json ? "" : out.text);
-        for (std::string row; std::getline(rows, row);) {
-            by_name.emplace(row.substr(0, row.find('\t')), row + '\n');
-        }
-    }
-    std::string all;
-    for (const auto &[name, text] : by_name) {
-        all += (!options.json ? "" : all.empty() ? "\n" : ",\n") + text;
-    }
-    out.text = options.json ? "{\"types\": [" + all + "\n]}\n" : all;
-    return nullptr;
-}
-
-motet_error_t *call_cluster(const motet_config_t *config, const std::string &command, const std::string &line,
-                            const ControlOptions &options, Reply &out) {
+std::string call_cluster(const motet_config_t *config, const std::string &command, std::string line,
+                         const ControlOptions &options) {
     constexpr int kLongestWaitForTable = 10;  // seconds
     if (!options.control) {
         motet_control_t *opened = nullptr;
-        if (motet_error_t *error =
-                motet_control_open(config, std::min(options.timeout, kLongestWaitForTable) * MOTET_SECOND, &opened)) {
-            return error;
-        }
+        throw_if_unanswered(
+            motet_control_open(config, std::min(options.timeout, kLongestWaitForTable) * MOTET_SECOND, &opened));
         options.control.reset(opened, motet_control_free);
     }
     const bool needs_one = !options.node.empty() || concerns_one_node(command, options);
     if (!needs_one && command == "types") {
-        return gather_types(line, options, out);
+        line = options.json ? "json all-types" : "all-types";
     }
     const std::string member = needs_one ? choose_member(members_of(options.control.get()), options.node) : "";
-    return call_member(options.control.get(), member, line, options.timeout * MOTET_SECOND, out);
+    return call_member(options.control.get(), member, line, options.timeout * MOTET_SECOND);
 }
 
 }  // namespace
@@ -114,27 +100,23 @@ std::vector<std::string> members_of(motet_control_t *control) {
     return members;
 }
 
-motet_error_t *call_member(motet_control_t *control, const std::string &member, const std::string &line,
-                           int64_t timeout_ns, Reply &out) {
-    return take_reply(out, [&](auto reply) {
+std::string call_member(motet_control_t *control, const std::string &member, const std::string &line,
+                        int64_t timeout_ns) {
+    return take_reply(line, [&](auto to) {
         return motet_control_call_member(control, member.empty() ? nullptr : member.c_str(), line.c_str(), timeout_ns,
-                                         reply);
+                                         to);
     });
 }
 
-static motet_error_t *call_once(const std::string &command, const ControlOptions &options, Reply &out) {
+static std::string call_once(const std::string &command, const ControlOptions &options) {
     const std::string line =
         (options.json ? "json " : "") + command + (options.argument.empty() ? "" : " ") + options.argument;
     const int64_t timeout_ns = options.timeout * MOTET_SECOND;
-    const auto call_store = [&](const std::string &url) {
-        return take_reply(out,
-                          [&](auto to) { return motet_control_call_store(url.c_str(), line.c_str(), timeout_ns, to); });
-    };
     if (!options.store.empty()) {
-        return call_store(options.store);
+        return call_store(options.store, line, timeout_ns);
     }
     if (!options.key.empty()) {
-        return take_reply(out, [&](auto reply) {
+        return take_reply(line, [&](auto reply) {
             return motet_control_call_remote(options.node.c_str(), options.key.c_str(), options.node_key.c_str(),
                                              line.c_str(), timeout_ns, reply);
         });
@@ -147,36 +129,47 @@ static motet_error_t *call_once(const std::string &command, const ControlOptions
     const bool has_default_socket =
         options.socket.empty() && options.cluster.empty() && options.node.empty() && line.size() <= kLongestForSocket;
     if (const std::string socket = has_default_socket ? get("control.socket") : options.socket; !socket.empty()) {
-        return take_reply(out,
+        return take_reply(line,
                           [&](auto to) { return motet_control_call(socket.c_str(), line.c_str(), timeout_ns, to); });
     }
     // A store.url in the settings belongs to their cluster, and not to that of --cluster.
     const std::string store = options.cluster.empty() ? get("store.url") : options.cluster;
     if (options.node.empty() && options.reach == Reach::usual && command.starts_with("state ")) {
-        motet_error_t *error = call_store(store);
-        // The program may have chosen another store.url in its code, which only its nodes know.
-        if (out.code == MOTET_E_NOT_FOUND && out.text.find("no node has created a store") != std::string::npos) {
-            motet_error_free(call_cluster(config.get(), command, line, options, out));
+        try {
+            return call_store(store, line, timeout_ns);
+        } catch (const Refusal &refusal) {
+            if (refusal.code != MOTET_E_NOT_FOUND || !lacks_store(store, timeout_ns)) {
+                throw;
+            }
+            // The program may have chosen another store.url in its code, which only its nodes know.
+            try {
+                return call_cluster(config.get(), command, line, options);
+            } catch (const NoAnswer &) {
+                throw Refusal(refusal);
+            }
         }
-        return error;
     }
-    motet_error_t *error = call_cluster(config.get(), command, line, options, out);
-    if (error != nullptr && motet_error_code(error) == MOTET_E_NOT_FOUND && options.node.empty() &&
-        options.reach == Reach::member_or_store) {
-        motet_error_free(error);
-        return call_store(store);
+    try {
+        return call_cluster(config.get(), command, line, options);
+    } catch (const NoAnswer &none) {
+        if (none.code != MOTET_E_NOT_FOUND || !options.node.empty() || options.reach != Reach::member_or_store) {
+            throw;
+        }
     }
-    return error;
+    return call_store(store, line, timeout_ns);
 }
 
 // All commits wait for a change of the store, which therefore gives up on a lock after at most a second. The pause lets
 // them go on for at least as long.
-motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out) {
+std::string call_node(const std::string &command, const ControlOptions &options) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::min(options.timeout, 5));
     for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
-        motet_error_t *error = call_once(command, options, out);
-        if (error != nullptr || out.code != MOTET_E_NOT_BEGUN || std::chrono::steady_clock::now() >= deadline) {
-            return error;
+        try {
+            return call_once(command, options);
+        } catch (const Refusal &refusal) {
+            if (refusal.code != MOTET_E_NOT_BEGUN || std::chrono::steady_clock::now() >= deadline) {
+                throw;
+            }
         }
     }
 }

@@ -152,18 +152,10 @@ std::string host(const std::string &address) { return address.substr(address.fin
 
 Tone tone_of(const Item &problem) { return problem.raw("severity") == "warning" ? Tone::warning : Tone::danger; }
 
-std::vector<std::string> nodes_with(const Item &problem) {
-    std::vector<std::string> nodes;
-    for (const Item &node : problem.list("nodes")) {
-        nodes.push_back(node.text());
-    }
-    return nodes;
-}
-
 Table problems_of(const Item &snapshot) {
     Table table({"PROBLEM", "NODE", ""});
     for (const Item &problem : snapshot.list("problems")) {
-        const std::vector<std::string> nodes = nodes_with(problem);
+        const std::vector<Item> nodes = problem.list("nodes");
         const std::string more = nodes.size() > 1 ? " +" + std::to_string(nodes.size() - 1) : "";
         const size_t effects = problem.list("effects").size();
         const std::string folded = effects > 0 ? " (and " + counted(effects, "effect") + ")" : "";
@@ -596,8 +588,8 @@ std::vector<Line> problem_lines(const json &value) {
             lines.emplace_back();
         }
         lines.push_back({problem.text("kind") + ": " + problem.text("text"), tone_of(problem)});
-        for (const std::string &node : nodes_with(problem)) {
-            lines.push_back({"  node   " + node});
+        for (const Item &node : problem.list("nodes")) {
+            lines.push_back({"  node   " + node.text()});
         }
         for (const std::string name : {"actor", "trace"}) {
             if (const std::string text = problem.text(name.c_str()); !text.empty()) {

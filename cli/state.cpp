@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <thread>
-#include <utility>
 
 #include "commands.h"
 
@@ -29,10 +28,12 @@ std::string key_of_digits(const std::string &digits) {
 ExitCode run_when_unused(const std::string &command, const ControlOptions &options) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::min(options.timeout, 13));
     for (bool is_first = true;; is_first = false) {
-        Reply reply;
-        motet_error_t *error = call_node(command, options, reply);
-        if (reply.code != MOTET_E_ADDRESS_IN_USE || std::chrono::steady_clock::now() >= deadline) {
-            return print_reply(error, reply, options.json);
+        try {
+            return control_node(command, options);
+        } catch (const Refusal &refusal) {
+            if (refusal.code != MOTET_E_ADDRESS_IN_USE || std::chrono::steady_clock::now() >= deadline) {
+                throw;
+            }
         }
         if (is_first && !options.json) {
             std::cerr << "motet: waiting to see whether a node still runs there\n";
@@ -41,45 +42,43 @@ ExitCode run_when_unused(const std::string &command, const ControlOptions &optio
     }
 }
 
-ExitCode read_pages(const std::string &command, ControlOptions options, const auto &use) {
-    while (std::cout) {
-        Reply reply;
-        motet_error_t *error = call_node(command, options, reply);
-        if (error != nullptr || !reply.done || reply.text.empty()) {
-            return print_reply(error, reply, options.json);
-        }
-        const size_t end = reply.text.find('\n');
-        options.argument = reply.text.substr(0, end);
-        use(reply.text.substr(end + 1));
+// The first line of a page has the arguments that select the next one. fetch: call_node or call_for_json.
+ExitCode read_pages(const std::string &command, ControlOptions options, const auto &fetch, const auto &use) {
+    for (std::string page; std::cout && !(page = fetch(command, options)).empty();) {
+        const size_t end = page.find('\n');
+        options.argument = page.substr(0, end);
+        use(page.substr(end + 1));
     }
-    return kRefused;
+    return std::cout ? kDone : kRefused;
 }
 
-void print_page(const std::string &page) { std::cout << page; }
+ExitCode print_pages(const std::string &command, const ControlOptions &options) {
+    return read_pages(command, options, call_node, [](const std::string &page) { std::cout << page; });
+}
+
+std::vector<nlohmann::json> entries_of(const std::string &json_lines) {
+    std::vector<nlohmann::json> entries;
+    for (std::istringstream in(json_lines); !(in >> std::ws).eof();) {
+        in >> entries.emplace_back();
+    }
+    return entries;
+}
 
 ExitCode show_kinds(const ControlOptions &options) {
-    Reply reply;
-    motet_error_t *error = call_node("state kinds", options, reply);
-    if (reply.done && !options.json) {
-        std::cout << "KIND\tSTATUS\tWAITING\tDELAYED\tRUNNING\tFAILING\tPARKED\tWAIT\tERROR\n";
-    }
-    return print_reply(error, reply, options.json);
+    const std::string kinds = call_node("state kinds", options);
+    std::cout << (options.json ? "" : "KIND\tSTATUS\tWAITING\tDELAYED\tRUNNING\tFAILING\tPARKED\tWAIT\tERROR\n")
+              << kinds;
+    return kDone;
 }
 
 // An operator reads this list before `discard all`, which also deletes the parked tasks. So it must not hide them.
-ExitCode show_parked(const std::string &command, ControlOptions options) {
-    if (const ExitCode listed = read_pages(command, options, print_page); listed != kDone) {
+ExitCode show_parked(const std::string &command, const ControlOptions &options) {
+    if (const ExitCode listed = print_pages(command, options); listed != kDone) {
         return listed;
     }
-    const bool is_json = std::exchange(options.json, true);
-    Reply reply;
-    if (motet_error_t *error = call_node("state kinds", options, reply); error != nullptr || !reply.done) {
-        return print_reply(error, reply, is_json);
-    }
     int64_t parked = 0;
-    std::istringstream kinds(reply.text);
-    for (std::string line; std::getline(kinds, line);) {
-        parked += nlohmann::json::parse(line).value("parked", int64_t{0});
+    for (const nlohmann::json &kind : entries_of(call_for_json("state kinds", options))) {
+        parked += kind.value("parked", int64_t{0});
     }
     if (parked > 0) {
         std::cerr << "motet: `retry all` and `discard all` also apply to the parked tasks (" << parked
@@ -92,33 +91,24 @@ ExitCode show_parked(const std::string &command, ControlOptions options) {
 ExitCode change_tasks(const std::string &verb, const std::string &listing, const ControlOptions &options) {
     constexpr size_t kRound = 4000;  // bytes of serials, which fit into one command
     std::vector<std::string> rounds;
-    const ExitCode listed = read_pages(listing, options, [&](const std::string &page) {
-        std::istringstream lines(page);
-        for (std::string line; std::getline(lines, line);) {
+    read_pages(listing, options, call_for_json, [&](const std::string &page) {
+        for (const nlohmann::json &task : entries_of(page)) {
             if (rounds.empty() || rounds.back().size() >= kRound) {
                 rounds.emplace_back();
             }
-            // The serial is the first number of a line, also in JSON.
-            rounds.back() += std::to_string(std::stoll(line.substr(line.find_first_of("0123456789")))) + ",";
+            rounds.back() += task.at("serial").get<std::string>() + ",";
         }
     });
-    if (listed != kDone) {
-        return listed;
-    }
     if (rounds.empty()) {
         return report(Failure(MOTET_E_NOT_FOUND, "there is no such task; `motet tasks list` shows all"), options.json,
                       kRefused);
     }
     int64_t count = 0;
     for (const std::string &serials : rounds) {
-        Reply reply;
-        motet_error_t *error = call_node("state " + verb + "-tasks serials=" + serials, options, reply);
-        if (error != nullptr || !reply.done) {
-            return print_reply(error, reply, options.json);
-        }
-        count += std::stoll(reply.text);
+        count +=
+            nlohmann::json::parse(call_for_json("state " + verb + "-tasks serials=" + serials, options)).get<int64_t>();
     }
-    std::cout << (options.json ? "{\"tasks\":" + std::to_string(count) + "}" : std::to_string(count)) << '\n';
+    std::cout << (options.json ? json_text({{"tasks", count}}) : std::to_string(count)) << '\n';
     return kDone;
 }
 
@@ -155,7 +145,7 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     }
     const bool has_pages =
         verb == "list" || verb == "export" || verb == "messages" || verb == "paths" || verb == "changes";
-    return has_pages ? read_pages(command, options, print_page) : control_node(command, options);
+    return has_pages ? print_pages(command, options) : control_node(command, options);
 }
 
 // The settings usually have the login of the nodes. So an option replaces both URLs, unless the other one is given too.
@@ -190,7 +180,7 @@ ExitCode control_tasks(const std::string &verb, const TaskOptions &tasks, const 
                                 command_argument("key", entity.key.value_or("")) +
                                 command_argument("name", tasks.name) + command_argument("method", tasks.method) +
                                 (tasks.values ? " values=on" : "");
-    return verb == "list" ? read_pages(listing, options, print_page) : change_tasks(verb, listing, options);
+    return verb == "list" ? print_pages(listing, options) : change_tasks(verb, listing, options);
 }
 
 }  // namespace motet::cli

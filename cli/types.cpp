@@ -67,7 +67,7 @@ void check_removed(const std::vector<std::string> &removed, const std::set<std::
 
 }  // namespace
 
-ExitCode generate_types(const GenerateOptions &options, ControlOptions control) {
+ExitCode generate_types(const GenerateOptions &options, const ControlOptions &control) {
     const std::map<std::string, const generate::Language *> languages = {{"c", &generate::kC},
                                                                          {"cpp", &generate::kCpp},
                                                                          {"go", &generate::kGo},
@@ -82,12 +82,7 @@ ExitCode generate_types(const GenerateOptions &options, ControlOptions control) 
         files[file] = read_file(file);
     }
     if (files.empty()) {
-        control.json = true;
-        Reply reply;
-        if (motet_error_t *error = call_node("types", control, reply); error != nullptr || !reply.done) {
-            return print_reply(error, reply, false);
-        }
-        files["the node"] = reply.text;
+        files["the node"] = call_for_json("types", control);
     }
     const generate::Language &language = *languages.at(options.language);
     generate::Model model = generate::make_model(merged_schemas(files), language);
@@ -103,7 +98,8 @@ ExitCode generate_types(const GenerateOptions &options, ControlOptions control) 
 
 ExitCode check_types(const CheckOptions &options, bool json) {
     const std::string newer = read_file(options.files.back());
-    std::string out;
+    std::string table;
+    auto differences = nlohmann::ordered_json::array();
     std::set<std::string> vanished;
     bool failed = false;
     for (size_t index = 0; index + 1 < options.files.size(); ++index) {
@@ -127,13 +123,12 @@ ExitCode check_types(const CheckOptions &options, bool json) {
                 verdict = "incompatible";
             }
             failed = failed || verdict == "incompatible" || (options.strict && verdict == "suspect");
-            out += !json ? file + '\t' + verdict + '\t' + text + '\n'
-                         : (out.empty() ? R"({"old":)" : R"(,{"old":)") + json_string(file) + R"(,"verdict":)" +
-                               json_string(verdict) + R"(,"description":)" + json_string(text) + '}';
+            table += file + '\t' + verdict + '\t' + text + '\n';
+            differences.push_back({{"old", file}, {"verdict", verdict}, {"description", text}});
         }
     }
     check_removed(options.removed, vanished);
-    std::cout << (json ? '[' + out + "]\n" : out);
+    std::cout << (json ? json_text(differences) + '\n' : table);
     return failed ? kRefused : kDone;
 }
 

@@ -3,6 +3,7 @@
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
 #include "core/node/manage/cluster_control.h"
+#include "core/node/manage/command_output.h"
 #include "core/node/manage/control_socket.h"
 #include "core/node/manage/remote_control.h"
 #include "core/node/manage/state_command.h"

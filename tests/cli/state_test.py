@@ -227,6 +227,13 @@ class OfEachStore:
         blob = (await self.rows("export"))[-1]
         self.assertEqual((blob["key_hex"], base64.b64decode(blob["base64"])), ("ff00", b"\x81\xa6secret\xc4\x01\xfe"))
 
+    async def test_ignore_says_what_it_has_recorded(self):
+        await add(counters_of(await self.start())("a"))
+        said = await self.output("state", "ignore", "counters", "frozen", "owner.banned")
+        self.assertEqual(said, "the hosts of /user/counters may now ignore frozen, owner.banned\n")
+        [data] = await self.rows("ignore", "counters", "frozen", "--json")
+        self.assertEqual(data, {"ok": True, "path": "/user/counters", "fields": ["frozen"]})
+
     async def test_an_export_has_all_pages_also_without_a_node(self):
         system = await self.start()
         counters = counters_of(system)

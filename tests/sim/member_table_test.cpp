@@ -153,14 +153,13 @@ TEST(MemberTable, ADrainEndsOnlyIfAnotherMemberTakesOver) {
         return set_drained(*cluster.nodes[number]->cluster(), cluster.nodes[number]->system().log(), true);
     };
     const auto status = [&](uint8_t number) {
-        const Result<std::string> text =
-            drain_status(*cluster.nodes[number]->cluster(), cluster.nodes[number]->system(), false);
-        return text.ok() ? text.value() : text.status().message();
+        const Result<size_t> left = drain_status(*cluster.nodes[number]->cluster(), cluster.nodes[number]->system());
+        return left.ok() ? std::to_string(left.value()) : left.status().message();
     };
     EXPECT_TRUE(status(1).starts_with("this node is not drained")) << status(1);
     ASSERT_TRUE(drain(1).ok());
     EXPECT_TRUE(cluster.ticks_on(2, 10 * kSecond));
-    EXPECT_EQ(status(1), "drained\t0\n");
+    EXPECT_EQ(status(1), "0");
 
     cluster.simulation.crash(1);
     ASSERT_TRUE(cluster.within(10 * kSecond, [&] { return cluster.up() == 1; }));

@@ -2,8 +2,10 @@
 
 import asyncio
 import contextlib
+import http.client
 import locale
 import re
+import socket
 import subprocess
 import threading
 import time
@@ -82,12 +84,18 @@ async def test_a_method_that_ignores_its_cancel_fails_the_check_and_is_not_commi
         async def count(self) -> int:
             return self.pushes
 
-    async with motet.System({"cluster.url": "memory", "log.level": "off", "health.stalled-after": "1s"}) as system:
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    settings = {"cluster.url": "memory", "log.level": "off", "health.stalled-after": "1s"}
+    async with motet.System({**settings, "http.enabled": True, "http.port": port}) as system:
         system.host(Door)
         push = asyncio.ensure_future(motet.call(system.entity(Door, "front").push(), timeout=PATIENCE))
         await until(lambda: not is_alive(system), "that the method blocks its key")
         with pytest.raises(motet.Error, match="doors.push of doors/front was canceled, but has not stopped"):
             system.check_alive()
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, PATIENCE)) as probe:
+            probe.request("GET", "/alive", headers={"X-Forwarded-For": "192.0.2.1"})
+            assert probe.getresponse().read() == b"canceled work has not stopped\n", "a stranger sees no key"
         release.set()
         with pytest.raises(motet.Error):
             await push

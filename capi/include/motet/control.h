@@ -101,7 +101,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_open_socket(co
 MOTET_API MOTET_BORROWED const char *motet_control_members(motet_control_t *control);
 
 /* Sends a command to the member with this address. NULL: to any member, and to the same one as long as it answers.
- * Otherwise like motet_control_call(), but a command can be as long as a message, and there are four more:
+ * Otherwise like motet_control_call(), but a command can be as long as a message, and there are five more:
  *
  *   ask target=PATH type=TYPE timeout=DURATION [payload=BYTES] [stream=on]
  *                     the member sends this request. Returns the type and the payload of the reply or the first item,
@@ -109,8 +109,8 @@ MOTET_API MOTET_BORROWED const char *motet_control_members(motet_control_t *cont
  *   next              returns the next item of that stream; nothing at its end
  *   find path=PATH [timeout=DURATION]
  *                     is refused with NOT_FOUND unless an actor is there. A path on another node needs the timeout
- *   schemas node=ADDRESS timeout=DURATION
- *                     returns what motet_system_schemas_of() returns on the member
+ *   schemas node=ADDRESS timeout=DURATION  returns what motet_system_schemas_of() returns on the member
+ *   all-types         returns the types of all members. It needs a control from motet_control_open()
  *
  * Errors: INVALID, NOT_FOUND (no member has got the command), TIMEOUT, OUTCOME_UNKNOWN (the connection has ended), and
  * those of motet_control_open(). Free the reply with motet_control_reply_free(). Since 0.1.

@@ -5,10 +5,10 @@
 
 #include "capi/plugins/http/page.h"
 #include "capi/src/objects.h"
-#include "core/base/json.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
 #include "core/node/console/work.h"
+#include "core/node/manage/command_output.h"
 
 namespace motet::http {
 namespace {
@@ -41,13 +41,12 @@ Answer failed(motet_error_t *error) {
 
 Answer health(motet_error_t *problem) { return problem == nullptr ? Answer{200, "yes\n"} : failed(problem); }
 
-// The reason ends with the names of actors and keys, which only the readers of the console may see.
+// Only the readers of the console may see the names of actors and keys.
 Answer alive(motet_system_t *system, const Access &access, const Request &request) {
-    Answer answer = health(motet_system_check_alive(system));
-    if (const size_t names = answer.body.find(": "); names != std::string::npos && access.rights_of(request).refusal) {
-        answer.body.replace(names, std::string::npos, "\n");
-    }
-    return answer;
+    Result<Ptr<Node>> node = capi::find_node(system);
+    const Status status =
+        node.ok() ? node.value()->health().alive(!access.rights_of(request).refusal) : std::move(node.status());
+    return status.ok() ? health(nullptr) : Answer{kUnavailable, status.message() + "\n"};
 }
 
 // The reason can quote the database, other members or the program, so no part of it is safe to show to everyone.
@@ -131,7 +130,7 @@ Answer show(motet_system_t *system, const Rights &rights, const Request &request
     const std::string words =
         "show path=" + name_of_key(path) + " key=" + name_of_key(key) + (rights.sees_payloads() ? " values=on" : "");
     return json_later(system, false, [words](Node &node) {
-        Result<StateCommand> command = StateCommand::parse(words, true);
+        Result<StateCommand> command = StateCommand::parse(words);
         return command.ok() ? node.console().show(command.value()) : std::move(command.status());
     });
 }
@@ -154,9 +153,7 @@ Answer change(motet_system_t *system, const Rights &rights, const Request &reque
 }
 
 Answer own_rights(motet_system_t *, const Rights &rights, const Request &) {
-    std::string json = "{\"name\":";
-    put_json_text(json, rights.name);
-    return {200, json + ",\"may_change\":" + (rights.may_change ? "true" : "false") + "}\n", "application/json"};
+    return {200, print_output({{{"name", rights.name}, {"may_change", rights.may_change}}}) + "\n", "application/json"};
 }
 
 // The paths whose answers have names.

@@ -1,6 +1,7 @@
 // to_json writes what a node knows of its cluster as a JSON object, as documented in motet/cluster.h.
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "core/cluster/state/events.h"
@@ -9,8 +10,8 @@ namespace motet {
 
 std::string to_json(const ClusterSnapshot &snapshot);
 
-// These write parts of a snapshot.
-std::string to_json(const ClusterSnapshot &snapshot, const Member &member);
-std::string to_json(const std::optional<Address> &address);  // null: none
+// These return the same, or one of its members, as data.
+nlohmann::ordered_json json_of(const ClusterSnapshot &snapshot);
+nlohmann::ordered_json json_of(const ClusterSnapshot &snapshot, const Member &member);
 
 }  // namespace motet

@@ -1,7 +1,6 @@
 #include "core/node/console/key_view.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "core/base/json.h"
 #include "core/base/text.h"
@@ -84,8 +83,6 @@ Json to_json(const KeyReport::Call &each, Now now) {
     return fields;
 }
 
-Json part_of(const KeyPart &member) { return member.part.empty() ? Json::object() : Json::parse(member.part); }
-
 // While a partition moves, its slowest entities still run on the former host.
 int rank_as_host(const Json &part) { return part.value("running", false) ? 2 : part.value("is_host", false) ? 1 : 0; }
 
@@ -120,10 +117,8 @@ std::string encode_key_part(const KeyReport &report, bool with_values) {
     return dumped(pick_known(part, key_part_shape(), with_values));
 }
 
-std::string encode_store_error(std::string_view text) { return dumped({{"store_error", text}}); }
-
 // The library copies and writes a value by recursion, so a deep one could overflow the stack.
-std::optional<std::string> check_key_part(std::string_view received, bool with_values) {
+Json check_key_part(std::string_view received, bool with_values) {
     constexpr int kDeepest = 200;
     bool is_too_deep = false;
     const auto admits = [&is_too_deep](int depth, Json::parse_event_t, Json &) {
@@ -131,10 +126,7 @@ std::optional<std::string> check_key_part(std::string_view received, bool with_v
         return !is_too_deep;
     };
     const Json part = received.size() <= kLargestKeyPart ? Json::parse(received, admits, false) : Json();
-    if (is_too_deep || !part.is_object()) {
-        return std::nullopt;
-    }
-    return dumped(pick_known(part, key_part_shape(), with_values));
+    return is_too_deep || !part.is_object() ? Json::object() : pick_known(part, key_part_shape(), with_values);
 }
 
 // Members can have different stores, so the best one is the host, and the next is one that knows the path.
@@ -142,7 +134,7 @@ std::optional<size_t> choose_reader(const std::vector<KeyPart> &members) {
     std::optional<size_t> best;
     int best_rank = -1;
     for (size_t i = 0; i < members.size(); ++i) {
-        const Json part = part_of(members[i]);
+        const Json &part = members[i].part;
         if (rank_as_host(part) > 0 && !part.value("durable", false)) {
             return std::nullopt;
         }
@@ -156,7 +148,7 @@ std::optional<size_t> choose_reader(const std::vector<KeyPart> &members) {
 }
 
 Result<std::string> encode_key_view(const std::string &path, const std::string &key, bool with_values,
-                                    const std::vector<KeyPart> &members, const std::string &stored) {
+                                    const std::vector<KeyPart> &members, const Json &stored) {
     const std::string name = path.substr(path.rfind('/') + 1);
     Json view = {{"state", nullptr}, {"last_step", nullptr}, {"host", nullptr}, {"running", false}};
     for (const char *list : {"rows", "reminders", "tasks", "waiting", "sent", "changes", "more", "unanswered"}) {
@@ -165,7 +157,7 @@ Result<std::string> encode_key_view(const std::string &path, const std::string &
     std::vector<Json> calls;
     int host_rank = 0;
     for (const KeyPart &member : members) {
-        Json part = part_of(member);
+        const Json &part = member.part;
         if (key.empty() && part.value("has_keys", false)) {
             return Status(Code::INVALID, printable(name) + " has an entity for each key; name one, such as " +
                                              printable(name) + "/4711");
@@ -186,12 +178,11 @@ Result<std::string> encode_key_view(const std::string &path, const std::string &
             }
         }
     }
-    if (!stored.empty()) {
-        const Json part = Json::parse(stored);
+    if (!stored.is_null()) {
         for (const char *field : {"state", "last_step", "rows", "reminders", "tasks", "waiting", "sent", "changes",
                                   "more", "store_error"}) {
-            if (part.contains(field)) {
-                view[field] = part[field];
+            if (stored.contains(field)) {
+                view[field] = stored[field];
             }
         }
     } else if (view.value("durable", Json()) != false) {

@@ -2,6 +2,7 @@
 // member gives one part about its memory, and one of them adds a part about the store. These functions are pure.
 #pragma once
 
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,22 +39,21 @@ struct KeyReport {
 
 // Without with_values, a part has no payloads, no ids of rows, and no errors of handlers, which often quote payloads.
 std::string encode_key_part(const KeyReport &report, bool with_values);
-std::string encode_store_error(std::string_view text);
 
-// Returns a part with only known fields of the right types; nothing if the text is not a JSON object of a moderate
-// size and depth.
-std::optional<std::string> check_key_part(std::string_view received, bool with_values);
+// Returns a part with only known fields of the right types. It has none if the text is not a JSON object of a
+// moderate size and depth.
+nlohmann::json check_key_part(std::string_view received, bool with_values);
 
 struct KeyPart {
     std::string address;
-    std::string part;  // checked; empty: the member has not answered
+    nlohmann::json part = nlohmann::json::object();  // checked; empty: the member has not answered
 };
 
 // Returns the position of the member that should read the store; nothing if none can, or the actor is not durable.
 std::optional<size_t> choose_reader(const std::vector<KeyPart> &members);
 
-// stored: the checked part about the store; empty: none. Errors: INVALID (entities need a key).
+// stored: the checked part about the store; null: none. Errors: INVALID (entities need a key).
 Result<std::string> encode_key_view(const std::string &path, const std::string &key, bool with_values,
-                                    const std::vector<KeyPart> &members, const std::string &stored);
+                                    const std::vector<KeyPart> &members, const nlohmann::json &stored);
 
 }  // namespace motet::console

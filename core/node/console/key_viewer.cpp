@@ -81,20 +81,21 @@ void read_key(System &system, const StateCommand &command, const std::function<v
     const durable::StoreReport report = durables.report();
     const Nanos now = system.clock().mono();
     const auto refuse = [reply, name = report.name](const std::string &why) {
-        reply(encode_store_error("the store " + name + ": " + why));
+        reply(print_output({{{"store_error", "the store " + name + ": " + why}}}));
     };
     if (report.wait(now) >= kTimeForStore) {
         return refuse(report.error.empty() ? "it does not answer" : report.error);
     }
-    durable::Job job = durable::make_job(
-        durable::Lane::operators, command, run_on_store, [reply, refuse](const StateCommand &, CommandAnswer found) {
-            if (found.ok() && found.value().ok()) {
-                reply(std::move(found.value().value()));
-            } else {
-                refuse((found.ok() ? found.value().status() : found.status()).message());
-            }
-            return std::move(found.status());
-        });
+    durable::Job job =
+        durable::make_job(durable::Lane::operators, command, StateCommand::run,
+                          [reply, refuse](const StateCommand &, CommandAnswer found) {
+                              if (found.ok() && found.value().ok()) {
+                                  reply(print_output(found.value().value()));
+                              } else {
+                                  refuse((found.ok() ? found.value().status() : found.status()).message());
+                              }
+                              return std::move(found.status());
+                          });
     job.is_wanted = [&system, refuse, now] {
         const bool is_late = system.clock().mono() - now >= kTimeForStore;
         if (is_late) {
@@ -128,13 +129,13 @@ std::future<std::string> ask_about_key(System &system, const std::string &member
     return future;
 }
 
-std::string await_part(std::future<std::string> &answer, std::chrono::steady_clock::time_point until,
-                       bool with_values) {
+nlohmann::json await_part(std::future<std::string> &answer, std::chrono::steady_clock::time_point until,
+                          bool with_values) {
     try {
         const bool is_ready = answer.valid() && answer.wait_until(until) == std::future_status::ready;
-        return is_ready ? check_key_part(answer.get(), with_values).value_or("") : "";
+        return check_key_part(is_ready ? answer.get() : "", with_values);
     } catch (const std::future_error &) {
-        return {};
+        return nlohmann::json::object();
     }
 }
 
@@ -146,7 +147,7 @@ Status answer_key_question(System &system, std::string_view question, std::funct
     if ((subject != "memory" && subject != "store") || question.size() > kLongestQuestion) {
         return {Code::INVALID, "expected a short question about the memory or the store"};
     }
-    Result<StateCommand> parsed = StateCommand::parse("show " + std::string(question), true);
+    Result<StateCommand> parsed = StateCommand::parse("show " + std::string(question));
     if (!parsed.ok()) {
         return std::move(parsed.status());
     }
@@ -169,12 +170,12 @@ Result<std::string> gather_key_view(System &system, const ClusterSnapshot &clust
                                   (key.empty() ? "" : " key=" + name_of_key(key)) +
                                   (command.with_values ? " values=on" : "");
     const auto after = [](Nanos time) { return std::chrono::steady_clock::now() + std::chrono::nanoseconds(time); };
-    std::vector<KeyPart> members{{system.address().text(), {}}};
+    std::vector<KeyPart> members{{system.address().text()}};
     std::vector<std::future<std::string>> answers;
     answers.push_back(ask_about_key(system, members[0].address, "memory" + arguments, kTimeForMembers));
     for (const Member &member : cluster.members) {
         if (member.node.address != system.address() && member.status < MemberStatus::exiting) {
-            members.push_back({member.node.address.text(), {}});
+            members.push_back({member.node.address.text()});
             answers.push_back(
                 cluster.unreachable.contains(member.uid())
                     ? std::future<std::string>()
@@ -185,12 +186,13 @@ Result<std::string> gather_key_view(System &system, const ClusterSnapshot &clust
     for (size_t i = 0; i < members.size(); ++i) {
         members[i].part = await_part(answers[i], until, command.with_values);
     }
-    std::string stored;
+    nlohmann::json stored;
     if (const std::optional<size_t> reader = choose_reader(members)) {
         const std::string &address = members[*reader].address;
         std::future<std::string> answer = ask_about_key(system, address, "store" + arguments, kTimeForStore);
         stored = await_part(answer, after(kTimeForStore), command.with_values);
-        stored = stored.empty() ? encode_store_error(address + " has not read its store within 2 s") : stored;
+        stored =
+            stored.empty() ? nlohmann::json{{"store_error", address + " has not read its store within 2 s"}} : stored;
     }
     return encode_key_view(command.path, key, command.with_values, members, stored);
 }

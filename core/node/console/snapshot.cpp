@@ -10,6 +10,7 @@
 #include "core/base/hash.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
+#include "core/node/manage/state_command.h"
 
 namespace motet::console {
 
@@ -221,15 +222,7 @@ Json to_json(const Problem &problem) {
 void add_tasks(const durable::StoreReport::Tasks &tasks, Json &part) {
     part["tasks_ms"] = tasks.counted_at;
     for (const store::TasksOfKind &each : tasks.kinds) {
-        part["tasks"].push_back({{"kind", each.kind},
-                                 {"status", each.status()},
-                                 {"waiting", each.waiting},
-                                 {"delayed", each.delayed},
-                                 {"running", each.running},
-                                 {"failing", each.failing},
-                                 {"parked", each.parked},
-                                 {"wait", each.wait(tasks.counted_at) / 1000},
-                                 {"error", each.error}});
+        part["tasks"].push_back(Json(describe_kind(each, tasks.counted_at)));
     }
 }
 

@@ -1,7 +1,6 @@
 #include "core/node/console/work.h"
 
-#include <nlohmann/json.hpp>
-#include <sstream>
+#include <set>
 
 #include "core/durable/durables.h"
 #include "core/local/actor/entity_ref.h"
@@ -16,7 +15,7 @@ namespace {
 constexpr size_t kMostOfStatus = 50;
 
 // Any member can serve the page. One that runs no durable class opens the store itself, as the command line does.
-Result<std::string> run_for_page(System &system, const StateCommand &command) {
+Result<CommandOutput> run_for_page(System &system, const StateCommand &command) {
     constexpr Nanos kTimeForRequest = 8 * kSecond;
     const auto *durables = system.extensions().find<durable::Durables>();
     return durables && !durables->report().name.empty()
@@ -25,10 +24,10 @@ Result<std::string> run_for_page(System &system, const StateCommand &command) {
 }
 
 // Appends the first entries of a command's list, and returns whether it has more. Large payloads make its pages short.
-Result<bool> append_listed(System &system, const std::string &words, bool with_values, std::string &list) {
+Result<bool> append_listed(System &system, const std::string &words, bool with_values, OrderedJson &list) {
     std::string after;
     for (size_t count = 0;;) {
-        Result<StateCommand> command = StateCommand::parse(words + (with_values ? " values=on " : " ") + after, true);
+        Result<StateCommand> command = StateCommand::parse(words + (with_values ? " values=on " : " ") + after);
         if (!command.ok()) {
             return std::move(command.status());
         }
@@ -36,24 +35,22 @@ Result<bool> append_listed(System &system, const std::string &words, bool with_v
             query.most = static_cast<int32_t>(kMostOfStatus + 1 - count);
         }
         command.value().cuts_values = true;
-        Result<std::string> page = run_for_page(system, command.value());
+        Result<CommandOutput> page = run_for_page(system, command.value());
         if (!page.ok()) {
             return std::move(page.status());
         }
-        std::istringstream lines(page.value());
-        if (!std::getline(lines, after)) {
+        after = page.value().next;
+        if (after.empty()) {
             return false;
         }
-        for (std::string line; std::getline(lines, line); ++count) {
-            if (count == kMostOfStatus) {
+        for (OrderedJson &entry : page.value().data) {
+            if (count++ == kMostOfStatus) {
                 return true;
             }
             if (!with_values) {
-                nlohmann::json entry = nlohmann::json::parse(line);
                 entry.erase("error");
-                line = entry.dump();
             }
-            list += (list.empty() ? "" : ",") + line;
+            list.push_back(std::move(entry));
         }
     }
 }
@@ -67,25 +64,26 @@ Result<std::string> list_work(System &system, const WorkQuery &query) {
     const std::vector<std::string> statuses =
         query.status.empty() ? std::vector<std::string>{"parked", "failing"} : std::vector{query.status};
     const std::string path = query.name.empty() ? "" : host_path(query.name);
-    std::string json = std::string("{\"values\":") + (query.with_values ? "true" : "false"), more;
+    OrderedJson work = {{"values", query.with_values}};
+    std::set<std::string> more;
     for (const std::string verb : {"messages", "tasks"}) {
         const bool is_of_tasks = verb == "tasks";
         const std::string words =
             verb + (is_of_tasks ? " kind=" + escape_argument(query.kind) : " path=" + escape_argument(path)) +
             " method=" + escape_argument(query.method) + " status=";
-        std::string list;
-        bool has_more = false;
+        OrderedJson &list = work[verb] = OrderedJson::array();
         for (size_t i = 0; i < statuses.size() && (is_of_tasks ? query.name : query.kind).empty(); ++i) {
             Result<bool> listed = append_listed(system, words + escape_argument(statuses[i]), query.with_values, list);
             if (!listed.ok()) {
                 return std::move(listed.status());
             }
-            has_more = has_more || listed.value();
+            if (listed.value()) {
+                more.insert(verb);
+            }
         }
-        json += ",\"" + verb + "\":[" + list + "]";
-        more += !has_more ? "" : (more.empty() ? "\"" : ",\"") + verb + '"';
     }
-    return json + ",\"more\":[" + more + "]}\n";
+    work["more"] = more;
+    return print_output({std::move(work)}) + '\n';
 }
 
 Result<std::string> change_work(System &system, const WorkChange &change) {
@@ -96,16 +94,19 @@ Result<std::string> change_work(System &system, const WorkChange &change) {
         change.id.empty()
             ? (change.cancels ? "cancel-tasks serials=" : "retry-tasks serials=") + escape_argument(change.serials)
             : (change.cancels ? "discard id=" : "retry id=") + escape_argument(change.id);
-    Result<StateCommand> command = StateCommand::parse(words, false);
+    Result<StateCommand> command = StateCommand::parse(words);
     if (!command.ok()) {
         return std::move(command.status());
     }
     command.value().who = change.who;
-    Result<std::string> count = run_for_page(system, command.value());
-    if (!count.ok() && (count.status().code() != Code::NOT_FOUND || change.id.empty())) {
-        return count;
+    Result<CommandOutput> done = run_for_page(system, command.value());
+    if (!done.ok() && (done.status().code() != Code::NOT_FOUND || change.id.empty())) {
+        return std::move(done.status());
     }
-    return "{\"changed\":" + std::to_string(count.ok() ? std::stoll(count.value()) : 0) + "}\n";
+    const OrderedJson count = !done.ok()          ? OrderedJson(0)
+                              : change.id.empty() ? done.value().data
+                                                  : done.value().data["messages"];
+    return print_output({{{"changed", count}}}) + '\n';
 }
 
 }  // namespace motet::console

@@ -152,7 +152,31 @@ Result<std::string> ClusterControl::connect(const std::string &wanted, Nanos dea
                                                     : failures);
 }
 
+// Each program declares only the types that it uses. Of two with one name, that of the older member counts.
+Result<ControlReply> ClusterControl::gather_types(std::string_view line, Nanos timeout) {
+    contract::Catalog all;
+    for (const std::string &member : members()) {
+        Result<ControlReply> reply = call(member, "json types", timeout);
+        if (!reply.ok() || reply.value().code != Code::OK) {
+            return reply;
+        }
+        const Result<contract::Catalog> its = contract::Catalog::parse(reply.value().text);
+        if (!its.ok()) {
+            return ControlService::refusal(line, its.status());
+        }
+        for (const auto &schema : its.value().schemas()) {
+            if (const Result<bool> added = all.find(schema->name) ? false : all.add(*schema); !added.ok()) {
+                return ControlService::refusal(line, added.status());
+            }
+        }
+    }
+    return ControlReply{Code::OK, line.starts_with("json") ? all.json() : all.table()};
+}
+
 Result<ControlReply> ClusterControl::call(const std::string &member, std::string_view command, Nanos timeout) {
+    if (command == "all-types" || command == "json all-types") {
+        return gather_types(command, timeout);
+    }
     const Nanos deadline = clock_.mono() + timeout;
     // A member takes a while to see a row again that has expired, but looks for a new key at once.
     std::erase_if(connections_, [&](auto &each) {

@@ -41,6 +41,7 @@ class ClusterControl {
     };
 
     Status read_members();
+    Result<ControlReply> gather_types(std::string_view line, Nanos timeout);
     Result<Connection> begin_greeting(const Member &member);
     Result<std::string> connect(const std::string &wanted, Nanos deadline);
 

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "core/base/config/value.h"
-#include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/cluster/state/snapshot_json.h"
 #include "core/local/actor/system.h"
 #include "core/node/manage/change_recorder.h"
+#include "core/node/manage/command_output.h"
 #include "core/node/manage/drain_command.h"
 #include "core/node/manage/log_command.h"
 #include "core/node/manage/state_command.h"
@@ -18,62 +18,72 @@ namespace motet {
 
 namespace {
 
-std::string with_commas(const std::vector<std::string> &texts) {
-    std::string out;
-    for (const std::string &text : texts) {
-        out += (out.empty() ? "" : ",") + text;
+std::string row_of_member(const OrderedJson &member) {
+    const std::string status = member["status"], motet = member["motet_version"];
+    const std::string roles = joined(member["roles"].get<std::vector<std::string>>(), ",");
+    return table_row({member["address"], status + (member.contains("drained") ? ",drained" : ""),
+                      member["reachable"] == true ? "reachable" : "unreachable", roles.empty() ? "-" : roles,
+                      member["version"], member["up_number"], motet.empty() ? "unknown" : motet});
+}
+
+OrderedJson or_none(const OrderedJson &value) { return value.is_null() ? OrderedJson("none") : value; }
+
+// A node that is not a member yet adds the nodes for which it waits.
+std::string rows_of_status(const OrderedJson &node) {
+    return table_row({"address", node["self"]}) + table_row({"uid", node["uid"]}) +
+           (node["joining"].is_null() ? table_row({"status", node["status"]})
+                                      : table_row({"status", "joining"}) + table_row({"waits", node["joining"]})) +
+           table_row({"cluster", or_none(node["cluster"])}) + table_row({"leader", or_none(node["leader"])}) +
+           table_row({"members", node["members"].size()}) + table_row({"unreachable", node["unreachable"].size()}) +
+           table_row({"converged", node["converged"] == true ? "yes" : "no"}) +
+           (node.contains("drained") ? table_row({"drained", "yes"}) : "");
+}
+
+// command: status, members, unreachable, leader or is-singleton.
+CommandOutput describe_membership(Cluster &cluster, std::string_view command) {
+    const ClusterSnapshot snapshot = cluster.snapshot();
+    const auto only_cell = [](const OrderedJson &data) { return table_row({or_none(data.front())}); };
+    if (command == "is-singleton") {
+        return {{{"singleton", snapshot.own() && snapshot.members.size() == 1}}, only_cell};
     }
-    return out.empty() ? "-" : out;
-}
-
-std::string line_of(const ClusterSnapshot &snapshot, const Member &member, bool drained) {
-    return member.node.address.text() + "\t" + status_name(member.status) + (drained ? ",drained\t" : "\t") +
-           (snapshot.unreachable.count(member.uid()) == 0 ? "reachable" : "unreachable") + "\t" +
-           printable(with_commas(member.roles)) + "\t" + printable(member.version) + "\t" +
-           std::to_string(member.up_number) + "\t" + (member.motet_version.empty() ? "unknown" : member.motet_version) +
-           "\n";
-}
-
-std::string with_drain_mark(std::string object, bool drained) {
-    return drained ? object.insert(object.size() - 1, ",\"drained\":true") : object;
-}
-
-// Returns all members, or the unreachable ones.
-std::string members_text(const ClusterSnapshot &snapshot, const std::set<uint64_t> &all_drained, bool all, bool json) {
-    std::string out;
-    for (const Member &member : snapshot.members) {
-        if (!all && snapshot.unreachable.count(member.uid()) == 0) {
-            continue;
+    if (command == "leader") {
+        return {{{"leader", json_of(snapshot)["leader"]}}, only_cell};
+    }
+    const auto marked = [drained = drained_members(cluster)](OrderedJson node, uint64_t uid) {
+        if (drained.contains(uid)) {
+            node["drained"] = true;
         }
-        const bool drained = all_drained.contains(member.uid());
-        out += json ? (out.empty() ? "" : ",") + with_drain_mark(to_json(snapshot, member), drained)
-                    : line_of(snapshot, member, drained);
+        return node;
+    };
+    if (command == "status") {
+        return {marked(json_of(snapshot), snapshot.self.uid), rows_of_status};
     }
-    return json ? "[" + out + "]" : out;
+    CommandOutput members{OrderedJson::array(), [](const OrderedJson &all) { return joined(all, "", row_of_member); }};
+    for (const Member &member : snapshot.members) {
+        if (command == "members" || snapshot.unreachable.contains(member.uid())) {
+            members.data.push_back(marked(json_of(snapshot, member), member.uid()));
+        }
+    }
+    return members;
 }
 
-std::string leader_text(const ClusterSnapshot &snapshot, bool json) {
-    if (json) {
-        return "{\"leader\":" + to_json(snapshot.leader) + "}";
+Result<CommandOutput> describe_drain(Result<size_t> remaining) {
+    if (!remaining.ok()) {
+        return std::move(remaining.status());
     }
-    return (snapshot.leader ? snapshot.leader->text() : "none") + "\n";
+    return CommandOutput{{{"state", remaining.value() > 0 ? "draining" : "drained"}, {"remaining", remaining.value()}},
+                         [](const OrderedJson &drain) { return table_row({drain["state"], drain["remaining"]}); }};
 }
 
-// Returns the status of this node. If it is not a member yet, adds the nodes for which it waits.
-std::string part_text(const ClusterSnapshot &snapshot) {
-    if (!snapshot.joining.empty()) {
-        return "joining\nwaits\t" + snapshot.joining;
+Result<CommandOutput> describe_levels(const Logger &log) {
+    OrderedJson levels;
+    for (size_t each = 0; each < kLogCategories.size(); ++each) {
+        levels[std::string(kLogCategories[each])] = kLogLevelNames[static_cast<size_t>(log.level_of(each))];
     }
-    const Member *own = snapshot.own();
-    return status_name(own ? own->status : MemberStatus::removed);
-}
-
-std::string status_text(const ClusterSnapshot &snapshot) {
-    return "address\t" + snapshot.self.address.text() + "\nuid\t" + std::to_string(snapshot.self.uid) + "\nstatus\t" +
-           part_text(snapshot) + "\ncluster\t" + (snapshot.cluster.zero() ? "none" : snapshot.cluster.text()) +
-           "\nleader\t" + leader_text(snapshot, false) + "members\t" + std::to_string(snapshot.members.size()) +
-           "\nunreachable\t" + std::to_string(snapshot.unreachable.size()) + "\nconverged\t" +
-           (snapshot.own() && snapshot.blockers.empty() ? "yes" : "no") + "\n";
+    return CommandOutput{levels, [](const OrderedJson &all) {
+                             return joined(all.items(), "",
+                                           [](auto &each) { return table_row({each.key(), each.value()}); });
+                         }};
 }
 
 Result<std::vector<Address>> addresses_of(const std::string &argument) {
@@ -108,37 +118,34 @@ Result<UniqueAddress> instance_of(const std::string &argument) {
     return instance;
 }
 
-// Takes the next word, up to a space.
-std::string_view take_word(std::string_view &line) {
-    line = trim(line);
-    const size_t space = std::min(line.find(' '), line.size());
-    const std::string_view word = line.substr(0, space);
-    line = trim(line.substr(space));
-    return word;
+// Takes the first word of a line, after "json" if it has that.
+std::string_view take_verb(std::string_view &line) {
+    const std::string_view first = take_command_word(line);
+    return first == "json" ? take_command_word(line) : first;
 }
 
-std::string error_json(const Status &status) {
-    std::string out = "{\"error\":{\"code\":" + std::to_string(static_cast<int32_t>(status.code())) + ",\"name\":";
-    put_json_text(out, code_name(status.code()));
-    out += ",\"message\":";
-    put_json_text(out, status.message());
-    return out + "}}";
-}
+bool wants_json(std::string_view line) { return take_command_word(line) == "json"; }
 
 Result<StateCommand> state_command_of(std::string_view line) {
-    const std::string_view first = take_word(line);
-    const std::string_view command = first == "json" ? take_word(line) : first;
+    const std::string_view command = take_verb(line);
     if (command != "state" && command != "show") {
         return Status(Code::INVALID, "only the commands state and show work without a node");
     }
-    return StateCommand::parse((command == "show" ? "show " : "") + std::string(line), first == "json");
+    return StateCommand::parse((command == "show" ? "show " : "") + std::string(line));
 }
 
-Result<std::string> confirmation(Status status, bool json) {
-    if (!status.ok()) {
-        return status;
-    }
-    return json ? std::string("{\"ok\":true}") : std::string();
+Result<CommandOutput> confirm(Status status) {
+    return status.ok() ? Result<CommandOutput>(confirmation()) : std::move(status);
+}
+
+// The metrics, the types and the views of the console have formats of their own.
+Result<CommandOutput> as_document(Result<std::string> text) {
+    return text.ok() ? Result<CommandOutput>(CommandOutput{verbatim(text.value())}) : std::move(text.status());
+}
+
+ControlReply reply_to(std::string_view line, const Result<CommandOutput> &done) {
+    return done.ok() ? ControlReply{Code::OK, print_output(done.value(), wants_json(line))}
+                     : ControlService::refusal(line, done.status());
 }
 
 }  // namespace
@@ -152,27 +159,19 @@ Status check_control_command(std::string_view command) {
 
 ControlReply ControlService::answer(std::string_view line, const std::string &who) const {
     std::string_view rest = line;
-    std::string_view command = take_word(rest);
-    const bool json = command == "json";
-    if (json) {
-        command = take_word(rest);
-    }
-    Result<std::string> done = carry_out(command, std::string(rest), json, who);
+    const std::string_view command = take_verb(rest);
+    const Result<CommandOutput> done = carry_out(command, std::string(rest), wants_json(line), who);
     if (done.ok() && command != "state" && !only_looks(line)) {
         recorder_.add(who, printable(std::string(command) + (rest.empty() ? "" : " ") + std::string(rest)) + " at " +
                                sources_.system->address().text());
     }
-    if (done.ok()) {
-        return {Code::OK, std::move(done.value())};
-    }
-    return refusal(line, done.status());
+    return reply_to(line, done);
 }
 
 ControlReply ControlService::answer_at_store(std::string_view line,
-                                             const std::function<Result<std::string>(StateCommand &)> &run) {
+                                             const std::function<Result<CommandOutput>(StateCommand &)> &run) {
     Result<StateCommand> command = state_command_of(line);
-    Result<std::string> done = command.ok() ? run(command.value()) : std::move(command.status());
-    return done.ok() ? ControlReply{Code::OK, std::move(done.value())} : refusal(line, done.status());
+    return reply_to(line, command.ok() ? run(command.value()) : std::move(command.status()));
 }
 
 bool ControlService::needs_local_user(std::string_view line) {
@@ -183,8 +182,7 @@ bool ControlService::needs_local_user(std::string_view line) {
 bool ControlService::only_reads(std::string_view line) {
     constexpr std::string_view kReading[] = {"status", "members", "leader", "unreachable", "is-singleton", "alive",
                                              "ready",  "metrics", "types",  "snapshot",    "drain-status"};
-    const std::string_view first = take_word(line);
-    const std::string_view command = first == "json" ? take_word(line) : first;
+    const std::string_view command = take_verb(line);
     return std::ranges::count(kReading, command) > 0 || (command == "log-level" && line.empty());
 }
 
@@ -194,40 +192,42 @@ bool ControlService::only_looks(std::string_view line) {
 }
 
 ControlReply ControlService::refusal(std::string_view line, const Status &reason) {
-    return {reason.code(), take_word(line) == "json" ? error_json(reason) : printable(reason.message())};
+    const OrderedJson error = {
+        {"code", reason.code()}, {"name", code_name(reason.code())}, {"message", reason.message()}};
+    const auto message_of = [](const OrderedJson &data) {
+        return printable(data["error"]["message"].get<std::string>());
+    };
+    return {reason.code(), print_output({{{"error", error}}, message_of}, wants_json(line))};
 }
 
-Result<std::string> ControlService::carry_out(std::string_view command, const std::string &argument, bool json,
-                                              const std::string &who) const {
+Result<CommandOutput> ControlService::carry_out(std::string_view command, const std::string &argument, bool json,
+                                                const std::string &who) const {
     if (command == "metrics" && argument.empty()) {
         return json ? Status(Code::INVALID, "metrics have only the text format of Prometheus; leave out json")
-                    : sources_.metrics();
+                    : as_document(sources_.metrics());
     }
     if (command == "types" && argument.empty()) {
-        return json ? sources_.types().json() : sources_.types().table();
+        return as_document(json ? sources_.types().json() : sources_.types().table());
     }
     if (command == "snapshot") {
-        return sources_.snapshot(argument);
+        return as_document(sources_.snapshot(argument));
     }
-    if (command == "show") {
-        Result<StateCommand> state = StateCommand::parse("show " + argument, json);
-        return state.ok() ? sources_.show(state.value()) : std::move(state.status());
-    }
-    if (command == "state") {
-        Result<StateCommand> state = StateCommand::parse(argument, json);
+    if (command == "show" || command == "state") {
+        Result<StateCommand> state = StateCommand::parse((command == "show" ? "show " : "") + argument);
         if (!state.ok()) {
             return std::move(state.status());
         }
         state.value().who = who;
-        return sources_.state(state.value());
+        return command == "show" ? as_document(sources_.show(state.value())) : sources_.state(state.value());
     }
     if (command == "log-level") {
         std::string_view category = argument;
-        const std::string_view level = take_word(category);
-        return change_log_level(sources_.system->log(), level, category, json);
+        const std::string_view level = take_command_word(category);
+        Status changed = change_log_level(sources_.system->log(), level, category);
+        return changed.ok() ? describe_levels(sources_.system->log()) : std::move(changed);
     }
     if ((command == "alive" || command == "ready") && argument.empty()) {
-        return confirmation(command == "alive" ? health_.alive() : health_.ready(), json);
+        return confirm(command == "alive" ? health_.alive() : health_.ready());
     }
     if (!cluster_) {
         return Status(Code::INVALID_STATE,
@@ -235,31 +235,19 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
                           ": this node cannot be a member, because cluster.enabled or remote.enabled is off or it is a "
                           "client; expected alive, ready, metrics, types, snapshot, show, log-level or state");
     }
-    return carry_out_in_cluster(command, argument, json);
+    return carry_out_in_cluster(command, argument);
 }
 
-Result<std::string> ControlService::carry_out_in_cluster(std::string_view command, const std::string &argument,
-                                                         bool json) const {
-    const bool asks = command == "status" || command == "members" || command == "leader" || command == "unreachable";
-    if ((asks || command == "is-singleton") && !argument.empty()) {
-        return Status(Code::INVALID, std::string(command) + " takes no address");
-    }
-    if (asks) {
-        const ClusterSnapshot snapshot = cluster_->snapshot();
-        const std::set<uint64_t> all_drained = drained_members(*cluster_);
-        const bool drained = all_drained.contains(snapshot.self.uid);
-        return command == "status"   ? (json ? with_drain_mark(to_json(snapshot), drained)
-                                             : status_text(snapshot) + (drained ? "drained\tyes\n" : ""))
-               : command == "leader" ? leader_text(snapshot, json)
-                                     : members_text(snapshot, all_drained, command == "members", json);
-    }
-    if (command == "is-singleton") {
-        const ClusterSnapshot snapshot = cluster_->snapshot();
-        const std::string alone = snapshot.own() && snapshot.members.size() == 1 ? "true" : "false";
-        return json ? "{\"singleton\":" + alone + "}" : alone + "\n";
+Result<CommandOutput> ControlService::carry_out_in_cluster(std::string_view command,
+                                                           const std::string &argument) const {
+    if (find_choice("status|members|leader|unreachable|is-singleton", command)) {
+        if (!argument.empty()) {
+            return Status(Code::INVALID, std::string(command) + " takes no address");
+        }
+        return describe_membership(*cluster_, command);
     }
     if (command == "drain-status" && argument.empty()) {
-        return drain_status(*cluster_, *sources_.system, json);
+        return describe_drain(drain_status(*cluster_, *sources_.system));
     }
     Status status;
     if (command == "prepare-for-full-shutdown" && argument.empty()) {
@@ -287,7 +275,7 @@ Result<std::string> ControlService::carry_out_in_cluster(std::string_view comman
                           "types, snapshot, show, state, log-level, drain, drain-status, undrain, join, "
                           "leave, down, dead or prepare-for-full-shutdown");
     }
-    return confirmation(std::move(status), json);
+    return confirm(std::move(status));
 }
 
 }  // namespace motet

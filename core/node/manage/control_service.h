@@ -13,6 +13,7 @@
 namespace motet {
 
 class ChangeRecorder;
+struct CommandOutput;
 struct StateCommand;
 
 // The longest command, with its line feed.
@@ -32,7 +33,7 @@ class ControlService {
         std::function<Result<std::string>()> metrics;
         std::function<contract::Catalog()> types;
         std::function<Result<std::string>(std::string_view key)> snapshot = {};
-        std::function<Result<std::string>(const StateCommand &)> state = {};
+        std::function<Result<CommandOutput>(const StateCommand &)> state = {};
         System *system = nullptr;  // for its log and its partitions
         std::function<Result<std::string>(const StateCommand &)> show = {};
     };
@@ -51,7 +52,7 @@ class ControlService {
 
     // Executes "[json] state ..." without a node. run: takes the command to a store.
     static ControlReply answer_at_store(std::string_view line,
-                                        const std::function<Result<std::string>(StateCommand &)> &run);
+                                        const std::function<Result<CommandOutput>(StateCommand &)> &run);
 
     // Returns whether no operator on another machine may run a line.
     static bool needs_local_user(std::string_view line);
@@ -66,9 +67,9 @@ class ControlService {
     static ControlReply refusal(std::string_view line, const Status &reason);
 
   private:
-    Result<std::string> carry_out(std::string_view command, const std::string &argument, bool json,
-                                  const std::string &who) const;
-    Result<std::string> carry_out_in_cluster(std::string_view command, const std::string &argument, bool json) const;
+    Result<CommandOutput> carry_out(std::string_view command, const std::string &argument, bool json,
+                                    const std::string &who) const;
+    Result<CommandOutput> carry_out_in_cluster(std::string_view command, const std::string &argument) const;
 
     Ptr<Cluster> cluster_;
     const Health &health_;

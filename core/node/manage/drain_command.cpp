@@ -31,7 +31,7 @@ std::set<uint64_t> drained_members(Cluster &cluster) {
     });
 }
 
-Result<std::string> drain_status(Cluster &cluster, System &system, bool json) {
+Result<size_t> drain_status(Cluster &cluster, System &system) {
     bool drained = false;  // a node that has not joined yet has the mark only in its own data
     Status read = cluster.update_reserved_data(kSharesKey, [&](const std::string &shares) {
         drained = is_drained(shares);
@@ -50,9 +50,7 @@ Result<std::string> drain_status(Cluster &cluster, System &system, bool json) {
                 "above 0, and has no older version of the class. Start one, and the drain continues; or run motet "
                 "undrain");
     }
-    const std::string state = moving > 0 ? "draining" : "drained";
-    return json ? "{\"state\":\"" + state + "\",\"remaining\":" + std::to_string(moving) + "}"
-                : state + "\t" + std::to_string(moving) + "\n";
+    return moving;
 }
 
 }  // namespace motet

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <set>
-#include <string>
 
 #include "core/cluster/driver/cluster.h"
 
@@ -14,8 +13,8 @@ Status set_drained(Cluster &cluster, Logger &log, bool drained);
 // Returns the uids of the members that an operator has drained. They may still run some actors.
 std::set<uint64_t> drained_members(Cluster &cluster);
 
-// Returns "draining" or "drained", and how many partitions and singletons still have to move. Errors: INVALID_STATE
-// (this node is not drained, or all that is left has no other host).
-Result<std::string> drain_status(Cluster &cluster, System &system, bool json);
+// Returns how many partitions and singletons still have to move. Errors: INVALID_STATE (this node is not drained, or
+// all that is left has no other host).
+Result<size_t> drain_status(Cluster &cluster, System &system);
 
 }  // namespace motet

@@ -49,7 +49,7 @@ std::string name_blocking(System &system, const std::string &dispatcher) {
 
 }  // namespace
 
-Status Health::alive() const {
+Status Health::alive(bool with_names) const {
     if (AvailableNodes::of(system_).peers().standing == Standing::downed) {
         return {Code::INVALID_STATE, "the cluster has declared this node down, and admits it only after a restart"};
     }
@@ -58,15 +58,15 @@ Status Health::alive() const {
         if (longest > 0 && age >= longest && name != "blocking" && name != "pinned") {
             return {Code::INVALID_STATE, "dispatcher \"" + name + "\" has work and has finished none for " +
                                              std::to_string(age / kSecond) + " s, because its handlers block" +
-                                             name_blocking(system_, name)};
+                                             (with_names ? name_blocking(system_, name) : "")};
         }
     }
     if (std::string blockage = system_.monitor().overruns().blockage(); !blockage.empty()) {
-        return {Code::INVALID_STATE, std::move(blockage)};
+        return {Code::INVALID_STATE, with_names ? std::move(blockage) : "canceled work has not stopped"};
     }
     if (const Nanos age = system_.monitor().hang_time(); longest > 0 && age >= longest) {
         return {Code::INVALID_STATE, "no handler has ended for " + std::to_string(age / kSecond) +
-                                         " s, and some block" + name_blocking(system_, {})};
+                                         " s, and some block" + (with_names ? name_blocking(system_, {}) : "")};
     }
     return {};
 }

@@ -24,7 +24,8 @@ class Health {
 
     // Returns INVALID_STATE if only a restart can help: for health.stalled-after, handlers have blocked a dispatcher,
     // or have blocked while none has ended. "blocking" and "pinned" do not count, because their actors may block.
-    Status alive() const;
+    // Without with_names, the reason has no names of actors or keys.
+    Status alive(bool with_names = true) const;
 
     // Returns INVALID_STATE if the node should get no work. It shuts down, is not an up member, may not act, does not
     // reach half of the members, has divided the partitions in another way than the others, lacks its store, or has a

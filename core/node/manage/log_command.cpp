@@ -4,19 +4,9 @@
 
 namespace motet {
 
-static std::string describe_levels(const Logger &log, bool json) {
-    std::string out;
-    for (size_t each = 0; each < kLogCategories.size(); ++each) {
-        const std::string category(kLogCategories[each]);
-        const std::string level(kLogLevelNames[static_cast<size_t>(log.level_of(each))]);
-        out += json ? (each == 0 ? "\"" : ",\"") + category + "\":\"" + level + "\"" : category + "\t" + level + "\n";
-    }
-    return json ? "{" + out + "}" : out;
-}
-
-Result<std::string> change_log_level(Logger &log, std::string_view level, std::string_view category, bool json) {
+Status change_log_level(Logger &log, std::string_view level, std::string_view category) {
     if (level.empty()) {
-        return describe_levels(log, json);
+        return {};
     }
     if (!parse_log_level(level) && level != "reset") {
         return Status(Code::BAD_VALUE,
@@ -41,7 +31,7 @@ Result<std::string> change_log_level(Logger &log, std::string_view level, std::s
     if (!is_written_before) {
         log.info(notice);
     }
-    return describe_levels(log, json);
+    return {};
 }
 
 }  // namespace motet

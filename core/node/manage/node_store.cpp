@@ -16,18 +16,12 @@ namespace {
 // The writer can keep it longer than its caller waits.
 struct QueuedCommand {
     std::atomic<bool> is_taken{false};  // by the writer, or back by the caller
-    std::promise<Result<std::string>> outcome;
+    std::promise<Result<CommandOutput>> outcome;
 };
 
 }  // namespace
 
-CommandAnswer run_on_store(store::Store &store, const StateCommand &command) {
-    Result<std::string> result = Status(Code::NO_MEMORY);
-    Status status = command.run(store, result);
-    return status.ok() ? CommandAnswer(std::move(result)) : CommandAnswer(std::move(status));
-}
-
-Result<std::string> run_on_node(const StateCommand &command, System &system) {
+Result<CommandOutput> run_on_node(const StateCommand &command, System &system) {
     constexpr Nanos kTimeToBegin = 8 * kSecond;  // less than the default timeout of the command motet
     if (command.verb == StateCommand::Verb::migrate) {
         return Status(Code::INVALID, "state migrate: this needs the login that owns the tables, and no node");
@@ -45,7 +39,7 @@ Result<std::string> run_on_node(const StateCommand &command, System &system) {
     }
     durable::Durables &durables = durable::Durables::of(system);
     const auto shared = std::make_shared<QueuedCommand>();
-    std::future<Result<std::string>> outcome = shared->outcome.get_future();
+    std::future<Result<CommandOutput>> outcome = shared->outcome.get_future();
     const auto take = [shared, &durables](const StateCommand &, CommandAnswer answer) {
         Status &status = answer.status();
         shared->outcome.set_value(
@@ -53,7 +47,7 @@ Result<std::string> run_on_node(const StateCommand &command, System &system) {
                         : Status(status.code(), "the store " + durables.report().name + ": " + status.message()));
         return std::move(status);
     };
-    durable::Job job = durable::make_job(durable::Lane::operators, command, run_on_store, take);
+    durable::Job job = durable::make_job(durable::Lane::operators, command, StateCommand::run, take);
     job.is_wanted = [shared] { return !shared->is_taken.exchange(true); };
     const Status queued = durables.post(std::move(job));
     if (!queued.ok()) {

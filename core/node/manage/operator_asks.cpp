@@ -1,7 +1,5 @@
 #include "core/node/manage/operator_asks.h"
 
-#include <map>
-
 #include "core/base/config/value.h"
 #include "core/base/text.h"
 #include "core/call/post.h"
@@ -14,21 +12,6 @@
 #include "core/node/manage/state_command.h"
 
 namespace motet {
-
-static Result<std::map<std::string, std::string>> arguments_of_ask(std::string_view words, std::string_view accepted) {
-    std::map<std::string, std::string> values;
-    while (!words.empty()) {
-        const std::string_view word = take_command_word(words), name = word.substr(0, word.find('='));
-        std::optional<std::string> value =
-            name == word ? std::nullopt : unescape_argument(word.substr(name.size() + 1));
-        if (!value || !find_choice(accepted, name)) {
-            return Status(Code::INVALID,
-                          "argument " + excerpt(word) + ": expected NAME=VALUE for " + describe_choices(accepted));
-        }
-        values[std::string(name)] = std::move(*value);
-    }
-    return values;
-}
 
 static Result<Nanos> timeout_of_ask(const std::string &text) {
     const Nanos timeout = parse_duration(text).value_or(0);
@@ -84,14 +67,14 @@ std::optional<Result<std::string>> OperatorAsks::carry_out(std::string_view line
 }
 
 Result<std::string> OperatorAsks::schemas(std::string_view words) {
-    auto values = arguments_of_ask(words, "node|timeout");
+    auto values = parse_arguments("schemas", words, "node|timeout");
     Result<Nanos> timeout = values.ok() ? timeout_of_ask(values.value()["timeout"]) : std::move(values.status());
     return timeout.ok() ? contract::schemas_of(system_, values.value()["node"], timeout.value())
                         : std::move(timeout.status());
 }
 
 Result<std::string> OperatorAsks::find(std::string_view words) {
-    auto values = arguments_of_ask(words, "path|timeout");
+    auto values = parse_arguments("find", words, "path|timeout");
     Result<ActorPath> path = values.ok() ? ActorPath::parse(values.value()["path"]) : std::move(values.status());
     if (!path.ok()) {
         return std::move(path.status());
@@ -120,11 +103,11 @@ Result<std::string> OperatorAsks::find(std::string_view words) {
 Result<std::string> OperatorAsks::ask(std::string_view words, const std::string &who) {
     constexpr int64_t kWindowOfOperator = 256;
     end_stream();
-    auto arguments = arguments_of_ask(words, "target|type|payload|timeout|stream");
+    auto arguments = parse_arguments("ask", words, "target|type|payload|timeout|stream");
     if (!arguments.ok()) {
         return std::move(arguments.status());
     }
-    std::map<std::string, std::string> &values = arguments.value();
+    CommandArguments &values = arguments.value();
     if (values["payload"].size() > kMaxPayloadSize) {
         return Status(Code::INVALID, "ask: the payload is too large for a message");
     }

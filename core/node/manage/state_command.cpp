@@ -1,12 +1,11 @@
 #include "core/node/manage/state_command.h"
 
-#include <sodium.h>
-
 #include <algorithm>
-#include <charconv>
-#include <map>
+#include <format>
+#include <ranges>
 #include <set>
 
+#include "core/base/base64.h"
 #include "core/base/config/value.h"
 #include "core/base/json.h"
 #include "core/base/percent.h"
@@ -21,6 +20,7 @@
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
+#include "core/node/manage/command_output.h"
 #include "core/store/copy.h"
 #include "core/store/rules.h"
 
@@ -28,109 +28,90 @@ namespace motet {
 
 namespace {
 
-constexpr std::string_view kStateVerbs =
-    "list|export|show|put|erase|finish|messages|parked|retry|discard|backup|migrate|paths|purge|fork|copy|"
-    "kinds|tasks|retry-tasks|cancel-tasks|pause|resume|changes|ignore";
+// One for each StateCommand::Verb, in that order.
+struct VerbTraits {
+    enum Effect { looks, harmless, destructive };  // writing a file counts as destructive
 
-// For each verb: the argument that it needs, and all that it accepts.
-constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
-    {"", "path|key|after-path|after-key"},
-    {"", "path|key|after-path|after-key"},
-    {"path", "path|key|values"},
-    {"path", "path|key|type|value|version|schema"},
-    {"path", "path|key|after-key"},
-    {"path", "path|key"},
-    {"", "path|key|method|status|values|after-path|after-partition|after-backlog|after-due|after-id"},
-    {"", "path|key|method|values|after-path|after-partition|after-backlog|after-due|after-id"},
-    {"id", "id"},
-    {"id", "id"},
-    {"file", "file"},
-    {"", "types|members|print"},
-    {"", "after-path"},
-    {"path", "path"},
-    {"", ""},
-    {"to", "to"},
-    {"", ""},
-    {"", "kind|status|group|path|key|name|method|values|after-id"},
-    {"serials", "serials"},
-    {"serials", "serials"},
-    {"kind", "kind"},
-    {"kind", "kind"},
-    {"", "path|key|after-due|after-id"},
-    {"path", "path|fields"}};
+    std::string_view name;
+    Effect effect;
+    std::string_view needed;    // argument
+    std::string_view accepted;  // all arguments
+    const char *recorded = "";  // how its entry in the record of changes begins
+};
 
-std::string hex_of_key(std::string_view bytes) {
-    std::string text(2 * bytes.size(), '\0');
-    sodium_bin2hex(text.data(), text.size() + 1, reinterpret_cast<const uint8_t *>(bytes.data()), bytes.size());
-    return text;
-}
-
-std::string text_member(const std::string &name, std::string_view text) {
-    std::string out = '"' + name + "\":";
-    put_json_text(out, text);
-    return out;
-}
-
-std::string actor_members(const store::ActorId &actor) {
-    return text_member("path", actor.path) + "," +
-           (is_utf8(actor.key) ? text_member("key", actor.key) : text_member("key_hex", hex_of_key(actor.key)));
-}
+constexpr auto kStateVerbs = [] {
+    using enum VerbTraits::Effect;
+    return std::to_array<VerbTraits>({
+        {"list", looks, "", "path|key|after-path|after-key"},
+        {"export", looks, "", "path|key|after-path|after-key"},
+        {"show", looks, "path", "path|key|values"},
+        {"put", destructive, "path", "path|key|type|value|version|schema", "put"},
+        {"erase", destructive, "path", "path|key|after-key", "erase"},
+        {"finish", destructive, "path", "path|key"},
+        {"messages", looks, "",
+         "path|key|method|status|values|after-path|after-partition|after-backlog|after-due|after-id"},
+        {"parked", looks, "", "path|key|method|values|after-path|after-partition|after-backlog|after-due|after-id"},
+        {"retry", harmless, "id", "id", "state retry"},
+        {"discard", destructive, "id", "id", "state discard"},
+        {"backup", destructive, "file", "file"},
+        {"migrate", destructive, "", "types|members|print"},
+        {"paths", looks, "", "after-path"},
+        {"purge", destructive, "path", "path", "state purge"},
+        {"fork", destructive, "", "", "state fork"},
+        {"copy", destructive, "to", "to"},
+        {"kinds", looks, "", ""},
+        {"tasks", looks, "", "kind|status|group|path|key|name|method|values|after-id"},
+        {"retry-tasks", harmless, "serials", "serials", "tasks retry"},
+        {"cancel-tasks", destructive, "serials", "serials", "tasks cancel"},
+        {"pause", harmless, "kind", "kind", "tasks pause "},
+        {"resume", harmless, "kind", "kind", "tasks resume "},
+        {"changes", looks, "", "path|key|after-due|after-id"},
+        {"ignore", destructive, "path", "path|fields", "state ignore "},
+    });
+}();
 
 // A payload without an equivalent in JSON is shown as it is stored, so that a damaged one can be exported too.
-std::string payload_member(const std::string &type, const std::string &data) {
+OrderedJson payload_field(const std::string &type, const std::string &data) {
     const std::string_view codec = codec_of(type);
     if (codec == "utf8" && is_utf8(data)) {
-        return text_member("value", data);
+        return {{"value", data}};
     }
     const Result<std::string> packed = codec == "json" ? json_to_msgpack(data) : Result<std::string>(data);
     if (packed.ok() && (codec == "json" || codec == "msgpack")) {
         const Result<std::string> value =
             json_from_msgpack({reinterpret_cast<const uint8_t *>(packed.value().data()), packed.value().size()});
         if (value.ok()) {
-            return "\"value\":" + value.value();
+            return {{"value", verbatim(value.value())}};
         }
     }
-    std::string text(sodium_base64_encoded_len(data.size(), sodium_base64_VARIANT_ORIGINAL) - 1, '\0');
-    sodium_bin2base64(text.data(), text.size() + 1, reinterpret_cast<const uint8_t *>(data.data()), data.size(),
-                      sodium_base64_VARIANT_ORIGINAL);
-    return text_member("base64", text);
+    return {{"base64", base64_of(data)}};
 }
 
 constexpr int32_t kMostOfValue = 4 << 10;
-constexpr const char *kCut = ",\"cut\":true";
 
-// The payload of a message or task. size: that in the store, which can have left out the data.
-std::string arguments_member(const StateCommand &command, const auto &call, int64_t size) {
-    return !command.with_values                         ? ""
-           : command.cuts_values && size > kMostOfValue ? kCut
-                                                        : "," + payload_member(call.type, call.data);
+// call: a state, message or task. size: that in the store, which can have left out the data.
+OrderedJson with_payload(OrderedJson entry, const StateCommand &command, const auto &call, int64_t size,
+                         int64_t most = kMostOfValue) {
+    if (command.with_values) {
+        entry.update(command.cuts_values && size > most ? OrderedJson{{"cut", true}}
+                                                        : payload_field(call.type, call.data));
+    }
+    return entry;
 }
 
-std::string line_with_tabs(std::initializer_list<std::string_view> fields) {
-    std::string line;
-    for (const std::string_view field : fields) {
-        line += printable(field) + "\t";
-    }
-    line.back() = '\n';
-    return line;
-}
-
-std::string state_line(const StateCommand &command, const store::ActorId &actor, const store::State &state) {
-    const std::string version = std::to_string(state.version), size = std::to_string(state.data.size());
-    if (!command.json && !command.with_values) {
-        return line_with_tabs({actor.path, actor.key, state.type, version, size});
-    }
-    return "{" + actor_members(actor) + "," + text_member("type", state.type) + ",\"version\":" + version +
-           ",\"size\":" + size + (command.with_values ? "," + payload_member(state.type, state.data) : "") + "}\n";
+OrderedJson entry_of(const store::ActorId &actor, const store::State &state) {
+    return {{"path", actor.path},
+            {"key", actor.key},
+            {"type", state.type},
+            {"version", state.version},
+            {"size", state.data.size()}};
 }
 
 std::string time_text(store::Millis time) {
     return timestamp_text({time / 1000, static_cast<uint32_t>(time % 1000 * kMillisecond)}).value_or("never");
 }
 
-std::string time_member(const std::string &name, store::Millis time) {
-    return time > 0 ? text_member(name, time_text(time)) : '"' + name + "\":null";
-}
+OrderedJson time_or_null(store::Millis time) { return time > 0 ? OrderedJson(time_text(time)) : OrderedJson(); }
 
 std::string due_text(const store::Message &message) {
     const store::Millis due = message.due;
@@ -143,23 +124,19 @@ std::string due_text(const store::Message &message) {
     return time_text(due);
 }
 
-// All but its payload.
-std::string message_members(const store::Message &message) {
-    const bool is_of_task = message.is_of_task;
-    return text_member("id", store::public_id(message)) + "," + actor_members(message.actor) + "," +
-           text_member("type", message.type) + "," + text_member("due", due_text(message)) + "," +
-           time_member("stored", message.stored) + "," + text_member("reminder", is_of_task ? "" : message.name) + "," +
-           text_member("task", is_of_task ? message.name : "") + "," + text_member("schedule", message.schedule) +
-           ",\"attempts\":" + std::to_string(message.attempts) + "," + text_member("error", message.error);
-}
-
-std::string stored_message_line(const StateCommand &command, const store::Message &message) {
-    if (!command.json && !command.with_values) {
-        return line_with_tabs({store::public_id(message), message.actor.path, message.actor.key, message.type,
-                               due_text(message), message.is_of_task ? "task " + message.name : message.name,
-                               std::to_string(message.attempts), message.error});
-    }
-    return "{" + message_members(message) + arguments_member(command, message, std::ssize(message.data)) + "}\n";
+OrderedJson entry_of(const StateCommand &command, const store::Message &message, int64_t size) {
+    return with_payload({{"id", store::public_id(message)},
+                         {"path", message.actor.path},
+                         {"key", message.actor.key},
+                         {"type", message.type},
+                         {"due", due_text(message)},
+                         {"stored", time_or_null(message.stored)},
+                         {"reminder", message.is_of_task ? "" : message.name},
+                         {"task", message.is_of_task ? message.name : ""},
+                         {"schedule", message.schedule},
+                         {"attempts", message.attempts},
+                         {"error", message.error}},
+                        command, message, size);
 }
 
 // The type of a call has the folded name of its method, which a search in the code would not find. The schemas in the
@@ -252,9 +229,8 @@ Result<std::vector<store::Change>> with_spelling(store::Store &store, Result<std
     return found;
 }
 
-std::string change_members(const store::Change &change) {
-    return "\"time_ms\":" + std::to_string(change.time) + "," + text_member("who", change.who) + "," +
-           text_member("what", change.what);
+OrderedJson entry_of(const store::Change &change) {
+    return {{"time_ms", change.time}, {"who", change.who}, {"what", change.what}};
 }
 
 // ---- One key as a whole
@@ -262,36 +238,51 @@ std::string change_members(const store::Change &change) {
 constexpr int32_t kMostShown = 20;
 constexpr int64_t kMostOfState = 256 << 10;
 
-std::string json_of_state(const StateCommand &command, const store::State &state) {
-    const std::string value = !command.with_values                    ? ""
-                              : std::ssize(state.data) > kMostOfState ? kCut
-                                                                      : "," + payload_member(state.type, state.data);
-    return "{" + text_member("type", state.type) + ",\"version\":" + std::to_string(state.version) +
-           ",\"size\":" + std::to_string(state.data.size()) + value + "}";
+OrderedJson entry_of(const StateCommand &command, const store::State &state) {
+    return with_payload({{"type", state.type}, {"version", state.version}, {"size", state.data.size()}}, command, state,
+                        std::ssize(state.data), kMostOfState);
 }
 
 // A user can have written anything into the table.
-std::string json_of_row(const StateCommand &command, const store::KeyView::Row &row) {
-    const int64_t *const number = std::get_if<int64_t>(&row.id);
-    const std::string value = !command.with_values             ? ""
-                              : json_to_msgpack(row.json).ok() ? ",\"value\":" + row.json
-                                                               : kCut;
-    return "{" + (number ? "\"id\":" + std::to_string(*number) : text_member("id", std::get<std::string>(row.id))) +
-           value + "}";
+OrderedJson entry_of(const StateCommand &command, const store::KeyView::Row &row) {
+    OrderedJson entry = {{"id", std::visit([](const auto &id) { return OrderedJson(id); }, row.id)}};
+    if (command.with_values) {
+        const bool is_json = json_to_msgpack(row.json).ok();
+        entry[is_json ? "value" : "cut"] = is_json ? verbatim(row.json) : OrderedJson(true);
+    }
+    return entry;
 }
 
-std::string json_of_task(const StateCommand &command, const store::KeyView::Task &found, store::Millis now) {
+// The serial is a text, because many readers of JSON would round it.
+OrderedJson entry_of(const store::Task &task, std::string_view status) {
+    return {{"serial", std::to_string(task.serial)},
+            {"path", task.path},
+            {"key", task.key},
+            {"name", task.name},
+            {"kind", task.kind},
+            {"type", task.type},
+            {"group", task.group},
+            {"status", status},
+            {"node", task.node},
+            {"since", time_or_null(task.started)},
+            {"due", time_or_null(task.due)},
+            {"attempts", task.attempts},
+            {"crashes", task.crashes},
+            {"error", task.error}};
+}
+
+OrderedJson entry_of(const StateCommand &command, const store::KeyView::Task &found, store::Millis now) {
     const auto &[task, is_parked, size] = found;
     const char *const status = !task.node.empty() ? "running"
                                : is_parked        ? "parked"
                                : task.due > now   ? "delayed"
                                                   : "waiting";
-    return "{" + text_member("serial", std::to_string(task.serial)) + "," + text_member("name", task.name) + "," +
-           text_member("id", durable::TaskTerms::of(task).id) + "," + text_member("kind", task.kind) + "," +
-           text_member("type", task.type) + "," + text_member("status", status) + "," + text_member("node", task.node) +
-           ",\"attempts\":" + std::to_string(task.attempts) + "," + text_member("error", task.error) + "," +
-           time_member("since", task.started) + "," + time_member("due", task.due) +
-           arguments_member(command, task, size) + "}";
+    OrderedJson entry = entry_of(task, status);
+    for (const char *unread : {"path", "key", "group", "crashes"}) {
+        entry.erase(unread);
+    }
+    entry["id"] = durable::TaskTerms::of(task).id;
+    return with_payload(std::move(entry), command, task, size);
 }
 
 // No table has the time of each step, because that would cost a write. But all that a step stores has its time.
@@ -310,103 +301,107 @@ store::Millis last_step_of(const store::KeyView &view) {
 }
 
 // The outcome of a task has a name like a reminder, but waits like a post.
-std::string json_of_view(const StateCommand &command, const store::ActorId &actor, const store::KeyView &view,
+OrderedJson describe_key(const StateCommand &command, const store::ActorId &actor, const store::KeyView &view,
                          const std::vector<store::Change> &changes, store::Millis now) {
     std::set<std::string> more;
-    const auto list = [&more](const char *name, const auto &items, bool is_partial, const auto &json_of) {
+    const auto list = [&more](const char *name, const auto &items, bool is_partial, const auto &describe) {
         if (is_partial || std::ssize(items) > kMostShown) {
-            more.insert('"' + std::string(name) + '"');
+            more.insert(name);
         }
-        return "[" + joined(std::span(items).first(std::min<size_t>(items.size(), kMostShown)), ",", json_of) + "]";
+        OrderedJson entries = OrderedJson::array();
+        std::ranges::transform(items | std::views::take(kMostShown), std::back_inserter(entries), describe);
+        return entries;
     };
     const auto messages = [&](const char *name, const store::KeyView::Messages &all) {
-        const auto json_of = [&](const store::KeyView::Message &each) {
-            const auto &[message, size] = each;
-            return "{" + message_members(message) + arguments_member(command, message, size) + "}";
-        };
-        return ",\"" + std::string(name) + "\":" + list(name, all.found, all.is_partial, json_of);
+        return list(name, all.found, all.is_partial,
+                    [&](auto &each) { return entry_of(command, each.message, each.size); });
     };
     store::KeyView::Messages reminders{{}, std::ssize(view.named.found) > kMostShown}, waiting = view.waiting;
     for (const store::KeyView::Message &each : view.named.found) {
         (each.message.due == store::kPost ? waiting : reminders).found.push_back(each);
     }
     std::ranges::sort(waiting.found, {}, [](const auto &each) { return each.message.id; });
-    const auto of_collection = [&](const store::KeyView::Collection &each) {
-        const auto of_row = [&](const store::KeyView::Row &row) { return json_of_row(command, row); };
-        return "{" + text_member("collection", each.name) + (each.is_locked ? ",\"locked\":true" : "") +
-               ",\"latest\":" + list("rows", each.rows, false, of_row) + "}";
-    };
-    std::string json = "{" + actor_members(actor) +
-                       ",\"state\":" + (view.state ? json_of_state(command, *view.state) : "null") + "," +
-                       time_member("last_step", last_step_of(view));
-    json += ",\"rows\":[" + joined(view.collections, ",", of_collection) + "]";
-    json += messages("reminders", reminders);
-    json +=
-        ",\"tasks\":" + list("tasks", view.tasks, false, [&](auto &each) { return json_of_task(command, each, now); });
-    json += messages("waiting", waiting);
-    json += messages("sent", view.sent);
-    json +=
-        ",\"changes\":" + list("changes", changes, false, [](auto &each) { return "{" + change_members(each) + "}"; });
-    return json + ",\"more\":[" + joined(more, ",") + "]}\n";
-}
-
-std::string page_of(const StateCommand &command, const std::vector<store::StoredState> &rows) {
-    if (rows.empty()) {
-        return {};
-    }
-    const store::ActorId &last = rows.back().actor;
-    std::string page = "after-path=" + escape_argument(last.path) + " after-key=" + escape_argument(last.key) + "\n";
-    for (const store::StoredState &row : rows) {
-        page += state_line(command, row.actor, row.state);
-    }
-    return page;
-}
-
-std::string page_of(const StateCommand &command, const std::vector<store::StoredMessage> &rows) {
-    if (rows.empty()) {
-        return {};
-    }
-    const store::MessageId &last = rows.back().row;
-    std::string page = "after-path=" + escape_argument(last.path) +
-                       " after-partition=" + std::to_string(last.partition) +
-                       " after-backlog=" + std::to_string(last.backlog) + " after-due=" + std::to_string(last.due) +
-                       " after-id=" + std::to_string(last.id) + "\n";
-    for (const store::StoredMessage &row : rows) {
-        // The store cannot select by method, since it knows neither callbacks nor the spellings of the inbox.
-        const std::string_view type = row.message.type;
-        if (folded(type.substr(0, type.rfind('+'))).ends_with(command.tasks.type_ending)) {
-            page += stored_message_line(command, row.message);
+    OrderedJson collections = OrderedJson::array();
+    for (const store::KeyView::Collection &each : view.collections) {
+        OrderedJson &entry = collections.emplace_back(OrderedJson{{"collection", each.name}});
+        if (each.is_locked) {
+            entry["locked"] = true;
         }
+        entry["latest"] = list("rows", each.rows, false, [&](auto &row) { return entry_of(command, row); });
+    }
+    return {{"path", actor.path},
+            {"key", actor.key},
+            {"state", view.state ? entry_of(command, *view.state) : OrderedJson()},
+            {"last_step", time_or_null(last_step_of(view))},
+            {"rows", collections},
+            {"reminders", messages("reminders", reminders)},
+            {"tasks", list("tasks", view.tasks, false, [&](auto &each) { return entry_of(command, each, now); })},
+            {"waiting", messages("waiting", waiting)},
+            {"sent", messages("sent", view.sent)},
+            {"changes", list("changes", changes, false, [](auto &each) { return entry_of(each); })},
+            {"more", more}};  // last, because the lists fill it
+}
+
+// ---- Lists
+
+// A table has no place for payloads.
+CommandOutput empty_list(const StateCommand &command, CommandOutput::RowsOf row_of) {
+    return {OrderedJson::array(), command.with_values ? nullptr : row_of, true};
+}
+
+CommandOutput line_of_json(const OrderedJson &entry) { return {OrderedJson::array({entry}), nullptr, true}; }
+
+CommandOutput page_of(const StateCommand &command, const std::vector<store::StoredState> &rows) {
+    CommandOutput page = empty_list(command, [](const OrderedJson &each) {
+        return table_row({each["path"], each["key"], each["type"], each["version"], each["size"]});
+    });
+    for (const auto &[actor, state] : rows) {
+        page.data.push_back(with_payload(entry_of(actor, state), command, state, 0));
+        page.next = "after-path=" + escape_argument(actor.path) + " after-key=" + escape_argument(actor.key);
     }
     return page;
 }
 
-std::string page_of(const StateCommand &command, const std::vector<store::StoredPath> &rows) {
-    std::string page = rows.empty() ? "" : "after-path=" + escape_argument(rows.back().path) + "\n";
+CommandOutput page_of(const StateCommand &command, const std::vector<store::StoredMessage> &rows) {
+    CommandOutput page = empty_list(command, [](const OrderedJson &each) {
+        const std::string task = each["task"], reminder = each["reminder"];
+        return table_row({each["id"], each["path"], each["key"], each["type"], each["due"],
+                          task.empty() ? reminder : "task " + task, each["attempts"], each["error"]});
+    });
+    for (const auto &[row, message] : rows) {
+        // The store cannot select by method, since it knows neither callbacks nor the spellings of the inbox.
+        if (folded(message.type.substr(0, message.type.rfind('+'))).ends_with(command.tasks.type_ending)) {
+            page.data.push_back(entry_of(command, message, std::ssize(message.data)));
+        }
+        page.next = std::format("after-path={} after-partition={} after-backlog={} after-due={} after-id={}",
+                                escape_argument(row.path), row.partition, row.backlog, row.due, row.id);
+    }
+    return page;
+}
+
+CommandOutput page_of(const StateCommand &command, const std::vector<store::StoredPath> &rows) {
+    CommandOutput page = empty_list(command, [](const OrderedJson &each) {
+        return table_row({each["path"], each["host"] == "" ? OrderedJson("unhosted") : each["host"]});
+    });
     for (const auto &[path, host] : rows) {
-        page += command.json ? "{" + text_member("path", path) + "," + text_member("host", host) + "}\n"
-                             : line_with_tabs({path, host.empty() ? std::string_view("unhosted") : host});
+        page.data.push_back({{"path", path}, {"host", host}});
+        page.next = "after-path=" + escape_argument(path);
     }
     return page;
 }
 
-std::string page_of(const StateCommand &command, const std::vector<store::Change> &rows) {
-    if (rows.empty()) {
-        return {};
-    }
-    std::string page =
-        "after-due=" + std::to_string(rows.back().time) + " after-id=" + std::to_string(rows.back().number) + "\n";
+CommandOutput page_of(const StateCommand &command, const std::vector<store::Change> &rows) {
+    CommandOutput page = empty_list(command, [](const OrderedJson &each) {
+        return table_row({time_text(each["time_ms"]), each["who"], each["what"], each["path"], each["key"]});
+    });
     for (const store::Change &row : rows) {
-        page += command.json ? "{" + change_members(row) + "," + actor_members(row.actor) + "}\n"
-                             : line_with_tabs({time_text(row.time), row.who, row.what, row.actor.path, row.actor.key});
+        page.data.emplace_back(entry_of(row)).update({{"path", row.actor.path}, {"key", row.actor.key}});
+        page.next = std::format("after-due={} after-id={}", row.time, row.number);
     }
     return page;
 }
 
-Status store_in_use(const std::string &host) {
-    return {Code::ADDRESS_IN_USE,
-            "the store is in use by " + printable(host) + "; fork only a copy, before any node runs on it"};
-}
+// ---- Changes
 
 Status no_such_state(const store::ActorId &actor) {
     return {Code::NOT_FOUND, "the store has no state of " + excerpt(actor.path) +
@@ -414,44 +409,48 @@ Status no_such_state(const store::ActorId &actor) {
                                  "; `motet state list` shows the paths and keys"};
 }
 
+// Returns the error of a request to the store, or else what describe() makes of its result.
+CommandAnswer described(auto result, const auto &describe) {
+    return result.ok() ? CommandAnswer(Result<CommandOutput>(describe(result.value()))) : std::move(result.status());
+}
+
 // A rejection is the outcome of the command, and no error of the store.
-Status unless_rejected(Status status, Result<std::string> &outcome) {
-    if (status.code() != Code::REFUSAL && status.code() != Code::INVALID) {
-        return status;
+CommandAnswer unless_rejected(CommandAnswer answer) {
+    if (answer.status().code() != Code::REFUSAL && answer.status().code() != Code::INVALID) {
+        return answer;
     }
-    outcome = Status(Code::REFUSAL, "a constraint or trigger refuses the change: " + status.message());
-    return {};
+    return Result<CommandOutput>(
+        Status(Code::REFUSAL, "a constraint or trigger refuses the change: " + answer.status().message()));
 }
 
 // Without the schema, the published row has the names of the fields as they are stored. The next owner mends that.
-Status put_state(const StateCommand &command, store::Store &store, store::Millis now, Result<std::string> &outcome) {
+CommandAnswer put_state(const StateCommand &command, store::Store &store, store::Millis now) {
     const store::ActorId actor{command.path, command.key.value_or("")};
     const store::State &state = command.state;
     Result<contract::Schema> schema = contract::Schema::parse(command.schema);
     if (!command.schema.empty() && !schema.ok()) {
-        outcome = std::move(schema.status());
-        return {};
+        return Result<CommandOutput>(std::move(schema.status()));
     }
     if (state.data.size() > durable::Step::kMaxBytes) {
-        outcome = Status(Code::TOO_LARGE, "the state has " + std::to_string(state.data.size()) +
-                                              " bytes, but at most 16 MiB are accepted");
-        return {};
+        return Result<CommandOutput>(
+            Status(Code::TOO_LARGE,
+                   std::format("the state has {} bytes, but at most 16 MiB are accepted", state.data.size())));
     }
     auto former = store.admin().put(
         {actor, state.type, state.version < 0 ? std::nullopt : std::optional(state.version), state.data,
          durable::published_json(schema.ok() ? &schema.value() : nullptr, state), !schema.ok(), now},
         command.change(now));
-    if (former.ok() && former.value()) {
-        StateCommand with_value;
-        with_value.with_values = true;
-        outcome = state_line(with_value, actor, *former.value());
-    } else if (former.ok()) {
-        outcome = no_such_state(actor);
-    }
-    return std::move(former.status());
+    return described(std::move(former), [&](const auto &was) -> Result<CommandOutput> {
+        if (!was) {
+            return no_such_state(actor);
+        }
+        OrderedJson entry = entry_of(actor, *was);
+        entry.update(payload_field(was->type, was->data));
+        return line_of_json(entry);
+    });
 }
 
-Status show_stored(const StateCommand &command, store::Store &store, store::Millis now, Result<std::string> &outcome) {
+CommandAnswer show_stored(const StateCommand &command, store::Store &store, store::Millis now) {
     const store::ActorId actor{command.path, command.key.value_or("")};
     Result<store::KeyView> view =
         with_spelling(store, store.admin().view_key({actor, kMostShown, command.with_values ? kMostOfValue : 0}));
@@ -460,10 +459,8 @@ Status show_stored(const StateCommand &command, store::Store &store, store::Mill
     }
     auto changes = with_spelling(
         store, store.admin().list_changes({.path = actor.path, .key = actor.key, .most = kMostShown + 1}));
-    if (changes.ok()) {
-        outcome = json_of_view(command, actor, view.value(), changes.value(), now);
-    }
-    return std::move(changes.status());
+    return described(std::move(changes),
+                     [&](auto &found) { return line_of_json(describe_key(command, actor, view.value(), found, now)); });
 }
 
 bool is_empty(const store::KeyView &view) {
@@ -473,7 +470,7 @@ bool is_empty(const store::KeyView &view) {
 }
 
 // A mistyped key must not look like an erased one.
-Status erase_key(const StateCommand &command, store::Store &store, store::Millis now, Result<std::string> &outcome) {
+CommandAnswer erase_key(const StateCommand &command, store::Store &store, store::Millis now) {
     const store::ActorId actor{command.path, command.key.value_or("")};
     Result<store::KeyView> before = command.continues ? store::KeyView() : store.admin().view_key({actor, 0});
     if (!before.ok()) {
@@ -482,39 +479,30 @@ Status erase_key(const StateCommand &command, store::Store &store, store::Millis
     Result<store::Erased> erased = durable::erase_and_tell(
         store.admin(), actor, command.continues ? std::optional(command.after_key) : std::nullopt, now, command.nonce,
         command.change(now));
-    if (!erased.ok()) {
-        return std::move(erased.status());
-    }
-    const bool had_nothing = !command.continues && erased.value().count == 0 && is_empty(before.value());
-    outcome = erased.value().has_more ? "after-key=" + escape_argument(erased.value().after)
-              : had_nothing           ? "nothing"
-                                      : "erased";
-    return {};
+    return described(std::move(erased), [&](const store::Erased &round) -> CommandOutput {
+        const bool had_nothing = !command.continues && round.count == 0 && is_empty(before.value());
+        return {verbatim(round.has_more ? "after-key=" + escape_argument(round.after)
+                         : had_nothing  ? "nothing"
+                                        : "erased")};
+    });
 }
 
-std::string name_of_unfinished(store::Unfinished unfinished) {
+CommandOutput name_of_unfinished(store::Unfinished unfinished) {
     constexpr const char *kNames[] = {"", "rows", "host"};
-    return kNames[static_cast<size_t>(unfinished)];
+    return {verbatim(kNames[static_cast<size_t>(unfinished)])};
 }
 
-Result<std::string> outcome_of_copy(const StateCommand &command, const store::Copied &copied) {
+Result<CommandOutput> outcome_of_copy(const store::Copied &copied) {
     if (!copied.host.empty()) {
         return Status(Code::ADDRESS_IN_USE, "the store is in use by " + printable(copied.host) +
                                                 ", whose further steps the copy would lack; stop all nodes first");
     }
-    if (!command.json) {
-        const auto count = [](const auto &each) { return line_with_tabs({each.first, std::to_string(each.second)}); };
-        const auto left = [](const std::string &each) { return line_with_tabs({"not copied", each}); };
-        return joined(copied.rows, "", count) + joined(copied.left_out, "", left);
-    }
-    const auto quoted = [](const std::string &text) {
-        std::string out;
-        put_json_text(out, text);
-        return out;
+    const auto rows_of = [](const OrderedJson &data) {
+        return joined(data["rows"].items(), "", [](auto &each) { return table_row({each.key(), each.value()}); }) +
+               joined(data["not_copied"], "", [](auto &each) { return table_row({"not copied", each}); });
     };
-    const auto count = [&](const auto &each) { return quoted(each.first) + ":" + std::to_string(each.second); };
-    return "{\"rows\":{" + joined(copied.rows, ",", count) + "},\"not_copied\":[" +
-           joined(copied.left_out, ",", quoted) + "]}";
+    const OrderedJson::object_t rows(copied.rows.begin(), copied.rows.end());
+    return CommandOutput{{{"rows", rows}, {"not_copied", copied.left_out}}, rows_of};
 }
 
 std::vector<std::string> split_at_commas(std::string_view rest) {
@@ -527,16 +515,23 @@ std::vector<std::string> split_at_commas(std::string_view rest) {
     return names;
 }
 
-Result<std::string> outcome_of_migration(const StateCommand &command, const std::string &url, Nanos timeout) {
+Result<CommandOutput> outcome_of_migration(const StateCommand &command, const std::string &url, Nanos timeout) {
     Result<std::string> text =
         command.only_prints ? command.migration.script(url) : command.migration.apply(url, timeout);
-    if (text.ok() && command.json) {
-        return "{" + text_member(command.only_prints ? "sql" : "report", text.value()) + "}";
+    if (!text.ok()) {
+        return std::move(text.status());
     }
-    return text;
+    return CommandOutput{{{command.only_prints ? "sql" : "report", text.value()}},
+                         [](const OrderedJson &data) { return data.front().get<std::string>(); }};
 }
 
-Result<std::string> count_of_messages(const StateCommand &command, int64_t count) {
+std::string rows_of_counts(const OrderedJson &data) {
+    const int64_t deleted = data.value("deleted_from_inbox", int64_t{0});
+    return table_row({data["messages"]}) +
+           (deleted > 0 ? std::format("rows deleted from the inbox: {}\n", deleted) : "");
+}
+
+Result<CommandOutput> count_of_messages(const StateCommand &command, int64_t count) {
     if (count == 0 && command.id) {
         const std::string id = store::public_id({.id = command.id->first, .nonce = command.id->second});
         return Status(Code::NOT_FOUND,
@@ -545,29 +540,36 @@ Result<std::string> count_of_messages(const StateCommand &command, int64_t count
                                 "; `motet state parked` shows the ids"
                           : "no stored call has the id " + id + "; `motet state messages` shows the ids");
     }
-    return command.json ? "{\"messages\":" + std::to_string(count) + "}" : std::to_string(count) + "\n";
+    return CommandOutput{{{"messages", count}}, rows_of_counts};
 }
 
-Result<std::string> describe_fork(const StateCommand &command, const store::Fork &forked) {
-    const std::string paused = std::to_string(forked.paused), deleted = std::to_string(forked.deleted);
-    if (forked.deleted == 0) {
-        return count_of_messages(command, forked.paused);
+Result<CommandOutput> describe_fork(const store::Fork &forked) {
+    if (!forked.host.empty()) {
+        return Status(Code::ADDRESS_IN_USE, "the store is in use by " + printable(forked.host) +
+                                                "; fork only a copy, before any node runs on it");
     }
-    return command.json ? "{\"messages\":" + paused + ",\"deleted_from_inbox\":" + deleted + "}"
-                        : paused + "\nrows deleted from the inbox: " + deleted + "\n";
+    CommandOutput output{{{"messages", forked.paused}}, rows_of_counts};
+    if (forked.deleted > 0) {
+        output.data["deleted_from_inbox"] = forked.deleted;
+    }
+    return output;
 }
 
-// Returns the error of a request, or gives the outcome the text for its result.
-Status describe_in(Result<std::string> &outcome, auto result, const auto &describe) {
-    if (result.ok()) {
-        outcome = describe(result.value());
+Result<CommandOutput> describe_ignored(const StateCommand &command, bool is_known) {
+    if (!is_known) {
+        return Status(Code::NOT_FOUND,
+                      "no node has hosted " + excerpt(command.path) + "; `motet state paths` shows the paths");
     }
-    return std::move(result.status());
+    const auto rows_of = [](const OrderedJson &data) {
+        return table_row({"the hosts of " + data["path"].get<std::string>() + " may now ignore " +
+                          joined(data["fields"].get<std::vector<std::string>>())});
+    };
+    return CommandOutput{{{"ok", true}, {"path", command.path}, {"fields", command.fields}}, rows_of};
 }
 
 // ---- Tasks
 
-Result<StateCommand> with_tasks(StateCommand command, std::map<std::string_view, std::string> &arguments) {
+Result<StateCommand> with_tasks(StateCommand command, CommandArguments &arguments) {
     const bool is_of_tasks = command.verb == StateCommand::Verb::tasks;
     const std::string_view statuses = is_of_tasks ? "waiting|delayed|running|failing|parked" : "failing|parked";
     command.tasks = {arguments["kind"], arguments["status"], arguments["group"], command.path,
@@ -588,75 +590,52 @@ Result<StateCommand> with_tasks(StateCommand command, std::map<std::string_view,
     return command;
 }
 
-std::string line_of_kind(const StateCommand &command, const store::TasksOfKind &kind, store::Millis now) {
-    const char *const status = kind.status();
-    const std::string waiting = std::to_string(kind.waiting), delayed = std::to_string(kind.delayed);
-    const std::string running = std::to_string(kind.running), failing = std::to_string(kind.failing);
-    const std::string parked = std::to_string(kind.parked), wait = std::to_string(kind.wait(now) / 1000);
-    if (!command.json) {
-        return line_with_tabs({kind.kind, status, waiting, delayed, running, failing, parked, wait, kind.error});
+CommandOutput list_of_kinds(const StateCommand &command, const store::Survey &survey, store::Millis now) {
+    CommandOutput list = empty_list(command, [](const OrderedJson &each) {
+        return table_row({each["kind"], each["status"], each["waiting"], each["delayed"], each["running"],
+                          each["failing"], each["parked"], each["wait"], each["error"]});
+    });
+    for (const store::TasksOfKind &kind : survey.tasks) {
+        list.data.push_back(describe_kind(kind, now));
     }
-    return "{" + text_member("kind", kind.kind) + "," + text_member("status", status) + ",\"waiting\":" + waiting +
-           ",\"delayed\":" + delayed + ",\"running\":" + running + ",\"failing\":" + failing + ",\"parked\":" + parked +
-           ",\"wait\":" + wait + "," + text_member("error", kind.error) + "}\n";
+    return list;
 }
 
-// The serial is a text, because many readers of JSON would round it.
-std::string page_of(const StateCommand &command, const std::vector<store::ListedTask> &rows) {
-    std::string page = rows.empty() ? "" : "after-id=" + std::to_string(rows.back().task.serial) + "\n";
+CommandOutput page_of(const StateCommand &command, const std::vector<store::ListedTask> &rows) {
+    CommandOutput page = empty_list(command, [](const OrderedJson &each) {
+        return table_row({each["serial"], each["path"], each["key"], each["name"], each["type"], each["group"],
+                          each["status"], each["due"].is_null() ? OrderedJson(time_text(0)) : each["due"],
+                          each["attempts"], each["crashes"], each["error"]});
+    });
     for (const auto &[task, status] : rows) {
-        const std::string attempts = std::to_string(task.attempts), crashes = std::to_string(task.crashes);
-        if (!command.json && !command.with_values) {
-            page += line_with_tabs({std::to_string(task.serial), task.path, task.key, task.name, task.type, task.group,
-                                    status, time_text(task.due), attempts, crashes, task.error});
-            continue;
-        }
-        page += "{" + text_member("serial", std::to_string(task.serial)) + "," + actor_members({task.path, task.key}) +
-                "," + text_member("name", task.name) + "," + text_member("kind", task.kind) + "," +
-                text_member("type", task.type) + "," + text_member("group", task.group) + "," +
-                text_member("status", status) + "," + text_member("node", task.node) + "," +
-                time_member("since", task.started) + "," + time_member("due", task.due) + ",\"attempts\":" + attempts +
-                ",\"crashes\":" + crashes + "," + text_member("error", task.error) +
-                arguments_member(command, task, std::ssize(task.data)) + "}\n";
+        page.data.push_back(with_payload(entry_of(task, status), command, task, std::ssize(task.data)));
+        page.next = "after-id=" + std::to_string(task.serial);
     }
     return page;
 }
 
-Status request_about_tasks(const StateCommand &command, store::Store &store, store::Millis now,
-                           Result<std::string> &outcome) {
-    using Verb = StateCommand::Verb;
-    const auto count = [](int64_t tasks) { return std::to_string(tasks); };
-    if (command.verb == Verb::kinds) {
-        return describe_in(outcome, store.queries().survey({}, now), [&](const store::Survey &survey) {
-            return joined(survey.tasks, "", [&](const auto &kind) { return line_of_kind(command, kind, now); });
-        });
+Result<CommandOutput> confirm_kind(const StateCommand &command, bool is_known) {
+    if (!is_known) {
+        return Status(Code::NOT_FOUND,
+                      "no task has had the kind " + excerpt(command.tasks.kind) + "; `motet tasks` shows the kinds");
     }
-    if (command.verb == Verb::tasks) {
-        return describe_in(outcome, with_spelling(store, store.admin().list_tasks(command.tasks)),
-                           [&](const auto &rows) { return page_of(command, rows); });
-    }
-    if (command.verb == Verb::retry_tasks) {
-        return describe_in(outcome, store.admin().retry_tasks(command.serials, now, command.change(now)), count);
-    }
-    if (command.verb == Verb::cancel_tasks) {
-        store::Message failure = durable::make_failure(Code::CANCELED, "an operator has canceled the task");
-        failure.stored = now;
-        failure.nonce = command.nonce;
-        return describe_in(outcome, store.admin().fail_tasks(command.serials, failure, command.change(now)), count);
-    }
-    const auto confirm = [&](bool is_known) -> Result<std::string> {
-        if (!is_known) {
-            return Status(Code::NOT_FOUND, "no task has had the kind " + excerpt(command.tasks.kind) +
-                                               "; `motet tasks` shows the kinds");
-        }
-        return std::string(command.json ? "{\"ok\":true}" : "");
-    };
-    return describe_in(outcome,
-                       store.admin().pause_kind(command.tasks.kind, command.verb == Verb::pause, command.change(now)),
-                       confirm);
+    return confirmation();
+}
+
+store::Message cancellation(store::Millis now, int64_t nonce) {
+    store::Message failure = durable::make_failure(Code::CANCELED, "an operator has canceled the task");
+    failure.stored = now;
+    failure.nonce = nonce;
+    return failure;
 }
 
 }  // namespace
+
+OrderedJson describe_kind(const store::TasksOfKind &kind, store::Millis now) {
+    return {{"kind", kind.kind},       {"status", kind.status()},       {"waiting", kind.waiting},
+            {"delayed", kind.delayed}, {"running", kind.running},       {"failing", kind.failing},
+            {"parked", kind.parked},   {"wait", kind.wait(now) / 1000}, {"error", kind.error}};
+}
 
 std::string escape_argument(std::string_view bytes) { return percent_encoded(bytes); }
 
@@ -667,37 +646,48 @@ std::optional<std::string> unescape_argument(std::string_view text) {
 }
 
 std::string_view take_command_word(std::string_view &words) {
+    words = trim(words);
     const std::string_view word = words.substr(0, words.find(' '));
     words = trim(words.substr(word.size()));
     return word;
 }
 
-Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
+Result<CommandArguments> parse_arguments(const std::string &command, std::string_view words,
+                                         std::string_view accepted) {
+    CommandArguments values;
+    while (!words.empty()) {
+        const std::string_view word = take_command_word(words), name = word.substr(0, word.find('='));
+        auto value = name == word ? std::nullopt : unescape_argument(word.substr(name.size() + 1));
+        const bool is_bytes = name.ends_with("key") || name == "value" || name == "payload";
+        if (!value || !find_choice(accepted, name) || (!is_bytes && value->contains('\0'))) {
+            return Status(Code::INVALID, command + ": expected NAME=VALUE for " + describe_choices(accepted) +
+                                             ", and not " + excerpt(word));
+        }
+        values[name] = std::move(*value);
+    }
+    return values;
+}
+
+Result<StateCommand> StateCommand::parse(std::string_view words) {
     const std::string_view first = take_command_word(words);
     const auto invalid = [first](const std::string &expected) {
         return Status(Code::INVALID, "state " + excerpt(first) + ": expected " + expected);
     };
-    const std::optional<int> position = find_choice(kStateVerbs, first);
-    if (!position) {
-        return invalid(describe_choices(kStateVerbs));
+    const auto traits = std::ranges::find(kStateVerbs, first, &VerbTraits::name);
+    if (traits == kStateVerbs.end()) {
+        return invalid(describe_choices(joined(kStateVerbs, "|", [](const VerbTraits &each) { return each.name; })));
     }
-    const auto &[needed, accepted] = kStateArguments[*position];
-    std::map<std::string_view, std::string> values;
-    while (!words.empty()) {
-        const std::string_view word = take_command_word(words), argument = word.substr(0, word.find('='));
-        const auto value = argument == word ? std::nullopt : unescape_argument(word.substr(argument.size() + 1));
-        if (!value || !find_choice(accepted, argument) ||
-            (!argument.ends_with("key") && argument != "value" && value->find('\0') != value->npos)) {
-            return invalid("NAME=VALUE for " + describe_choices(accepted) + ", and not " + excerpt(word));
-        }
-        values[argument] = *value;
+    Result<CommandArguments> arguments = parse_arguments("state " + excerpt(first), words, traits->accepted);
+    if (!arguments.ok()) {
+        return std::move(arguments.status());
     }
+    CommandArguments &values = arguments.value();
+    const std::string_view needed = traits->needed;
     if (!needed.empty() && values[needed].empty()) {
         return invalid("its " + std::string(needed));
     }
     StateCommand command;
-    command.verb = static_cast<Verb>(*position);
-    command.json = as_json;
+    command.verb = static_cast<Verb>(traits - kStateVerbs.begin());
     command.with_values = command.verb == Verb::export_ || values["values"] == "on";
     command.cuts_values = command.verb == Verb::show;
     command.path = values["path"];
@@ -730,30 +720,14 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
 }
 
 bool StateCommand::needs_local_user() const {
-    constexpr Verb kHarmless[] = {Verb::retry, Verb::retry_tasks, Verb::pause, Verb::resume};
-    return with_values || (!only_looks() && std::ranges::count(kHarmless, verb) == 0);
+    return with_values || kStateVerbs[std::to_underlying(verb)].effect == VerbTraits::destructive;
 }
 
-bool StateCommand::only_looks() const {
-    constexpr Verb kLooking[] = {Verb::list,  Verb::export_, Verb::show,  Verb::messages, Verb::parked,
-                                 Verb::paths, Verb::kinds,   Verb::tasks, Verb::changes};
-    return std::ranges::count(kLooking, verb) > 0;
-}
+bool StateCommand::only_looks() const { return kStateVerbs[std::to_underlying(verb)].effect == VerbTraits::looks; }
 
 store::Change StateCommand::change(store::Millis now) const {
-    constexpr std::pair<Verb, const char *> kWords[] = {{Verb::put, "put"},
-                                                        {Verb::erase, "erase"},
-                                                        {Verb::retry, "state retry"},
-                                                        {Verb::discard, "state discard"},
-                                                        {Verb::purge, "state purge"},
-                                                        {Verb::fork, "state fork"},
-                                                        {Verb::ignore, "state ignore "},
-                                                        {Verb::retry_tasks, "tasks retry"},
-                                                        {Verb::cancel_tasks, "tasks cancel"},
-                                                        {Verb::pause, "tasks pause "},
-                                                        {Verb::resume, "tasks resume "}};
-    const auto found = std::ranges::find(kWords, verb, &std::pair<Verb, const char *>::first);
-    return {who, found == std::end(kWords) ? "" : found->second + tasks.kind + joined(fields, " "), now};
+    const std::string words = kStateVerbs[std::to_underlying(verb)].recorded;
+    return {who, words.empty() ? "" : words + tasks.kind + joined(fields, " "), now};
 }
 
 static store::MessageQuery query_of_messages(const StateCommand &command) {
@@ -767,110 +741,96 @@ static store::MessageQuery query_of_messages(const StateCommand &command) {
 
 // A lock of another session is not an error of the store. The caller repeats the command, so that no thread of a node
 // waits.
-Status StateCommand::run(store::Store &store, Result<std::string> &outcome) const {
-    Status status = request(store, outcome);
-    if (status.code() != Code::NOT_BEGUN) {
-        return status;
+CommandAnswer StateCommand::run(store::Store &store, const StateCommand &command) {
+    CommandAnswer answer = command.request(store);
+    if (answer.status().code() != Code::NOT_BEGUN) {
+        return answer;
     }
-    outcome = Status(Code::NOT_BEGUN, status.message() + "; run the command again later");
-    return {};
+    return Result<CommandOutput>(Status(Code::NOT_BEGUN, answer.status().message() + "; run the command again later"));
 }
 
-static Status ignore_fields(const StateCommand &command, store::Store &store, store::Millis now,
-                            const std::string &done, Result<std::string> &outcome) {
-    const auto describe = [&](bool is_known) -> Result<std::string> {
-        if (!is_known) {
-            return Status(Code::NOT_FOUND,
-                          "no node has hosted " + excerpt(command.path) + "; `motet state paths` shows the paths");
-        }
-        return done;
-    };
-    return describe_in(outcome, store.admin().ignore(command.path, command.fields, command.change(now)), describe);
-}
-
-Status StateCommand::request(store::Store &store, Result<std::string> &outcome) const {
+CommandAnswer StateCommand::request(store::Store &store) const {
     const store::ActorId actor{path, key.value_or("")};
-    const std::string done = json ? "{\"ok\":true}" : "";
-    const auto answer = [&outcome](auto result, const auto &describe) {
-        return describe_in(outcome, std::move(result), describe);
-    };
     const auto page = [this](const auto &rows) { return page_of(*this, rows); };
     const auto count = [this](int64_t messages) { return count_of_messages(*this, messages); };
+    const auto number = [](int64_t changed) { return CommandOutput{changed}; };
     const store::Millis now = (clock ? clock->now() : SystemClock().now()).wall / kMillisecond;
+    const store::Millis before = after.id == 0 ? INT64_MAX : after.due;  // changes begin with the latest
     switch (verb) {
     case Verb::paths:
-        return answer(store.admin().list_paths({now, after.path}), page);
+        return described(store.admin().list_paths({now, after.path}), page);
     case Verb::list:
     case Verb::export_:
         if (key) {
-            return answer(store.queries().load({{}, {actor}}), [&](const auto &states) {
-                if (!after.path.empty() || states.empty() || !states[0]) {
-                    return std::string();
-                }
-                return page(std::vector<store::StoredState>{{actor, *states[0]}});
+            return described(store.queries().load({{}, {actor}}), [&](const auto &states) {
+                const bool is_found = after.path.empty() && !states.empty() && states[0];
+                return page(is_found ? std::vector<store::StoredState>{{actor, *states[0]}}
+                                     : std::vector<store::StoredState>());
             });
         }
-        return answer(store.queries().list_states({path, {after.path, after_key}}), page);
+        return described(store.queries().list_states({path, {after.path, after_key}}), page);
     case Verb::messages:
     case Verb::parked:
-        return answer(with_spelling(store, store.admin().list_messages(query_of_messages(*this))), page);
+        return described(with_spelling(store, store.admin().list_messages(query_of_messages(*this))), page);
     case Verb::show:
-        return show_stored(*this, store, now, outcome);
+        return show_stored(*this, store, now);
     case Verb::changes:
-        return answer(with_spelling(store, store.admin().list_changes(
-                                               {path, key, after.id == 0 ? INT64_MAX : after.due, after.id})),
-                      page);
+        return described(with_spelling(store, store.admin().list_changes({path, key, before, after.id})), page);
     case Verb::put:
-        return unless_rejected(put_state(*this, store, now, outcome), outcome);
+        return unless_rejected(put_state(*this, store, now));
     case Verb::erase:
-        return unless_rejected(erase_key(*this, store, now, outcome), outcome);
+        return unless_rejected(erase_key(*this, store, now));
     case Verb::finish:
-        return unless_rejected(answer(store.admin().finish_edit(actor, now), name_of_unfinished), outcome);
+        return unless_rejected(described(store.admin().finish_edit(actor, now), name_of_unfinished));
     case Verb::retry:
-        return answer(store.admin().retry({true, id}, change(now)), count);
+        return described(store.admin().retry({true, id}, change(now)), count);
     case Verb::discard:
-        return answer(durable::discard_and_tell(store.admin(), {!id, id}, now, nonce, change(now)), count);
+        return described(durable::discard_and_tell(store.admin(), {!id, id}, now, nonce, change(now)), count);
     case Verb::purge:
-        return answer(durable::discard_and_tell(store.admin(), {.path = path}, now, nonce, change(now)), count);
+        return described(durable::discard_and_tell(store.admin(), {.path = path}, now, nonce, change(now)), count);
     case Verb::fork:
-        return answer(store.admin().fork(now, change(now)), [this](const store::Fork &forked) {
-            return forked.host.empty() ? describe_fork(*this, forked) : store_in_use(forked.host);
-        });
+        return described(store.admin().fork(now, change(now)), describe_fork);
     case Verb::ignore:
-        return ignore_fields(*this, store, now, done, outcome);
+        return described(store.admin().ignore(path, fields, change(now)),
+                         [this](bool is_known) { return describe_ignored(*this, is_known); });
     case Verb::kinds:
+        return described(store.queries().survey({}, now),
+                         [&](auto &found) { return list_of_kinds(*this, found, now); });
     case Verb::tasks:
+        return described(with_spelling(store, store.admin().list_tasks(tasks)), page);
     case Verb::retry_tasks:
+        return described(store.admin().retry_tasks(serials, now, change(now)), number);
     case Verb::cancel_tasks:
+        return described(store.admin().fail_tasks(serials, cancellation(now, nonce), change(now)), number);
     case Verb::pause:
     case Verb::resume:
-        return request_about_tasks(*this, store, now, outcome);
+        return described(store.admin().pause_kind(tasks.kind, verb == Verb::pause, change(now)),
+                         [this](bool is_known) { return confirm_kind(*this, is_known); });
     case Verb::backup:
     case Verb::migrate:
     case Verb::copy:
         break;
     }
-    outcome = done;
-    return verb == Verb::backup ? store.admin().backup(name) : Status();
+    Status status = verb == Verb::backup ? store.admin().backup(name) : Status();
+    return status.ok() ? CommandAnswer(confirmation()) : std::move(status);
 }
 
 static Status error_of_store(const store::Store &store, const Status &error) {
     return {error.code(), "the store " + store.name() + ": " + error.message()};
 }
 
-Result<std::string> StateCommand::run_on(store::Store &store) const {
-    Result<std::string> outcome = std::string();
-    const Status status = run(store, outcome);
-    return status.ok() ? std::move(outcome) : error_of_store(store, status);
+Result<CommandOutput> StateCommand::run_on(store::Store &store) const {
+    CommandAnswer answer = run(store, *this);
+    return answer.ok() ? std::move(answer.value()) : error_of_store(store, answer.status());
 }
 
-Result<std::string> StateCommand::run_at(const std::string &url, Nanos timeout) const {
+Result<CommandOutput> StateCommand::run_at(const std::string &url, Nanos timeout) const {
     if (verb == Verb::migrate) {
         return outcome_of_migration(*this, url, timeout);
     }
     if (verb == Verb::copy) {
         Result<store::Copied> copied = store::copy_to_postgres(url, target, timeout);
-        return copied.ok() ? outcome_of_copy(*this, copied.value()) : std::move(copied.status());
+        return copied.ok() ? outcome_of_copy(copied.value()) : std::move(copied.status());
     }
     Result<std::unique_ptr<store::Store>> made = store::make_store(url, timeout);
     if (!made.ok()) {

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,12 +17,24 @@
 
 namespace motet {
 
+struct CommandOutput;
+
+// The outer error is that of the store, and the inner one that of the command.
+using CommandAnswer = Result<Result<CommandOutput>>;
+
 // Takes the next word of a command, up to a space.
 std::string_view take_command_word(std::string_view &words);
 
 // Decodes the value of an argument, in which % and two hexadecimal digits stand for a byte; nothing if it is malformed.
 std::optional<std::string> unescape_argument(std::string_view text);
 std::string escape_argument(std::string_view bytes);
+
+// Reads words of the form NAME=VALUE. command: for the error. accepted: the names, as in "path|key". Errors: INVALID.
+using CommandArguments = std::map<std::string_view, std::string>;
+Result<CommandArguments> parse_arguments(const std::string &command, std::string_view words, std::string_view accepted);
+
+// Returns a line of `state kinds`, which the snapshot has too.
+nlohmann::ordered_json describe_kind(const store::TasksOfKind &kind, store::Millis now);
 
 struct StateCommand {
     enum class Verb {
@@ -51,7 +65,7 @@ struct StateCommand {
     };
 
     // words: what follows "state". Errors: INVALID.
-    static Result<StateCommand> parse(std::string_view words, bool as_json);
+    static Result<StateCommand> parse(std::string_view words);
 
     // Returns whether it shows a payload, destroys data or writes a file.
     bool needs_local_user() const;
@@ -62,19 +76,17 @@ struct StateCommand {
     // Returns its entry for the record of changes, which has the words of the command line and no payload.
     store::Change change(store::Millis now) const;
 
-    // Makes one request to an open store, and returns its error. outcome gets the text, NOT_FOUND, or NOT_BEGUN if a
-    // table is locked.
-    Status run(store::Store &store, Result<std::string> &outcome) const;
+    // Makes one request to an open store, as a job does. A locked table gives the command the error NOT_BEGUN.
+    static CommandAnswer run(store::Store &store, const StateCommand &command);
 
     // Does the same, and returns either error. That of the store begins with its name.
-    Result<std::string> run_on(store::Store &store) const;
+    Result<CommandOutput> run_on(store::Store &store) const;
 
     // Opens the store of a URL for this command. Errors: those of the store, and NOT_FOUND.
-    Result<std::string> run_at(const std::string &url, Nanos timeout) const;
+    Result<CommandOutput> run_at(const std::string &url, Nanos timeout) const;
 
     Verb verb = Verb::list;
     std::string who;  // the operator, such as "token ada"; see store::Change. No argument can set it
-    bool json = false;
     bool with_values = false;
     std::string path;
     std::string target;  // the URL of a copy
@@ -96,7 +108,7 @@ struct StateCommand {
     int64_t nonce = static_cast<int64_t>(random_number());  // for the ids of the outcomes that it stores
 
   private:
-    Status request(store::Store &store, Result<std::string> &outcome) const;
+    CommandAnswer request(store::Store &store) const;
 };
 
 }  // namespace motet

@@ -2,6 +2,7 @@
 
 #include "core/base/config/value.h"
 #include "core/base/text.h"
+#include "core/node/manage/command_output.h"
 #include "core/node/manage/control_service.h"
 #include "core/node/manage/state_command.h"
 
@@ -25,7 +26,7 @@ Result<std::string> KitControl::answer(std::string_view line, bool has_started) 
     std::string_view rest = line;
     const std::string_view command = take_command_word(rest);
     if (command == "state" || command == "show" || command == "json") {
-        return run_state(line);
+        return database_.visit([&](store::Store &store) { return run_state(line, store); });
     }
     if (line == "snapshot") {
         snapshot_ = database_.snapshot();
@@ -52,8 +53,8 @@ Result<std::string> KitControl::answer(std::string_view line, bool has_started) 
                       excerpt(line));
 }
 
-Result<std::string> KitControl::run_state(std::string_view line) {
-    ControlReply reply = ControlService::answer_at_store(line, [this](StateCommand &command) -> Result<std::string> {
+Result<std::string> KitControl::run_state(std::string_view line, store::Store &store) {
+    ControlReply reply = ControlService::answer_at_store(line, [&](StateCommand &command) -> Result<CommandOutput> {
         using Verb = StateCommand::Verb;
         if (command.verb == Verb::migrate || command.verb == Verb::copy) {
             return Status(Code::INVALID, "state migrate and copy need a URL, which a test kit does not have");
@@ -61,7 +62,7 @@ Result<std::string> KitControl::run_state(std::string_view line) {
         command.who = "test kit";
         command.clock = &simulation_.scheduler;
         command.nonce = static_cast<int64_t>(nonces_.next());
-        return database_.visit([&command](store::Store &store) { return command.run_on(store); });
+        return command.run_on(store);
     });
     return reply.code == Code::OK ? Result<std::string>(std::move(reply.text)) : Status(reply.code, reply.text);
 }

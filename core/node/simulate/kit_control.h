@@ -19,7 +19,7 @@ class KitControl {
     Result<std::string> answer(std::string_view line, bool has_started);
 
   private:
-    Result<std::string> run_state(std::string_view line);
+    Result<std::string> run_state(std::string_view line, store::Store &store);
     Status restore();
     Status delay_commits(std::string_view milliseconds);
     Status set_limit(std::string_view words);

@@ -4,7 +4,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
-#include <sstream>
+#include <nlohmann/json.hpp>
 
 #include "core/node/manage/control_socket.h"
 
@@ -121,15 +121,14 @@ std::string ProcessKit::status(size_t observer, size_t node) const {
     if (nodes_[observer - 1].is_paused) {
         return "no answer";
     }
-    const Result<ControlReply> reply = control_call(socket_of(observer), "members", kStatusPatience);
+    const Result<ControlReply> reply = control_call(socket_of(observer), "json members", kStatusPatience);
     if (!reply.ok() || reply.value().code != Code::OK) {
         return "no answer";
     }
-    std::istringstream lines(reply.value().text);
-    std::string member, state, reachability, rest;
-    while (lines >> member >> state >> reachability && std::getline(lines, rest)) {
-        if (member == address(node)) {
-            return reachability == "unreachable" && state != "down" ? reachability : state;
+    for (const nlohmann::json &member : nlohmann::json::parse(reply.value().text)) {
+        if (member["address"] == address(node)) {
+            return member["reachable"] == false && member["status"] != "down" ? "unreachable"
+                                                                              : member.value("status", "");
         }
     }
     return "none";

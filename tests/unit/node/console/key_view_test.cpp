@@ -10,12 +10,14 @@
 namespace motet::console {
 namespace {
 
-nlohmann::json view_of(const std::vector<KeyPart> &members, const std::string &stored = "{}") {
-    return nlohmann::json::parse(encode_key_view("/user/orders", "1", true, members, stored).value());
+nlohmann::json view_of(const std::vector<KeyPart> &members) {
+    return nlohmann::json::parse(encode_key_view("/user/orders", "1", true, members, nlohmann::json::object()).value());
 }
 
+nlohmann::json part_of(const KeyReport &report) { return check_key_part(encode_key_part(report, true), true); }
+
 TEST(KeyView, AMemberThatHasNotAnsweredIsListedAndIsNotTheReader) {
-    const std::vector<KeyPart> members = {{"silent", ""}, {"other", encode_key_part({.has_store = true}, true)}};
+    const std::vector<KeyPart> members = {{"silent"}, {"other", part_of({.has_store = true})}};
     EXPECT_EQ(view_of(members)["unanswered"].dump(), R"(["silent"])");
     EXPECT_EQ(choose_reader(members), 1u);
 }
@@ -23,8 +25,8 @@ TEST(KeyView, AMemberThatHasNotAnsweredIsListedAndIsNotTheReader) {
 TEST(KeyView, DuringAMoveTheHostIsTheMemberWithTheInstanceAndCallsComeFromAll) {
     const auto call_at = [](Nanos time) { return KeyReport::Call{{{.begun_at = time}, ""}, std::to_string(time)}; };
     const nlohmann::json view =
-        view_of({{"next", encode_key_part({.is_host = true, .calls = {call_at(2 * kSecond)}}, true)},
-                 {"former", encode_key_part({.is_running = true, .calls = {call_at(3 * kSecond), call_at(1)}}, true)}});
+        view_of({{"next", part_of({.is_host = true, .calls = {call_at(2 * kSecond)}})},
+                 {"former", part_of({.is_running = true, .calls = {call_at(3 * kSecond), call_at(1)}})}});
     EXPECT_EQ(view["host"], "former");
     ASSERT_EQ(view["calls"].size(), 3u);
     EXPECT_EQ(view["calls"][1]["node"], "next");
@@ -33,8 +35,9 @@ TEST(KeyView, DuringAMoveTheHostIsTheMemberWithTheInstanceAndCallsComeFromAll) {
 TEST(KeyView, PayloadsThatAMemberSendsUnaskedAndDeepValuesAreDropped) {
     const std::string part = R"({"state":{"size":1,"value":"x"},"rows":[{"latest":[{"id":"x"}]}],"host":"x",
         "calls":[{"error":"x"}],"tasks":[{"error":"x"}],"sent":[{"base64":"x","error":"x"}]})";
-    EXPECT_EQ(check_key_part(part, false)->find('x'), std::string::npos);
-    EXPECT_FALSE(check_key_part(R"({"state":{"value":)" + std::string(1e5, '[') + std::string(1e5, ']') + "}}", true));
+    EXPECT_EQ(check_key_part(part, false).dump().find('x'), std::string::npos);
+    EXPECT_TRUE(
+        check_key_part(R"({"state":{"value":)" + std::string(1e5, '[') + std::string(1e5, ']') + "}}", true).empty());
 }
 
 TEST(RecentCalls, AHotKeyDisplacesNoOtherAndManyKeysDisplaceTheOldest) {
