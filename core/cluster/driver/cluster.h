@@ -114,7 +114,7 @@ class Cluster final : public RefCounted {
     Status set_discovery(Ptr<Discovery> discovery) { return lookup_->set(std::move(discovery)); }
 
     // See Membership::on_refused().
-    void refused(const Address &by, Code code, const std::string &reason, Reason detail);
+    void refused(const Address &by, Code code, const std::string &reason, Reason detail = Reason::none);
 
     // Confirms that this node has finished its work as a member, and may be removed.
     void confirm_exit();

@@ -119,7 +119,7 @@ bool is_effect_of(const Problem &problem, const Problem &cause) {
         return kind == ProblemKind::unready || kind == ProblemKind::partition;
     }
     if (cause.kind == ProblemKind::asks && kind == ProblemKind::lost) {
-        return problem.type == cause.type && problem.text.ends_with(code_name(Code::TIMEOUT));
+        return problem.type == cause.type && problem.cause == Code::TIMEOUT;
     }
     return kind == ProblemKind::waits && problem.actor.group == cause.actor.group &&
            (cause.kind == ProblemKind::asks || cause.kind == ProblemKind::stuck || cause.kind == ProblemKind::cycle ||

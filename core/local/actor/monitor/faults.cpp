@@ -115,6 +115,7 @@ void Faults::report(Nanos now, MonitorReport &into) const {
              {report.target, {}, {}},
              now - lost.burst.first,
              report.type});
+        into.problems.back().cause = report.cause;
     }
     std::sort(into.lost.begin(), into.lost.end(),
               [](const LostReport &a, const LostReport &b) { return a.last_ms > b.last_ms; });

@@ -138,6 +138,7 @@ struct Problem {
     std::string type = {};
     std::string trace = {};
     std::string stack = {};
+    Code cause = Code::OK;  // of lost messages
 };
 
 // The asks in a second, over the last seconds.
