@@ -64,6 +64,52 @@ static bool is_plain(PyObject *value) {
 
 namespace {
 
+// Searches a value for a part that can change, and that is reachable in another way too. It calls no code of Python,
+// so no other thread can change a container while that is traversed.
+struct Sharing {
+    static constexpr int kDeepest = 256;  // a member that is not stored can lead back to its record
+
+    PyObject *containers;
+    bool is_inside_shared = false;
+    int depth = 0;
+
+    // own: how many references the value has if nothing else refers to it.
+    bool finds(PyObject *value, Py_ssize_t own) const {
+        if (PyUnicode_CheckExact(value) || PyLong_CheckExact(value) || PyFloat_CheckExact(value) ||
+            PyType_CheckExact(value)) {
+            return false;
+        }
+        PyObject *can_change = PyDict_GetItem(containers, reinterpret_cast<PyObject *>(Py_TYPE(value)));
+        if (!can_change && !PyTuple_Check(value)) {
+            return false;
+        }
+        Sharing inner{containers, is_inside_shared || Py_REFCNT(value) > own, depth + 1};
+        if ((inner.is_inside_shared && can_change == Py_True) || depth == kDeepest) {
+            return true;
+        }
+        const auto traverse = reinterpret_cast<traverseproc>(PyType_GetSlot(Py_TYPE(value), Py_tp_traverse));
+        const visitproc visit = [](PyObject *part, void *self) -> int {
+            return static_cast<Sharing *>(self)->finds(part, 1);
+        };
+        return traverse && traverse(value, visit, &inner) != 0;
+    }
+};
+
+PyObject *shared_fields(PyObject *, PyObject *const *arguments, Py_ssize_t count) {
+    if (count != 3 || !PyList_CheckExact(arguments[1]) || !PyDict_CheckExact(arguments[2])) {
+        return PyErr_Format(PyExc_TypeError, "an object, a list and a dict are expected");
+    }
+    Object shared(PyList_New(0));
+    for (Py_ssize_t i = 0; shared && i < PyList_Size(arguments[1]); ++i) {
+        PyObject *name = PyList_GetItem(arguments[1], i);
+        const Object value(PyObject_GetAttr(arguments[0], name));
+        if (!value || (Sharing{arguments[2]}.finds(value.get(), 2) && PyList_Append(shared.get(), name) < 0)) {
+            return nullptr;
+        }
+    }
+    return shared.release();
+}
+
 // The layouts that the DLPack standard defines.
 struct Tensor {
     char *data;
@@ -220,6 +266,7 @@ bool add_value_functions(PyObject *module) {
         test_of_two<have_types>("have_types"),
         test_of_two<has_entries>("has_entries"),
         {"is_plain", [](PyObject *, PyObject *value) { return boolean(is_plain(value)).release(); }, METH_O, nullptr},
+        {"shared_fields", reinterpret_cast<PyCFunction>(shared_fields), METH_FASTCALL, nullptr},
         {"copy_dlpack", [](PyObject *, PyObject *capsule) { return copy_dlpack(capsule).release(); }, METH_O, nullptr},
         {"make_dlpack", make_dlpack, METH_VARARGS, nullptr},
         {}};

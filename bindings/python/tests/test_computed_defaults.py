@@ -3,9 +3,15 @@
 import asyncio
 import contextlib
 import dataclasses
+import datetime as dt
+import enum
+import math
 import uuid
 from collections.abc import AsyncIterator
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
 
+import pydantic
 import pytest
 from test_methods import MEMBER, simulate
 
@@ -145,5 +151,95 @@ def test_a_row_that_is_older_than_a_computed_default_is_not_read():
                 await log.look(old)
             with pytest.raises(motet.Error, match="code: the row is older than this field"):
                 await anext(motet.follow(log.entries))
+
+    TestKit(1).run(whole())
+
+
+STARTED = datetime.now(UTC)
+
+
+def computed_in(cls):
+    found = set()
+
+    async def story(kit, system):
+        system.host(cls)
+        found.update(system._node.codec.for_state(cls._motet_interface().state, cls)._computed)
+
+    simulate(story)
+    return found
+
+
+def test_only_literals_and_what_is_made_of_them_are_constants():
+    class Tier(enum.Enum):
+        BASIC = 1
+
+    @dataclasses.dataclass
+    class Limits:
+        most: int = 3
+
+    class Mixin:
+        inherited: int = date.today().year
+        overridden: int = 1
+
+    class Mixed(Mixin, motet.Entity, name="mixed"):
+        size: int = -3 * 1024
+        tier: Tier = Tier.BASIC
+        tiers: dict[str, list[Tier]] = {"a": [Tier.BASIC]}
+        balance: Decimal = Decimal("0")
+        pause: timedelta = dt.timedelta(days=1)
+        epoch: datetime = datetime(2020, 1, 1, tzinfo=UTC)
+        most: float = math.inf
+        tags: set[str] = set()
+        notes: list[str] = dataclasses.field(default_factory=list)
+        limits: Limits = Limits(most=4)
+        nothing: int | None = None
+
+        year: int = date.today().year
+        since: datetime = STARTED
+        code: str = dataclasses.field(default=uuid.uuid4().hex)
+        has_won: bool = STARTED.year < 0
+        years: list[Limits] = [Limits(STARTED.year)]
+        overridden = STARTED.month
+
+    assert computed_in(Mixed) == {"inherited", "overridden", "year", "since", "code", "has_won", "years"}
+
+
+def test_without_a_source_only_empty_defaults_are_constants():
+    members = {"__annotations__": {"count": int, "year": int}, "count": 0, "year": 2027}
+    assert computed_in(type("Made", (motet.Entity,), members, name="made")) == {"year"}
+
+
+@pytest.mark.parametrize("base", [object, pydantic.BaseModel])
+def test_a_default_that_the_import_computes_does_not_change(base):
+    def diary_class(this_year):
+        class Page(base):
+            text: str = ""
+            if this_year:
+                year: int = this_year
+
+        if base is object:
+            dataclasses.dataclass(Page)
+
+        class Diary(motet.Entity, name="diaries", partitions=1):
+            pages: list[Page] = []
+            if this_year > 2027:
+                since: int = this_year
+
+            async def write(self) -> None:
+                self.pages.append(Page())
+
+            async def look(self) -> list[int]:
+                return [page.year for page in self.pages] or [self.since]
+
+        return Diary
+
+    async def whole():
+        seen = []
+        for year, key in (0, "old"), (2027, "old"), (2028, "old"), (2028, "new"), (2029, "new"):
+            async with motet.System(MEMBER) as system:
+                system.host(cls := diary_class(year))
+                diary = system.entity(cls, key)
+                seen.append(await (diary.look() if year else diary.write()))
+        assert seen == [None, [2027], [2027], [2028], [2028]]
 
     TestKit(1).run(whole())

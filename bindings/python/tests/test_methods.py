@@ -429,7 +429,7 @@ def test_a_task_that_outlives_its_method_cannot_act_in_a_later_one():
 
 @pytest.mark.parametrize("kind", ["durable", "plain"])
 @pytest.mark.parametrize("balance", [1, 2, "not a number"])
-def test_a_refusal_keeps_the_objects_of_unchanged_fields(kind, balance):
+def test_a_refusal_leaves_no_field_shared(kind, balance):
     async def refuse(self):
         self._cache, self.balance = self.notes, balance
         raise NoFunds(0)
@@ -443,7 +443,7 @@ def test_a_refusal_keeps_the_objects_of_unchanged_fields(kind, balance):
             with pytest.raises(NoFunds):
                 await run(ada, refuse)
             await run(ada, use_cache)
-            assert await ada.look() == Statement(1, ["first", "cached"], ["run", "run"])
+            assert await ada.look() == Statement(1, ["first"], ["run", "run"])
 
     simulate(story)
 

@@ -1,5 +1,6 @@
 """A method sees what the store has: each member is stored or marked, and a load changes no value."""
 
+import asyncio
 import collections
 import contextlib
 import dataclasses
@@ -9,6 +10,7 @@ from collections.abc import Callable
 from datetime import UTC, datetime, timedelta, timezone
 from typing import Any, NamedTuple
 
+import numpy
 import pydantic
 import pytest
 from test_methods import MEMBER, simulate
@@ -200,21 +202,120 @@ def test_a_step_fails_if_its_state_could_not_be_loaded(hint, make):
     simulate(story)
 
 
-def test_a_cache_still_refers_to_a_record_whose_time_has_lost_its_zone():
-    class Diary(motet.Entity, name="diaries"):
-        visits: list[Visit] = []
+@dataclasses.dataclass(frozen=True)
+class Shelf:
+    items: list[str]
 
-        async def add(self) -> None:
-            self._last = Visit(SYDNEY)
-            self.visits.append(self._last)
 
-        async def is_connected(self) -> bool:
-            return self._last is self.visits[-1] and self._last.at.tzinfo is UTC
+@dataclasses.dataclass(slots=True)
+class Counter:
+    count: int = 0
+
+
+@pytest.mark.parametrize("durable", [True, False])
+@pytest.mark.parametrize(
+    ("hint", "make", "change"),
+    [
+        (list[str], list, lambda value: value.append("y")),
+        (set[str], set, lambda value: value.add("y")),
+        (collections.deque[str], collections.deque, lambda value: value.append("y")),
+        (dict[str, int], dict, lambda value: value.update(y=1)),
+        (Any, dict, lambda value: value.update(y=1)),
+        (tuple[int, list[str]], lambda: (1, []), lambda value: value[1].append("y")),
+        (Shelf, lambda: Shelf([]), lambda value: value.items.append("y")),
+        (Counter, Counter, lambda value: setattr(value, "count", 1)),
+        (Mail, lambda: Mail(address="a"), lambda value: setattr(value, "address", "y")),
+    ],
+)
+def test_nothing_mutable_is_shared_after_a_method(durable, hint, make, change):
+    """No assignment here changes the encoding."""
+    outside, changed = make(), make()
+    change(changed)
+
+    class Sharer(motet.Entity, name="sharers", durable=durable):
+        a: hint = make()
+        b: hint = make()
+        many: list[hint] = [make(), make()]
+
+        def __init__(self) -> None:
+            self.a = outside
+
+        async def share(self, how: str) -> None:
+            if how == "fields":
+                self.b = self.a
+            elif how == "items":
+                self.many[0] = self.many[1] = self.a
+            elif how == "outside":
+                self.a = outside
+
+        async def change(self) -> str:
+            change(self.a)
+            return repr([self.a, self.b, *self.many, outside])
 
     async def story(kit, system):
-        system.host(Diary)
-        await system.entity(Diary, "a").add()
-        assert await system.entity(Diary, "a").is_connected()
+        system.host(Sharer)
+        for how in "default", "fields", "items", "outside":
+            if how != "default":
+                await system.entity(Sharer, how).share(how)
+            assert await system.entity(Sharer, how).change() == repr([changed] + [make()] * 4)
+
+    simulate(story)
+
+
+def test_an_array_is_read_only_after_its_method_as_after_a_load():
+    outside = numpy.zeros(2)
+
+    class Weights(motet.Entity, name="weights"):
+        values: numpy.ndarray | None = None
+
+        async def take(self) -> None:
+            self.values = outside[:]
+
+        async def show(self) -> str:
+            return f"{self.values} {self.values.flags.writeable}"
+
+    async def story(kit, system):
+        system.host(Weights)
+        await system.entity(Weights, "a").take()
+        outside[0] = 1
+        assert await system.entity(Weights, "a").show() == "[0. 0.] False"
+
+    simulate(story)
+
+
+def test_a_field_that_is_only_read_or_returned_is_not_copied():
+    class Shop(motet.Entity, name="shops"):
+        counters: list[Counter] = [Counter(1)]
+        last: Counter = Counter()
+
+        async def keep(self, counter: Counter) -> list[Counter]:
+            self.last = counter
+            return self.counters
+
+        async def place(self) -> int:
+            await asyncio.sleep(0)
+            return id(self.counters)
+
+    async def story(kit, system):
+        system.host(Shop)
+        shop = system.entity(Shop, "a")
+        place = await shop.place()
+        await shop.keep(Counter(2))
+        assert await shop.place() == place
+
+    simulate(story)
+
+
+def test_a_default_with_a_maxlen_fails_the_start():
+    class Recent(motet.Entity, name="recent"):
+        items: collections.deque[int] = collections.deque(maxlen=3)
+
+        async def look(self) -> None: ...
+
+    async def story(kit, system):
+        system.host(Recent)
+        with pytest.raises(motet.Error, match="maxlen"):
+            await system.entity(Recent, "a").look()
 
     simulate(story)
 

@@ -51,6 +51,12 @@ def has_entries(value: Any, types: tuple[frozenset[type], frozenset[type]]) -> b
 def is_plain(value: Any) -> bool:
     """Whether an unpacked value has no extension, and no map with the key "$type"."""
 
+def shared_fields(owner: object, names: list[str], containers: dict[type, bool]) -> list[str]:
+    """Returns the attributes with a mutable part that has more than one reference, or is inside such a part.
+
+    containers: the classes besides tuples whose objects have parts, and whether these objects can change.
+    """
+
 def copy_dlpack(capsule: object) -> tuple[int, int, tuple[int, ...], bytes]:
     """Returns the code and the bits of the elements of a tensor, its shape, and its data in C order."""
 

@@ -39,13 +39,12 @@ class Instance(Actor):
         description = self.entity._motet_interface()
         self._calls = description.handlers
         self._codec = context._cell.node.codec.for_state(description.state, description.cls)
-        self._initial = self._codec.encode(self.entity)
+        self._initial = self._codec.unshare(self.entity, self._codec.settle(self.entity, b""))
         #: The own encoding of the state. The stored bytes can differ, if another release has written them.
         self._saved = self._initial
         #: Whether the fields may differ from `_saved`, because a method has not reached its end.
         self._may_differ = False
         self._must_load = context._step is not None
-        self._is_loaded = False
         #: The fields whose defaults must be stored, because the next instance could compute other ones.
         self._computed = frozenset[str]()
         self._has_computed_parts = context._step is not None and self._codec.has_computed_parts
@@ -60,8 +59,7 @@ class Instance(Actor):
         """Takes the fields that the previous instance has left, before its restart or on its node."""
         data = _native.step_state(context._cell, _native.STEP_CURRENT)
         try:
-            self._codec.restore(self.entity, data, number)
-            self._saved = self._codec.encode(self.entity)
+            self._saved = self._codec.restore(self.entity, data, number)
         except Exception as error:
             _native.step_reject_state(context._cell, _native.STEP_CURRENT, sayable(str(error)) or describe(error))
             self._may_differ = True
@@ -87,7 +85,9 @@ class Instance(Actor):
             result = end.value
         finally:
             self.activity.running = None
-        return self._end(context, method, result)
+        self._end(context, method, result)
+        del result
+        return self._unshare()
 
     async def _await(self, context: Context, method: Method, function: Callable[..., Any], message: Any) -> None:
         try:
@@ -95,6 +95,8 @@ class Instance(Actor):
         finally:
             self.activity.running = None
         self._end(context, method, result)
+        del result
+        self._unshare()
 
     def _stream(self, context: Context, method: Method, function: Callable[..., Any], message: Any) -> Any:
         return self._produce(context, method, function, message) if self._begin(context, method) else None
@@ -118,6 +120,7 @@ class Instance(Actor):
             activity.running = activity.forgotten = None  # a reader that leaves can keep it from using its calls
         if has_succeeded:
             self._end(context)
+            self._unshare()
 
     def _receive_other(self, context: Context, message: Any) -> Any:
         cls = type(message)
@@ -156,6 +159,7 @@ class Instance(Actor):
     def _end_hook(self, context: Context, name: str, saves: bool, result: Any) -> Any:
         if saves and result is not UNHANDLED:
             self._end(context, result=result)
+            self._unshare()
             if name == "post_stop":
                 self._leave_fields(context)
         return result
@@ -182,7 +186,7 @@ class Instance(Actor):
                 return False
             self._must_load = False
         elif self._may_differ:
-            self._codec.restore(self.entity, self._saved, only_changed=True)
+            self._saved = self._codec.restore(self.entity, self._saved)
         self._may_differ = True
         self.activity.running, self.activity.forgotten = running, None
         return True
@@ -196,15 +200,13 @@ class Instance(Actor):
                 raise
             return False
         try:
-            self._codec.restore(self.entity, data, number, only_changed=self._is_loaded)
-            self._saved = self._codec.encode(self.entity) if number else data
+            self._saved = self._codec.restore(self.entity, data, number)
         except Exception as error:
             with contextlib.suppress(Error):
                 step.call(_native.step_reject_state, sayable(str(error)) or describe(error))
             return False
-        self._is_loaded = True
         self._lacks_default = bool(self._computed) and (not number or self._codec.lacks_any(data, self._computed))
-        self._lacks_default |= self._has_computed_parts and data != self._saved
+        self._lacks_default |= self._has_computed_parts and number != 0 and data != self._saved
         return True
 
     def _end(self, context: Context, method: Method | None = None, result: Any = None) -> None:
@@ -225,13 +227,19 @@ class Instance(Actor):
             context.reply(method.reply(result) if method.has_result else method.reply())
         self._saved, self._may_differ = data, False
 
+    def _unshare(self) -> None:
+        """Follows `_end` once the result is dropped, or each part of a field that a method returns would be copied."""
+        if not self._may_differ:
+            self._saved = self._codec.unshare(self.entity, self._saved)
+
     def delete_state(self, running: Running) -> None:
         """Resets the fields."""
         if not hasattr(self, "entity"):
             raise make_error(Code.INVALID_STATE, "a constructor has no state to delete yet: use pre_start")
         if (step := running[1]._step) is not None:
             step.call(_native.step_delete_state)
-            self._saved, self._lacks_default = self._initial, False
+            self._saved, self._lacks_default = self._codec.restore(self.entity, self._initial), False
         elif self.activity.running is not running:
             raise make_error(Code.INVALID_STATE, "delete_state: the method of this context has ended")
-        self._codec.restore(self.entity, self._initial)
+        else:
+            self._codec.restore(self.entity, self._initial)

@@ -58,10 +58,11 @@ class Entity(EntityOptions):
 
     The attributes with hints are the state, and need defaults. After each method they are saved if they have changed,
     and only then does the caller get the result. If the method raises a `motet.Refusal`, they are restored. Any other
-    exception restarts the instance. After a method, they have the values that a load would give: a time is in UTC.
+    exception restarts the instance. After a method, they have the values that a load would give: a time is in UTC,
+    and no list or other mutable object is shared, not even with a cache.
     A cache has the hint `motet.Transient[...]`, and is neither saved nor restored. An attribute whose name begins with
     `_` needs that hint only if the class declares it with a type that could be stored.
-    A default that a `default_factory` or the constructor computes is saved when the instance starts.
+    A default is saved when the instance starts, unless it is written with literals and members of enums alone.
     A task that sets a field after its method has ended gets a motet.Error with Code.INVALID_STATE.
     What keeps growing belongs in a `motet.RowList` or `motet.RowMap`, which has no default and is stored row by row.
 

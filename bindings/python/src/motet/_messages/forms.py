@@ -26,6 +26,7 @@ for each value that has no parts, or does not match them exactly. So the rules f
     tuple      a list or a tuple: that class, and the layout of its items
 """
 
+import contextvars
 import dataclasses
 import datetime
 import decimal
@@ -89,6 +90,8 @@ class Conversions:
     """
 
     mark: ClassVar[list[object]] = [object()]
+    #: While it is set, a form refuses a value whose loaded copy would look the same, but behave in another way.
+    are_checked = contextvars.ContextVar("are_checked", default=False)
 
     @classmethod
     def note(cls) -> None:
@@ -412,6 +415,9 @@ class Refined(Form):
     def write(self, value: Any) -> Any:
         return self._inner.write(value)
 
+    def inner_forms(self) -> list[Form]:
+        return [self._inner]
+
     def schema(self, records: Records) -> Any:
         return self._inner.schema(records)
 
@@ -471,9 +477,9 @@ class Items(Form):
     encodings = frozenset({list})
 
     def __init__(self, cls: Any, each: Form) -> None:
-        self._class, self._each, self._is_set = cls, each, cls in (set, frozenset)
+        self._class, self._each, self.is_set = cls, each, cls in (set, frozenset)
         #: The type of the arrays that it reads too.
-        self._dtype = each.word if each.word in DTYPES and each.word != "bool" and not self._is_set else ""
+        self._dtype = each.word if each.word in DTYPES and each.word != "bool" and not self.is_set else ""
 
     def read(self, value: Any) -> Any:
         if type(value) is not list:
@@ -497,22 +503,24 @@ class Items(Form):
                 raise expected(self.what, value)
             Conversions.note()
         elif self._class is deque and value.maxlen is not None:
+            if Conversions.are_checked.get():
+                raise TypeMismatch("the maxlen of a deque is not stored: remove the oldest items yourself")
             Conversions.note()
         if type(value) is not list:
             value = list(value)
         items = self._each.write_all(value)
-        if self._is_set and len(set(items if self._each.word else value)) != len(items):
+        if self.is_set and len(set(items if self._each.word else value)) != len(items):
             raise TypeMismatch("an item of a set comes twice")
         return items
 
     def written_as_it_is(self) -> frozenset[type]:
-        return frozenset({list, tuple} if self._each is ANY and not self._is_set else ())
+        return frozenset({list, tuple} if self._each is ANY and not self.is_set else ())
 
     def inner_forms(self) -> list[Form]:
         return [self._each]
 
     def schema(self, records: Records) -> Any:
-        return {"set" if self._is_set else "list": self._each.schema(records)}
+        return {"set" if self.is_set else "list": self._each.schema(records)}
 
     def shape(self) -> Shape:
         return {self._class: self._each.shape()}
@@ -642,6 +650,9 @@ class Arrays(Form):
         return array if self.convert is None else self.convert(array)
 
     def write(self, value: Any) -> Any:
+        is_read_only = not getattr(getattr(value, "flags", None), "writeable", True)  # in NumPy
+        if not (type(value) is Array if self.convert is None else is_read_only):
+            Conversions.note()  # a reader gets another class, or elements that nothing else can change
         return write_array(self._checked(borrow(value)))
 
     def schema(self, records: Records) -> Any:

@@ -23,6 +23,7 @@ from motet._messages import payloads
 from motet._messages.arrays import borrow, is_array, is_packed_array, number_of, write_array
 from motet._messages.classes import is_computed, is_record, only_stores_fields
 from motet._messages.codecs import BUILT_IN, codec_of, registered
+from motet._messages.defaults import computed_in_body
 from motet._messages.forms import ANY, Conversions, Unreadable
 from motet._messages.messages import (
     PLAIN,
@@ -36,7 +37,14 @@ from motet._messages.messages import (
     type_of,
 )
 from motet._messages.records import Record
-from motet._messages.settle import Settler, has_checked_part, has_untyped_part
+from motet._messages.settle import (
+    containers_in,
+    has_checked_part,
+    has_shareable_part,
+    has_unordered_part,
+    has_untyped_part,
+    records_in,
+)
 from motet._messages.values import TypeMismatch, fold, plain, shown, within
 from motet._refs.invocations import Reference
 from motet._refs.refs import ActorRef
@@ -409,22 +417,28 @@ class StateCodec:
         self._layout = known.layout and ([cls, *known.layout[0][1:]], *known.layout[1:])
         self._record_fields = known.record.fields  # type: ignore[union-attr]
         self._sample = known.cls()
-        self._settler = Settler(known.record)  # type: ignore[arg-type]
         #: The fields that can change on the way without a note in `Conversions`, unless their values are plain.
         self._untyped = [field.attribute for field in self._record_fields if has_untyped_part(field.form)]
         self._checked = [field.attribute for field in self._record_fields if has_checked_part(field.form)]
+        self._shareable = [field.attribute for field in self._record_fields if has_shareable_part(field.form)]
+        self._containers = containers_in(known.record)  # type: ignore[arg-type]
+        self._layouts = {name: layout for name, _, layout in known.layout[0][1:]} if known.layout else {}
+        #: The fields whose encoding can change if they are decoded again.
+        self._unstable = {field.attribute for field in self._record_fields if has_unordered_part(field.form)}
+        self._unstable.update(self._checked)
         records = json.loads(known.schema)
         root = records["type"]["record"]
+        inner = {each for field in self._record_fields for each in records_in(field.form)}
         #: Whether a record inside the state has a computed default, which a state of an earlier release can lack.
         self.has_computed_parts = any(
             field.get("computed-default")
             for name, fields in records["records"].items()
             if name != root
             for field in fields
-        )
+        ) or any(computed_in_body(each.cls, each.fields, trusts_records=True) for each in inner)
         self._computed = frozenset(
             each.name for each in dataclasses.fields(known.cls) if is_computed(each) or self._may_vary(each)
-        )
+        ) | computed_in_body(cls, self._record_fields, trusts_records=not self.has_computed_parts)
 
     def _may_vary(self, field: dataclasses.Field[Any]) -> bool:
         """Whether a class makes the default, and could make another one next time."""
@@ -464,36 +478,46 @@ class StateCodec:
         """
         mark = _CONVERSIONS[0]
         data = (self._layout and _native.pack_message(entity, self._layout, _as_extension)) or self.encode(entity)
-        if (
-            _CONVERSIONS[0] is mark
-            and (not self._untyped or _are_plain(entity, self._untyped))
-            and (not self._checked or data == saved or _are_plain(entity, self._checked))
+        if _CONVERSIONS[0] is not mark:
+            with Conversions.are_checked.set(True):
+                self.encode(entity)
+        elif (not self._untyped or _are_plain(entity, self._untyped)) and (
+            not self._checked or data == saved or _are_plain(entity, self._checked)
         ):
             return data
-        loaded = self._decode(data)
-        try:
-            for name, value in self._settler.changes(entity, loaded):
-                object.__setattr__(entity, name, value)
-        except TypeMismatch as error:
-            raise within(self._type.name, error) from None
-        return self.encode(entity)
+        return self._set(entity, data)
 
-    def restore(self, entity: object, data: bytes, number: int = 0, *, only_changed: bool = False) -> None:
-        """number: the type of a stored state. Raises ValueError if that does not fit.
+    def unshare(self, entity: object, data: bytes) -> bytes:
+        """Decodes each field again that has a mutable part to which anything else refers.
 
-        only_changed: the other fields keep their objects, to which a cache of the entity may refer.
+        data: the result of `settle`. Returns the encoding that the fields have afterwards.
+        """
+        shared = self._shareable and _native.shared_fields(entity, self._shareable, self._containers)
+        for name in shared:
+            layout = self._layouts.get(name, ())
+            packed = layout and _native.pack_message(getattr(entity, name), layout, _as_extension)
+            if not packed or (loaded := _native.unpack_message(packed, layout, self._codec._extension)) is None:
+                return self._set(entity, data)
+            object.__setattr__(entity, name, loaded)
+        return self.encode(entity) if shared and not self._unstable.isdisjoint(shared) else data
+
+    def restore(self, entity: object, data: bytes, number: int = 0) -> bytes:
+        """Sets the fields, and returns their own encoding.
+
+        number: the type of a stored state. Raises ValueError if that does not fit.
         """
         if number not in (0, self.number):
             raise ValueError(f"it is not a state of {self._type.name}; a class must keep its stored name")
         with contextlib.suppress(Exception):  # a method can leave any value in a field
-            if only_changed and self.settle(entity, data) == data:
-                return
+            if self.settle(entity, data) == data:  # most refusals come before any change
+                return self.unshare(entity, data)
+        return self._set(entity, data)
+
+    def _set(self, entity: object, data: bytes) -> bytes:
         state = self._decode(data)
         for name in self._fields:
-            if not (only_changed and self._has_same(name, entity, state)):
-                object.__setattr__(entity, name, getattr(state, name))
-        if only_changed:  # a field with the right encoding can still have another zone
-            self.settle(entity, data)
+            object.__setattr__(entity, name, getattr(state, name))
+        return self.encode(entity)
 
     def _has_same(self, name: str, entity: object, state: object) -> bool:
         write, pack = self._writers[name], self._codec.pack
