@@ -30,7 +30,8 @@ type Entity[T any] struct{ class *class }
 //	func (a *Account) Since(ctx *motet.EntityContext, p P, send func(Item) error) error // CallStreamWith
 //
 // The exported fields of the struct are the state, and have the tags of a message (see Register). They are saved if a method has
-// changed them, and restored if it returns an error. After a method, they have the values that a load would give: a time is in UTC.
+// changed them, and restored if it returns an error. After a method, they have the values that a load would give: a time is in UTC,
+// an empty slice is nil, a map is not, and no slice, map or pointer shares its memory, not even with a cache.
 // A cache has the tag `msgpack:"-"`, and is neither stored nor restored. An unexported field needs no tag if its type is more than
 // data, as a connection, a function or a mutex is. A field of the type RowList or RowMap is a collection that is stored beside
 // the state. The struct can also have the hooks of an Actor, and Receive for other messages. These take an *EntityContext too, and
@@ -55,8 +56,8 @@ func (e *Entity[T]) Host(system *System, create func() T, options ...HostOptions
 //
 // create makes each instance, with its connections and the initial values of its fields. A field keeps that value if the stored
 // state lacks it. If T is a pointer, create can be nil, which stands for the zero struct. If T is an interface, Props calls it
-// once, to learn the fields. For a durable class it makes one more sample: once the initial value of a field has differed from that of
-// the sample, as a random code does, it is saved whenever an instance starts.
+// once, to learn the fields, and for a durable class once more. An initial value that is not zero or empty is saved when the instance
+// starts, because it may be computed. Declare a constant with the tag `default:"3"` instead, so that a read stores nothing.
 //
 // Starting it returns ErrInvalid if a state cannot contain an exported field, if it would lose a field that is unexported or hidden
 // from JSON, if OpenToClients names an unknown method, or if a class with rows is not durable.
@@ -90,7 +91,7 @@ func (e *Entity[T]) Props(create func() T) Props {
 	props := Props{New: func() Actor { return &object{class: c, instance: create(), defaults: defaults} }, class: c}
 	if c.isDurable() {
 		props.declare = func(s *System) error {
-			defaults() // now, so that even a coarse time of creation differs from it
+			defaults()
 			_, err := s.declareState(l)
 			return err
 		}

@@ -31,8 +31,6 @@ type object struct {
 	lacksDefault bool
 	// dirty is true from the start of a method until its changes are saved.
 	dirty bool
-	// isSeen is true once a method or hook has run.
-	isSeen bool
 }
 
 // receiver is a class that also takes messages which are not calls.
@@ -204,7 +202,6 @@ func (o *object) inherit(ctx *Context) (err error) {
 	}
 	takeBytes(left, func(data []byte) { err = o.decode(ctx, data) })
 	if err != nil {
-		o.dirty = true
 		return takeError(raw.Step_reject_state(actor, int64(raw.STEP_CURRENT), escapeNul(err.(*Error).Message)))
 	}
 	o.saved, err = o.layout.fields.Append(o.saved[:0], o.fields)
@@ -227,6 +224,7 @@ func (o *object) start(ctx *Context) (err error) {
 	if err = o.noteInitial(); err == nil && ctx.step != nil {
 		o.number, err = ctx.System().declareState(o.layout)
 	} else if err == nil {
+		o.dirty = true // so that its first method shares nothing with the function that has created it
 		err = o.inherit(ctx)
 	}
 	if err != nil {
@@ -271,7 +269,7 @@ func (o *object) run(ctx *Context, code, answer func() error) error {
 	if err := o.load(ctx); err != nil {
 		return ctx.stateFailed(err)
 	}
-	o.dirty, o.isSeen = true, true
+	o.dirty = true
 	for _, t := range o.layout.tables { // each time, because a method can have assigned to the whole struct
 		o.fields.FieldByIndex(t.index).Addr().Interface().(rowField).bind(t)
 	}
@@ -404,18 +402,9 @@ func (o *object) encode() (*payload, error) {
 	return p, nil
 }
 
-// decode sets the exported fields. Once code has seen them, it replaces only those that differ, so that pointers from the
-// unexported fields into the others stay valid. Its errors are of type *Error.
+// decode sets the exported fields. Its errors are of type *Error.
 func (o *object) decode(ctx *Context, data []byte) error {
-	set := value.State.Decode
-	if o.isSeen {
-		set = value.State.Restore
-	}
 	return o.layout.state.read(data, func(data []byte) error {
-		err := set(o.layout.fields, data, o.initial, o.fields, (*resolver)(ctx.System()))
-		if err == nil && o.isSeen { // A field with the right encoding can still have another zone.
-			_, err = o.layout.fields.Settle(o.fields, false, (*resolver)(ctx.System()))
-		}
-		return err
+		return o.layout.fields.Decode(data, o.initial, o.fields, (*resolver)(ctx.System()))
 	})
 }

@@ -18,7 +18,7 @@ type (
 	}
 	// plainCustomer is the first release, and codedCustomer gains a field with a computed default.
 	plainCustomer struct {
-		Visits int
+		Visits int  `default:"1"`
 		code   *int `msgpack:"-"`
 	}
 	codedCustomer struct {
@@ -75,5 +75,34 @@ func TestComputedDefaultIsStoredBeforeACallerSeesIt(t *testing.T) {
 		page, err := f.system.StoredKeys(f.ctx, "customers", motet.ListKeys{})
 		f.is("[back new old stream] <nil>")(page.Keys, err)
 		f.is(seen)(look("back", "new", "old", "stream"))
+	})
+}
+
+var members = motet.NewEntity[*member]("members", onePartition)
+
+type member struct {
+	Limit   int `default:"3"`
+	Notes   []string
+	Counts  map[string]int
+	Address *struct{ Lines []string }
+	Year    int
+}
+
+func (m *member) Since(*motet.EntityContext) (int, error) { return m.Year, nil }
+
+func TestOnlyAnEmptyOrDeclaredDefaultIsConstant(t *testing.T) {
+	inKit(t, "years", func(f *fixture) {
+		since := func(key string, year int) (int, error) {
+			f.restart()
+			f.must(members.Host(f.system, func() *member {
+				return &member{Notes: []string{}, Counts: map[string]int{}, Address: &struct{ Lines []string }{[]string{}}, Year: year}
+			}))
+			return motet.Call(members.Get(f.system, key), (*member).Since).Ask(f.ctx)
+		}
+		f.is("0 <nil>")(since("reader", 0))
+		f.is("2027 <nil>")(since("ada", 2027))
+		f.is("2027 <nil>")(since("ada", 2028))
+		page, err := f.system.StoredKeys(f.ctx, "members", motet.ListKeys{})
+		f.is("[ada] <nil>")(page.Keys, err)
 	})
 }

@@ -135,32 +135,6 @@ func TestFieldThatCannotBeEncodedIsABugSoTheObjectIsCreatedAgain(t *testing.T) {
 	})
 }
 
-func TestRefusalKeepsTheMemoryOfEachFieldThatHasNotChanged(t *testing.T) {
-	bothWays(t, func(b *bank) {
-		var cache *string
-		b.host(func(w *wallet, _ *motet.EntityContext, name string) error {
-			switch name {
-			case "cache":
-				w.Notes = []string{"old"}
-				cache = &w.Notes[0]
-			case "spoil":
-				*cache = name
-				return errNoFunds
-			default:
-				*cache = name
-			}
-			return nil
-		})
-		b.must(b.do("cache"))
-		b.fails(errorOf(b.add(-1).Ask(b.ctx)), errNoFunds, "")
-		b.must(b.do("new"))
-		b.shows("0 50 [new] 1")
-		b.fails(b.do("spoil"), errNoFunds, "")
-		b.must(b.do("lost"))
-		b.shows("0 50 [new] 1")
-	})
-}
-
 func TestCallerGetsTheResultWhateverTheActorBeneathIsTold(t *testing.T) {
 	bothWays(t, func(b *bank) {
 		var tried []error

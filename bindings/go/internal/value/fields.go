@@ -15,6 +15,8 @@ type record struct {
 	byName map[string]fieldName
 	// partial is true if a copy of the struct could have more than its fields in a message.
 	partial bool
+	// embedded has the index of each embedded pointer, before those inside it.
+	embedded [][]int
 	// hidden are the members with data that are left out without Motet's own tag. A state or a row would lose them.
 	hidden []reflect.StructField
 	// collections are the fields with rows, which only a state can have. Each has the name from its tag, and its whole index.
@@ -142,7 +144,9 @@ func (b *builder) addFields(to *record, goType reflect.Type, path []int, offset 
 		case flat && inner != member.Type && !member.IsExported():
 			err = refuse("the embedded %s cannot be set: export its type, embed it as a value, or %s", member.Type, leaveOut)
 		case flat:
-			to.partial = to.partial || inner != member.Type
+			if inner != member.Type {
+				to.partial, to.embedded = true, append(to.embedded, index)
+			}
 			err = b.addFields(to, inner, index, offset+member.Offset)
 		default:
 			made := field{name: tags.name, key: appendText(nil, tags.name), index: index, offset: offset + member.Offset}

@@ -37,7 +37,7 @@ const (
 	classArray
 )
 
-// Form describes a Go type that messages can contain, and converts its values. It never changes after Of has returned it.
+// Form describes a Go type that messages can contain, and converts its values. Only its drift is set after Of has returned it.
 type Form struct {
 	goType reflect.Type
 	class  class
@@ -51,6 +51,8 @@ type Form struct {
 	// dtype and rank are what an array must have; nil and anyRank if it is free.
 	dtype *dtype
 	rank  int
+	// drift is 0 until a state contains the form.
+	drift drift
 }
 
 var (

@@ -1,7 +1,9 @@
 package value
 
 import (
+	"maps"
 	"reflect"
+	"slices"
 	"time"
 )
 
@@ -9,103 +11,162 @@ import (
 type drift uint8
 
 const (
-	driftVisible drift = 1 << iota // the value shows it: a time has a zone, or an int stands where any type can
-	driftOpaque                    // only decoding tells, because the type encodes itself
+	driftAlways drift = 1 << iota // even with the same encoding: a time can have a zone, and a slice can be shared
+	driftOpaque                   // only if the encoding has changed: the type encodes itself, and has no part that can be shared
+	driftKnown                    // noteDrifts has seen the form
 )
 
-// driftsIn returns the drift of each form inside a state, which includes that of its parts.
-func driftsIn(state *Form) map[*Form]drift {
-	drifts := map[*Form]drift{}
+// noteDrifts sets the drift of each form inside a state, which includes that of its parts. It needs the mutex building.
+func noteDrifts(state *Form) {
 	for _, t := range state.allForms() {
+		if t.drift != 0 { // Other states may be reading it.
+			continue
+		}
+		t.drift = driftKnown
 		for _, part := range t.allForms() {
-			switch part.class {
-			case classTime, classAny:
-				drifts[t] |= driftVisible
-			case classSelf, classJSON:
-				drifts[t] |= driftOpaque
+			switch {
+			case part.class == classRecord && part.record.embedded == nil, part.class == classRef:
+			case holdsPointer(part.goType):
+				t.drift |= driftAlways
+			case part.class == classSelf:
+				t.drift |= driftOpaque
 			}
 		}
 	}
-	return drifts
+}
+
+// holdsPointer returns whether a copy of a value can refer to the same memory, except that of strings.
+func holdsPointer(goType reflect.Type) bool {
+	switch goType.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface:
+		return true
+	case reflect.Array:
+		return holdsPointer(goType.Elem())
+	case reflect.Struct:
+		for member := range goType.Fields() {
+			if holdsPointer(member.Type) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // CanDrift returns whether a load can change a field. Only then Settle has anything to do.
-func (s State) CanDrift() bool { return len(s.drifts) > 0 }
+func (s State) CanDrift() bool { return s.drift != driftKnown }
 
-// Settle gives the fields, which Append has accepted, the values that a load would give them. It changes them in place, so that
-// pointers into them stay valid. It skips the types that encode themselves, unless hasChanged says that the encoding has changed. It
-// returns whether the encoding may now be another one.
+// Settle gives the fields, which Append has accepted, the values that a load would give them. Go cannot tell whether memory is
+// shared, so each slice, map and pointer gets new memory, which costs much less than decoding. hasChanged says whether the encoding
+// has changed. Settle returns whether the encoding may now be another one.
 func (s State) Settle(fields reflect.Value, hasChanged bool, refs Refs) (bool, error) {
-	walk := settler{drifts: s.drifts, wanted: driftVisible, refs: refs}
+	walk := settler{wanted: driftAlways, refs: refs}
 	if hasChanged {
 		walk.wanted |= driftOpaque
 	}
-	err := walk.settle(s.Form, fields)
-	return walk.hasDecoded, err
+	err := walk.settleFields(s.record, fields)
+	return walk.mayEncodeOtherwise, err
 }
 
 type settler struct {
-	drifts map[*Form]drift
-	wanted drift
-	refs   Refs
-	// changes counts the values that were set.
-	changes    int
-	hasDecoded bool
+	wanted             drift
+	refs               Refs
+	mayEncodeOtherwise bool
 }
 
-// settle needs an addressable value. It writes only what differs, because a direct message can share the rest.
+func (s *settler) skips(t *Form) bool { return t.drift&s.wanted == 0 }
+
+// settle needs an addressable value. It never writes to the memory that this refers to, because others can share that.
 func (s *settler) settle(t *Form, value reflect.Value) (err error) {
-	if s.drifts[t]&s.wanted == 0 {
+	if s.skips(t) {
 		return nil
 	}
 	switch t.class {
 	case classTime:
-		if moment := value.Addr().Interface().(*time.Time); *moment != loadedTime(*moment) {
-			*moment = loadedTime(*moment)
-			s.changes++
-		}
+		moment := value.Addr().Interface().(*time.Time)
+		*moment = loadedTime(*moment)
 	case classPointer:
 		if !value.IsNil() {
+			value.Set(copyOfPointer(value))
 			return s.settle(t.item, value.Elem())
 		}
 	case classNullable:
 		if !value.IsZero() {
-			return s.settle(t.item, value)
+			err = s.settle(t.item, value)
+			s.mayEncodeOtherwise = s.mayEncodeOtherwise || value.IsZero()
 		}
-	case classList:
-		for i := range value.Len() {
-			if err = s.settle(t.item, value.Index(i)); err != nil {
-				return withinItem(i, err)
-			}
-		}
+	case classBytes, classList:
+		return s.settleList(t.item, value)
 	case classRecord:
-		for i := range t.record.fields {
-			f := &t.record.fields[i]
-			if err = s.settle(f.Form, f.find(value, false)); err != nil {
-				return within("."+f.name, err)
-			}
+		for _, index := range t.record.embedded {
+			pointer := value.FieldByIndex(index)
+			pointer.Set(copyOfPointer(pointer))
 		}
+		return s.settleFields(t.record, value)
 	case classMap:
 		return s.settleMap(t, value)
 	case classUnion:
 		return s.settleMember(t.union.byType[value.Elem().Type()], value)
-	default:
-		if t.class != classAny || !isLoaded(value.Interface()) {
+	case classAny:
+		if copied, ok := copyOfLoaded(value.Interface()); !ok {
 			return s.decodeAgain(t, value)
+		} else if copied != nil {
+			value.Set(reflect.ValueOf(copied))
+		}
+	default:
+		return s.decodeAgain(t, value)
+	}
+	return err
+}
+
+func loadedTime(moment time.Time) time.Time { return moment.Round(0).UTC() }
+
+func copyOfPointer(pointer reflect.Value) reflect.Value {
+	made := reflect.New(pointer.Type().Elem())
+	made.Elem().Set(pointer.Elem())
+	return made
+}
+
+func (s *settler) settleFields(of *record, value reflect.Value) error {
+	for i := range of.fields {
+		if f := &of.fields[i]; !s.skips(f.Form) {
+			if err := s.settle(f.Form, f.find(value, false)); err != nil {
+				return within("."+f.name, err)
+			}
 		}
 	}
 	return nil
 }
 
-func loadedTime(moment time.Time) time.Time { return moment.Round(0).UTC() }
+// settleList takes nil for the items of bytes.
+func (s *settler) settleList(item *Form, list reflect.Value) error {
+	if size := list.Len(); list.Kind() == reflect.Slice && size == 0 {
+		list.SetZero()
+	} else if list.Kind() == reflect.Slice {
+		made := reflect.MakeSlice(list.Type(), size, size)
+		reflect.Copy(made, list)
+		list.Set(made)
+	}
+	if item == nil || s.skips(item) {
+		return nil
+	}
+	for i := range list.Len() {
+		if err := s.settle(item, list.Index(i)); err != nil {
+			return withinItem(i, err)
+		}
+	}
+	return nil
+}
 
 func (s *settler) settleMap(t *Form, entries reflect.Value) error {
-	var moved [][3]reflect.Value // the former key, the key and the item
+	if texts, ok := textMap(entries); ok && texts != nil {
+		entries.Set(reflect.ValueOf(maps.Clone(texts)))
+		return nil
+	}
+	made := reflect.MakeMapWithSize(entries.Type(), entries.Len())
 	key, item := newEntry(entries.Type())
 	for each := entries.MapRange(); each.Next(); {
 		key.SetIterKey(each)
 		item.SetIterValue(each)
-		before := s.changes
 		err := s.settle(t.key, key)
 		if err == nil {
 			err = s.settle(t.item, item)
@@ -113,30 +174,26 @@ func (s *settler) settleMap(t *Form, entries reflect.Value) error {
 		if err != nil {
 			return withinMap(err)
 		}
-		if s.changes != before {
-			if !key.Comparable() {
-				return refuse("a %s cannot be the key of a map", each.Key().Elem().Type())
-			}
-			moved = append(moved, [3]reflect.Value{each.Key(), key, item})
-			key, item = newEntry(entries.Type())
+		if !s.skips(t.key) && !key.Comparable() {
+			return refuse("a %s cannot be the key of a map", each.Key().Elem().Type())
 		}
+		made.SetMapIndex(key, item)
 	}
-	for _, entry := range moved {
-		entries.SetMapIndex(entry[0], reflect.Value{})
-		entries.SetMapIndex(entry[1], entry[2])
-	}
+	entries.Set(made)
 	return nil
 }
 
 func (s *settler) settleMember(member *unionMember, union reflect.Value) error {
 	if union.Elem().Kind() == reflect.Pointer {
+		union.Set(copyOfPointer(union.Elem()))
 		return s.settle(member.record, union.Elem().Elem())
 	}
-	before, copied := s.changes, addressable(union.Elem())
-	err := s.settle(member.record, copied)
-	if s.changes != before {
-		union.Set(copied)
+	if s.skips(member.record) {
+		return nil
 	}
+	copied := addressable(union.Elem())
+	err := s.settle(member.record, copied)
+	union.Set(copied)
 	return err
 }
 
@@ -149,35 +206,38 @@ func (s *settler) decodeAgain(t *Form, value reflect.Value) error {
 	if err := (&reader{data: data, refs: s.refs}).readAll(t, loaded); err != nil {
 		return err
 	}
-	if t.class == classAny || !reflect.DeepEqual(value.Interface(), loaded.Interface()) {
-		value.Set(loaded)
-		s.changes++
-		s.hasDecoded = true
+	if t.class != classArray && !s.mayEncodeOtherwise {
+		s.mayEncodeOtherwise = !reflect.DeepEqual(value.Interface(), loaded.Interface())
 	}
+	value.Set(loaded)
 	return nil
 }
 
-// isLoaded returns whether a value without a type is as readAny returns it.
-func isLoaded(value any) bool {
-	switch value := value.(type) {
-	case nil, bool, int64, float64, string, []byte:
-		return true
+// copyOfLoaded copies a value without a type. It returns false unless that has the types which readAny returns.
+func copyOfLoaded(value any) (_ any, ok bool) {
+	switch typed := value.(type) {
+	case nil, bool, int64, float64, string:
+		return value, true
 	case time.Time:
-		return value == loadedTime(value)
+		return loadedTime(typed), true
+	case []byte:
+		return append([]byte{}, typed...), true
 	case []any:
-		for _, item := range value {
-			if !isLoaded(item) {
-				return false
+		made := slices.Clip(append([]any{}, typed...))
+		for i := range made {
+			if made[i], ok = copyOfLoaded(made[i]); !ok {
+				return nil, false
 			}
 		}
-		return true
+		return made, true
 	case map[string]any:
-		for _, item := range value {
-			if !isLoaded(item) {
-				return false
+		made := make(map[string]any, len(typed))
+		for key, item := range typed {
+			if made[key], ok = copyOfLoaded(item); !ok {
+				return nil, false
 			}
 		}
-		return value != nil
+		return made, true
 	}
-	return reflect.TypeOf(value) == host.Ref && !reflect.ValueOf(value).IsNil()
+	return value, reflect.TypeOf(value) == host.Ref && !reflect.ValueOf(value).IsNil()
 }

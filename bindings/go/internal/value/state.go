@@ -1,16 +1,9 @@
 package value
 
-import (
-	"bytes"
-	"reflect"
-)
+import "reflect"
 
 // State converts the exported fields of a struct that is an entity. It leaves the other fields as they are.
-type State struct {
-	*Form
-	// drifts has the forms inside it whose values a load can change.
-	drifts map[*Form]drift
-}
+type State struct{ *Form }
 
 // StateOf returns the state of a struct. Unlike a message, it can have no exported field, and all of them have a default.
 func StateOf(goType reflect.Type) (State, error) {
@@ -25,7 +18,10 @@ func StateOf(goType reflect.Type) (State, error) {
 	for i := range t.record.fields {
 		t.record.fields[i].stored = true
 	}
-	return State{t, driftsIn(t)}, nil
+	building.Lock()
+	defer building.Unlock()
+	noteDrifts(t)
+	return State{t}, nil
 }
 
 // Collections returns the fields of the types RowList and RowMap, which are not a part of the state.
@@ -50,15 +46,6 @@ func (s State) SetDefaults(of reflect.Value) error {
 
 // Decode sets all fields, or none after an error. Those that data lacks come from initial, which is a result of Append.
 func (s State) Decode(data, initial []byte, into reflect.Value, refs Refs) error {
-	return s.set(data, initial, into, refs, false)
-}
-
-// Restore is Decode for a rollback. It leaves a field alone that has the value already, so that pointers into it stay valid.
-func (s State) Restore(data, initial []byte, into reflect.Value, refs Refs) error {
-	return s.set(data, initial, into, refs, true)
-}
-
-func (s State) set(data, initial []byte, into reflect.Value, refs Refs, keepsEqual bool) error {
 	defaults, decoded := reflect.New(s.goType).Elem(), reflect.New(s.goType).Elem()
 	err := (&reader{data: initial, refs: refs}).readAll(s.Form, defaults)
 	if err == nil {
@@ -66,15 +53,7 @@ func (s State) set(data, initial []byte, into reflect.Value, refs Refs, keepsEqu
 	}
 	for i := 0; err == nil && i < len(s.record.fields); i++ {
 		f := &s.record.fields[i]
-		if present, wanted := f.find(into, true), f.find(decoded, true); !keepsEqual || !f.areEqual(present, wanted) {
-			present.Set(wanted)
-		}
+		f.find(into, true).Set(f.find(decoded, true))
 	}
 	return err
-}
-
-func (t *Form) areEqual(left, right reflect.Value) bool {
-	first, err := t.encode(nil, left, level{depth: 1, sorted: true})
-	second, other := t.encode(nil, right, level{depth: 1, sorted: true})
-	return err == nil && other == nil && bytes.Equal(first, second)
 }
