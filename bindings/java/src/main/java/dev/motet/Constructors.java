@@ -77,7 +77,7 @@ final class Constructors {
                 .toList();
     }
 
-    private static List<Instruction> instructionsOf(MethodModel method) {
+    static List<Instruction> instructionsOf(MethodModel method) {
         return method.code()
                 .orElseThrow()
                 .elementStream()

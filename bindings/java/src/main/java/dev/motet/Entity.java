@@ -14,6 +14,8 @@ package dev.motet;
  * saved when the instance starts, so a random code never changes. A {@code transient} field is neither stored nor undone, so it
  * suits caches, connections and injected values. An entity cannot be a proxy.
  *
+ * <p>After each method, the fields have new collections and arrays, as after a load. So nothing shares them, not even a cache.
+ *
  * <p>A field that is a {@link RowList} or {@link RowMap} is not a part of the state, so it can grow without limit.
  *
  * @param <T> its interface, which has an {@link EntityName}
@@ -22,7 +24,10 @@ public abstract class Entity<T> {
     EntityContext<T> context; // Null until the instance runs in a system.
 
     /** The fields have their initial values here. Use {@link #preStart} for what needs the stored ones or the context. */
-    protected Entity() {}
+    @SuppressWarnings("this-escape") // Only its identity is noted.
+    protected Entity() {
+        Sample.noteConstructor(this);
+    }
 
     /** Returns what the entity can do besides changing its fields. Use it in a method or hook, on its thread. */
     protected final EntityContext<T> context() {

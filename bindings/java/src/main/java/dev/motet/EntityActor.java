@@ -42,6 +42,7 @@ final class EntityActor implements Actor {
         attach(entity);
         type.fields().collections.forEach(field -> field.in(entity).connect(field, this));
         if (context.current().step() == null) {
+            mayDiffer = true; // So that the hook shares nothing with the factory.
             inherit();
         }
         if (begin()) {
@@ -62,7 +63,6 @@ final class EntityActor implements Actor {
             saved = type.fields().encode(entity);
         } catch (RuntimeException unreadable) {
             Motet.step_reject_state(self, Motet.STEP_CURRENT, String.valueOf(unreadable.getMessage()));
-            mayDiffer = true;
         }
     }
 
@@ -200,9 +200,7 @@ final class EntityActor implements Actor {
         boolean hasComputed = type.fields().hasComputed();
         if (stored == 0) {
             lacksDefault = hasComputed;
-            if (hasStarted) {
-                undoTo(initial);
-            }
+            undoTo(initial);
             saved = initial;
             return true;
         } else if (stored < 0 && isHook) {
@@ -229,7 +227,7 @@ final class EntityActor implements Actor {
 
     private void undoTo(byte[] earlier) {
         if (!hasFields(earlier)) { // Most refusals come before any change.
-            type.fields().undo(entity, earlier, context.system()::ref);
+            type.fields().restore(entity, earlier, earlier, context.system()::ref);
         }
     }
 

@@ -18,13 +18,13 @@ final class EntityClass implements Supplier<Actor> {
     /** Fails with INVALID if the class does not follow the rules. Only an instance can tell which class that is. */
     StoredFields fields() {
         if (fields == null) {
-            fields = new StoredFields(methods, create());
+            Sample sample = new Sample(factory);
+            fields = new StoredFields(methods, checked(sample.entity), sample.isUntouched);
         }
         return fields;
     }
 
-    private Entity<?> create() {
-        Entity<?> entity = factory.get();
+    private Entity<?> checked(Entity<?> entity) {
         if (!methods.type.isInstance(entity)) {
             throw MotetException.of(
                     Code.INVALID, entity.getClass().getName() + " must implement " + methods.type.getName());
@@ -98,7 +98,7 @@ final class EntityClass implements Supplier<Actor> {
     @Override
     public Actor get() {
         StoredFields stored = fields();
-        Entity<?> entity = create();
+        Entity<?> entity = checked(factory.get());
         if (entity.getClass() != stored.type || entity.context != null) {
             throw invalid("needs a factory that returns a new instance of the same class each time");
         }

@@ -55,7 +55,7 @@ public final class Feed<T> implements Flow.Publisher<T> {
      */
     public static <I, E extends Entity<I>> Feed<E> followState(I entity, Supplier<E> factory) {
         Stub stub = Stub.required(entity);
-        StoredFields fields = new StoredFields(stub.methods(), factory.get());
+        StoredFields fields = new StoredFields(stub.methods(), factory.get(), false);
         return ofState(stub.target(), fields.state.schema, payload -> {
             E state = factory.get();
             fields.restore(state, payload, fields.encode(state), stub.target().system()::ref);

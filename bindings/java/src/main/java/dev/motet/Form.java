@@ -32,6 +32,14 @@ abstract class Form {
      */
     abstract Object copy(Object value, Budget budget);
 
+    /**
+     * Returns the value with new collections and arrays of the classes that a decoder makes. That costs much less than decoding.
+     * The value must have been written without an error.
+     */
+    Object unshared(Object value) {
+        return value;
+    }
+
     /** Returns the type in a schema, as maps, lists and texts. Adds the records that it uses. */
     abstract Object schema(Map<String, Object> records);
 

@@ -178,6 +178,24 @@ final class ListForm extends Form {
     }
 
     @Override
+    Object unshared(Object value) {
+        if (component != null) {
+            int length = Array.getLength(value);
+            Object copy = Array.newInstance(component, length);
+            System.arraycopy(value, 0, copy, 0, length);
+            if (!item.isImmutable && copy instanceof Object[] elements) {
+                Arrays.setAll(elements, i -> item.unshared(elements[i]));
+            }
+            return copy;
+        }
+        List<Object> items = new ArrayList<>((Collection<?>) value);
+        if (!item.isImmutable) {
+            items.replaceAll(item::unshared);
+        }
+        return isSet ? new LinkedHashSet<>(items) : items;
+    }
+
+    @Override
     Object schema(Map<String, Object> records) {
         return Map.of(isSet ? "set" : "list", item.schema(records));
     }

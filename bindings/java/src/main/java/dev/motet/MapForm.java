@@ -67,6 +67,14 @@ final class MapForm extends Form {
     }
 
     @Override
+    Object unshared(Object value) {
+        Map<?, ?> map = (Map<?, ?>) value;
+        Map<Object, Object> copy = LinkedHashMap.newLinkedHashMap(map.size());
+        map.forEach((key, item) -> copy.put(keys.unshared(key), values.unshared(item)));
+        return copy;
+    }
+
+    @Override
     Object schema(Map<String, Object> records) {
         return Map.of("map", List.of(keys.schema(records), values.schema(records)));
     }

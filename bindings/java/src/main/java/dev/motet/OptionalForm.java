@@ -70,6 +70,11 @@ final class OptionalForm extends Form {
     }
 
     @Override
+    Object unshared(Object value) {
+        return value == null ? none() : wraps ? ((Optional<?>) value).map(content::unshared) : content.unshared(value);
+    }
+
+    @Override
     Object schema(Map<String, Object> records) {
         return content instanceof OptionalForm ? content.schema(records) : Map.of("optional", content.schema(records));
     }

@@ -204,6 +204,23 @@ final class RecordForm extends Form {
     }
 
     @Override
+    Object unshared(Object value) {
+        Object[] components = null;
+        for (int i : objects) {
+            if (forms[i].isImmutable) {
+                continue;
+            }
+            Object component = shape.get(value, i);
+            Object copy = forms[i].unshared(component);
+            if (copy != component) {
+                components = components != null ? components : shape.components(value);
+                components[i] = copy;
+            }
+        }
+        return components == null ? value : make(components);
+    }
+
+    @Override
     Object schema(Map<String, Object> records) {
         List<Object> fields = new ArrayList<>();
         if (records.putIfAbsent(name, fields) == null) {

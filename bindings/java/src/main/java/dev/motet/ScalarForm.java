@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -38,6 +39,9 @@ class ScalarForm extends Form {
             return copyUntyped(value, budget);
         }
     };
+
+    private static final Form ANY_LIST = new ListForm(List.class, ANY);
+    private static final Form ANY_MAP = new MapForm(Map.class, ANY, ANY);
 
     /** An id of the engine: 64 bits without a sign, in a long. */
     static final ScalarForm ID =
@@ -176,6 +180,18 @@ class ScalarForm extends Form {
     @Override
     Object copy(Object value, Budget budget) {
         return type.isInstance(value) ? copier.apply(value, budget) : budget.refuse();
+    }
+
+    @Override
+    Object unshared(Object value) {
+        return isImmutable
+                ? value
+                : switch (value) {
+                    case byte[] bytes -> bytes.clone();
+                    case List<?> list -> ANY_LIST.unshared(list);
+                    case Map<?, ?> map -> ANY_MAP.unshared(map);
+                    case null, default -> value;
+                };
     }
 
     @Override

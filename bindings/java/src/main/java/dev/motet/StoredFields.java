@@ -1,11 +1,15 @@
 package dev.motet;
 
+import java.lang.reflect.Array;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -23,8 +27,8 @@ final class StoredFields {
     private final byte[] usualInitial; // Their payload, which most instances share.
     private final Set<Integer> computed = ConcurrentHashMap.newKeySet(); // The fields whose defaults must be stored.
 
-    /** Fails with INVALID if the class does not follow the rules. */
-    StoredFields(Methods methods, Entity<?> sample) {
+    /** Fails with INVALID if the class does not follow the rules. isUntouched: only its constructors have set the fields. */
+    StoredFields(Methods methods, Entity<?> sample, boolean isUntouched) {
         name = methods.name;
         type = sample.getClass();
         if (type.getName().contains("$$") || type.getName().contains("$ByteBuddy$")) {
@@ -41,8 +45,22 @@ final class StoredFields {
         usualInitial = encodeValues(Encoder.forState(), usualValues);
         Predicate<String> mayCompute = Constructors.mayCompute(type);
         IntStream.range(0, fields.length)
-                .filter(i -> mayCompute.test(fields[i].getName()))
+                .filter(i -> mayCompute.test(fields[i].getName()) || !isUntouched && !isEmpty(usualValues[i]))
                 .forEach(computed::add);
+    }
+
+    private static boolean isEmpty(Object value) {
+        return switch (value) {
+            case null -> true;
+            case Boolean truth -> !truth;
+            case Number number -> number.doubleValue() == 0;
+            case String text -> text.isEmpty();
+            case Duration duration -> duration.isZero();
+            case Optional<?> optional -> optional.isEmpty();
+            case Collection<?> items -> items.isEmpty();
+            case Map<?, ?> map -> map.isEmpty();
+            default -> value.getClass().isArray() && Array.getLength(value) == 0;
+        };
     }
 
     private void addFields(Class<?> owner, List<java.lang.reflect.Field> stored, List<Shape.Part> parts) {
@@ -121,30 +139,27 @@ final class StoredFields {
     }
 
     /**
-     * Encodes the fields, and gives them the values that a load would. Only an Object can change on the way, as an Integer becomes
-     * a Long. A field without such a value keeps its object.
+     * Encodes the fields, and gives them the values that a load would. Nothing tells whether a collection is shared, so each is
+     * copied. Only an Object needs to be decoded, as when an Integer becomes a Long.
      */
     byte[] settle(Entity<?> entity, Function<String, ActorRef> refs) {
         Object[] own = read(entity);
         Encoder out = Encoder.forState();
         byte[] payload = encodeValues(out, own);
-        if (!out.hasConverted) {
-            return payload;
-        }
-        Object[] loaded;
         try {
-            loaded = decode(payload, refs);
+            if (out.hasConverted) {
+                restore(entity, payload, payload, refs);
+                return encode(entity);
+            }
+            for (int i = 0; i < fields.length; i++) {
+                if (!state.form.formOf(i).isImmutable) {
+                    write(entity, i, state.form.formOf(i).unshared(own[i]));
+                }
+            }
+            return payload;
         } catch (TypeMismatch unreadable) {
             throw unreadable.within(name).as(Code.INVALID, "the fields could not be loaded again: ");
         }
-        for (int i = 0; i < fields.length; i++) {
-            Encoder field = Encoder.forState();
-            field.writePayload(state.form.formOf(i), own[i]);
-            if (field.hasConverted) {
-                write(entity, i, loaded[i]);
-            }
-        }
-        return encode(entity);
     }
 
     /**
@@ -160,20 +175,6 @@ final class StoredFields {
                 defaults = decode(initial, refs);
             }
             write(entity, i, values[i] == RecordForm.MISSING ? defaults[i] : values[i]);
-        }
-    }
-
-    /**
-     * Sets the fields that differ from an earlier result of {@link #encode}. The others keep their objects, so that a transient
-     * field which refers to one of these stays connected to the state.
-     */
-    void undo(Entity<?> entity, byte[] earlier, Function<String, ActorRef> refs) {
-        Object[] values = decode(earlier, refs);
-        Object[] present = read(entity);
-        for (int i = 0; i < fields.length; i++) {
-            if (!isEqual(state.form.formOf(i), values[i], present[i])) {
-                write(entity, i, values[i]);
-            }
         }
     }
 

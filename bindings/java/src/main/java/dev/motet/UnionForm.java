@@ -89,6 +89,11 @@ final class UnionForm extends Form {
     }
 
     @Override
+    Object unshared(Object value) {
+        return byClass.get(value.getClass()).form.unshared(value);
+    }
+
+    @Override
     Object schema(Map<String, Object> records) {
         Map<String, Object> members = new LinkedHashMap<>();
         byTag.forEach((tag, form) -> members.put(tag, form.schema(records)));

@@ -10,10 +10,13 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -145,6 +148,65 @@ class ComputedDefaultTest {
         }
     }
 
+    static class WithYear extends Plain {
+        int year;
+
+        @Override
+        public String look() {
+            return String.valueOf(year);
+        }
+    }
+
+    sealed interface Place {}
+
+    record Shelf(List<String> items, int[] sizes) implements Place {}
+
+    record Parts(Set<String> tags, Map<String, byte[]> seals, Optional<Place> place, Object any) {
+        static Parts fresh() {
+            return new Parts(
+                    new HashSet<>(),
+                    Map.of("a", new byte[1]),
+                    Optional.of(new Shelf(new ArrayList<>(), new int[1])),
+                    List.of(new HashMap<>()));
+        }
+
+        Shelf shelf() {
+            return (Shelf) place.orElseThrow();
+        }
+
+        @Override
+        public String toString() {
+            return tags + " " + seals.get("a")[0] + " " + shelf().items + " " + shelf().sizes[0] + " " + any;
+        }
+    }
+
+    static class Sharer extends Plain {
+        static final Parts OUTSIDE = Parts.fresh();
+
+        Parts a = OUTSIDE;
+        Parts b = OUTSIDE;
+        List<Parts> many = List.of(OUTSIDE, OUTSIDE);
+
+        /** It does not change the encoding. */
+        @Override
+        public void visit() {
+            a = b = OUTSIDE;
+            many = Collections.nCopies(2, a);
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public String look() {
+            a.tags.add("y");
+            a.seals.get("a")[0] = 1;
+            a.shelf().items.add("y");
+            a.shelf().sizes[0] = 1;
+            ((List<Map<String, String>>) a.any).getFirst().put("y", "y");
+            many.add(Parts.fresh()); // A loaded list can be changed.
+            return b + " " + many + " " + OUTSIDE;
+        }
+    }
+
     private ActorSystem system;
 
     private void deploy(Supplier<Plain> release) {
@@ -217,6 +279,44 @@ class ComputedDefaultTest {
             assertTrue(error.contains("extras: this is a sorted collection"), error);
             deploy(WithObject::new);
             assertEquals("Long", customer("ada").look());
+        });
+    }
+
+    @Test
+    void nothingMutableIsSharedAfterAMethod() throws Exception {
+        TestKit.run(1, kit -> {
+            deploy(Sharer::new);
+            customer("assigned").visit();
+            Parts fresh = Parts.fresh();
+            for (String key : List.of("default", "assigned")) {
+                assertEquals(
+                        fresh + " " + List.of(fresh, fresh, fresh) + " " + fresh,
+                        customer(key).look());
+            }
+        });
+    }
+
+    private static Supplier<Plain> inYear(int year) {
+        return () -> {
+            WithYear made = new WithYear();
+            made.visits = 0;
+            made.year = year;
+            return made;
+        };
+    }
+
+    @Test
+    void whatAFactorySetsIsComputedUnlessItIsEmpty() throws Exception {
+        TestKit.run(1, kit -> {
+            deploy(() -> new WithYear());
+            customer("constant").look();
+            deploy(inYear(0));
+            customer("empty").look();
+            deploy(inYear(2027));
+            assertEquals("2027", customer("ada").look());
+            deploy(inYear(2028));
+            assertEquals("2027", customer("ada").look());
+            assertEquals(List.of("ada"), storedKeys());
         });
     }
 

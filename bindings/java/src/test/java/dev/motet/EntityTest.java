@@ -263,21 +263,20 @@ class EntityTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DURABLE", "IN_MEMORY"})
-    void aRefusalReplacesOnlyTheFieldsThatHaveChanged(Kind kind) throws Exception {
+    void noFieldIsSharedAfterAMethodOrARefusal(Kind kind) throws Exception {
         inKit(kind, () -> {
-            List<List<String>> cache = new ArrayList<>();
-            run(wallet -> cache.add(wallet.notes));
+            List<String> outside = new ArrayList<>();
+            run(wallet -> wallet.notes = outside);
+            outside.add("after a method");
+            assertEquals(List.of(), ada.getNotes());
+            outside.clear();
             script = wallet -> {
-                wallet.balance++;
+                wallet.notes = outside;
                 throw new NoFunds("0");
             };
             assertThrows(NoFunds.class, ada::run);
-            run(wallet -> cache.get(0).add("cached"));
-            assertEquals(List.of("cached"), ada.getNotes());
-            assertEquals(0, ada.getBalance());
-            assertThrows(NoFunds.class, () -> ada.withdraw(1)); // It changes the notes.
-            run(wallet -> cache.get(0).add("lost"));
-            assertEquals(List.of("cached"), ada.getNotes());
+            run(wallet -> wallet.notes.add("own"));
+            assertEquals(List.of(), outside);
         });
     }
 
