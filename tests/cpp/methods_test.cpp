@@ -5,6 +5,8 @@
 #include <motet/testkit.hpp>
 
 #include <functional>
+#include <map>
+#include <set>
 #include <stdexcept>
 #include <unordered_set>
 
@@ -74,6 +76,7 @@ struct Hosted : Account {
     Script *script;
     int cache = 0;
     MOTET_FIELDS(balance, notes, partner)
+    MOTET_CONSTANT_DEFAULTS(balance)
     MOTET_NOT_SENT(script, cache)
     MOTET_OPTIONS(Hosted, .partitions = 2)
 };
@@ -255,6 +258,89 @@ TEST_F(CppMethods, DefaultThatHasDifferedOnceIsStoredEvenIfItEqualsTheSample) {
     EXPECT_EQ(sides(1), before);
 }
 
+int this_year = 0;
+
+struct Dated {
+    int year = this_year;
+    std::map<std::string, int> counts;
+    MOTET_FIELDS(year, counts)
+    MOTET_DEFAULTS(year)
+};
+
+struct WithConstants : Customer {
+    std::string status = "a text that is too long for the string itself";
+    std::vector<int> sizes{1, 2};
+    motet::RowList<int> lines;
+    MOTET_FIELDS(visits, status, sizes)
+    MOTET_ROWS(lines)
+};
+
+struct WithYear : motet::Entity {
+    std::map<std::string, int> counts;
+    std::optional<motet::Ref> friend_;
+    std::variant<std::monostate, std::set<int>> choice;
+    std::vector<bool> flags;
+    std::string name;
+    Dated since;
+    MOTET_FIELDS(counts, friend_, choice, flags, name, since)
+
+    int look() const { return since.year; }
+    MOTET_METHODS(WithYear, "years", (look))
+};
+
+TEST_F(CppMethods, OnlyAnEmptyValueOrAConstantExpressionIsAConstantDefault) {
+    const auto look = [&](const char *key, int year) {
+        start();
+        this_year = year;
+        system->host<WithYear>();
+        return system->entity<WithYear>(key).call<&WithYear::look>().ask(patience).get();
+    };
+    EXPECT_EQ(look("reader", 0), 0);
+    EXPECT_EQ(look("ada", 2027), 2027);
+    EXPECT_EQ(look("ada", 2028), 2027);
+    EXPECT_EQ(system->stored_keys("years", {}, patience).get().keys, std::vector<std::string>{"ada"});
+
+    system->host(motet::actor<WithConstants>());
+    system->entity<Customer>("reader").call<&Customer::look>().ask(patience).get();
+    EXPECT_TRUE(system->stored_keys("customers", {}, patience).get().keys.empty());
+}
+
+using Shared = std::shared_ptr<int>;
+const Shared outside = std::make_shared<int>(0);
+
+struct Holder {
+    std::optional<std::pair<int, Shared>> pair{{0, outside}};
+    MOTET_FIELDS(pair)
+};
+
+struct Sharer : Customer {
+    Shared a = outside;
+    std::vector<Shared> list{a, a};
+    std::map<int, std::variant<std::string, Holder>> map{{0, Holder()}};
+    MOTET_FIELDS(visits, a, list, map)
+
+    Shared &inner() { return std::get<Holder>(map[0]).pair->second; }
+    void visit() { a = list[0] = list[1] = inner() = outside; }  // the encoding stays as it is
+    void leave() {
+        visit();
+        throw NoFunds("refused");
+    }
+    int look() {
+        ++*a;
+        return *list[0] + *list[1] + *inner() + *outside;
+    }
+};
+
+TEST_F(CppMethods, NoPointerIsSharedAfterAMethod) {
+    start();
+    system->host(motet::actor<Sharer>());
+    system->entity<Customer>("assigned").call<&Customer::visit>().ask(patience).get();
+    EXPECT_THROW(system->entity<Customer>("refused").call<&Customer::leave>().ask(patience).get(), NoFunds);
+    for (const char *key : {"default", "assigned", "refused"}) {
+        EXPECT_EQ(system->entity<Customer>(key).call<&Customer::look>().ask(patience).get(), 0) << key;
+    }
+}
+
 struct PlainItem {
     int count = 1;
     MOTET_FIELDS(count)
@@ -293,6 +379,31 @@ TEST_F(CppMethods, ComputedDefaultThatAReleaseAddsToAnInnerStructIsStored) {
     EXPECT_EQ(look("old"), code);
     EXPECT_EQ(look("reader"), 0);
     EXPECT_EQ(system->stored_keys("customers", {}, patience).get().keys, std::vector<std::string>{"old"});
+}
+
+struct WithDatedItems : Customer {
+    struct Item {
+        int count = 1;
+        int year = this_year;
+        MOTET_FIELDS(count, year)
+        MOTET_DEFAULTS(year)
+    };
+    std::vector<Item> items;
+    MOTET_FIELDS(visits, items)
+
+    int look() const { return items[0].year; }
+};
+
+TEST_F(CppMethods, DefaultOfAnInnerStructIsStoredEvenIfItSeldomDiffers) {
+    start();
+    system->host(motet::actor<WithItems>());
+    system->entity<Customer>("old").call<&Customer::visit>().ask(patience).get();
+    for (const int year : {2027, 2028}) {
+        start();
+        this_year = year;
+        system->host(motet::actor<WithDatedItems>());
+        EXPECT_EQ(system->entity<Customer>("old").call<&Customer::look>().ask(patience).get(), 2027);
+    }
 }
 
 TEST_F(CppMethods, CallsHaveTheTypesAndSchemasOfAllLanguages) {

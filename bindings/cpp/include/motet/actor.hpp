@@ -90,6 +90,11 @@ template <class Class, class... Arguments>
 concept Constructs =
     std::is_constructible_v<Class, Context &, Arguments...> || std::is_constructible_v<Class, Arguments...>;
 
+// Whether the compiler can evaluate the constructor that construct() calls.
+template <class Class, class... Arguments>
+concept ConstantEntity =
+    is_entity<Class> && sizeof...(Arguments) == 0 && !std::is_constructible_v<Class, Context &> && Constant<Class>;
+
 template <class Class, class... Arguments> Class construct([[maybe_unused]] Context &context, Arguments &&...values) {
     if constexpr (std::is_constructible_v<Class, Context &, Arguments...>) {
         return Class(context, std::forward<Arguments>(values)...);
@@ -123,18 +128,16 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
     static_assert(fits, "no public constructor of the actor class takes these arguments; it can take each by value or "
                         "as a const reference, after an optional motet::Context &");
     if constexpr (check_class<Class>(typename ListedMessages<Class>::type()) && check_entity<Class>() && fits) {
-        std::string usual;
-        if constexpr (is_entity<Class> && !HasFields<Class>) {
-            usual = "\x80";  // an empty map
-        } else if constexpr (is_entity<Class> && lends &&
-                             !std::is_constructible_v<Class, Context &, const Arguments &...>) {
-            usual = sample_fields<Class>(arguments...);
+        constexpr bool is_constant = ConstantEntity<Class, Arguments...>;
+        if constexpr (is_entity<Class> && HasFields<Class> && !is_constant && lends &&
+                      !std::is_constructible_v<Class, Context &, const Arguments &...>) {
+            note_sample<Class>(arguments...);
         }
         auto make = [... kept = std::move(arguments)](Context &context) mutable {
             return construct<Class>(
                 context, static_cast<std::conditional_t<lends, const Arguments &, Passed<Arguments>>>(kept)...);
         };
-        Props props = make_props<Class, !lends>(std::move(make), std::move(usual));
+        Props props = make_props<Class, !lends, is_constant>(std::move(make));
         if constexpr (has_methods<Class>) {
             describe_class<Class>(props);
         }
@@ -152,7 +155,7 @@ template <class... Handlers> struct Becoming {
     using Actor = FunctionActor<NoState, Handlers...>;
 
     Becoming(std::tuple<Handlers...> functions, Context &context)
-        : handlers(std::move(functions)), instance([this](Context &) { return Actor(handlers); }, context, {}) {}
+        : handlers(std::move(functions)), instance([this](Context &) { return Actor(handlers); }, context, false) {}
 
     std::tuple<Handlers...> handlers;
     Instance<Actor, typename Actor::Messages> instance;

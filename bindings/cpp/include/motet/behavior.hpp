@@ -281,9 +281,9 @@ template <class Class, class List> class Instance;
 template <class Class, class... M> class Instance<Class, Messages<M...>> {
   public:
     template <class Make>
-    Instance(Make &&make, Context &context, const std::string &usual_fields)
+    Instance(Make &&make, Context &context, bool has_constant_defaults)
         : types_{number<M>(context.system().get())...}, object_(make(marked(context))),
-          fields_(object_, context.context_, usual_fields) {}
+          fields_(object_, context.context_, has_constant_defaults) {}
 
     // Returns whether the message was handled. keep: the owner of this instance, if that can end before a coroutine.
     bool receive(Context &context, const Message &message, const std::shared_ptr<void> &keep = {}) {
@@ -442,11 +442,10 @@ std::int32_t receive(ThisInstance &instance, motet_context_t *raw, const motet_m
 }
 
 // Creates props from a function that creates the object of the actor. The function is kept until the last actor has
-// ended. once: it moves values into the object, so it must not be called again. usual_fields: see sample_fields().
-template <class Class, bool once, class Make> Props make_props(Make make, std::string usual_fields = {}) {
+// ended. once: it moves values into the object, so it must not be called again.
+template <class Class, bool once, bool has_constant_defaults = false, class Make> Props make_props(Make make) {
     struct Kept {
         Make make;
-        std::string usual_fields;
         std::atomic<bool> is_used{false};
     };
     using ThisInstance = Instance<Class, decltype(all_messages<Class>())>;
@@ -469,14 +468,13 @@ template <class Class, bool once, class Make> Props make_props(Make make, std::s
                 }
                 const ContextScope scope(raw);
                 Context context(raw);
-                *state = new ThisInstance(kept.make, context, kept.usual_fields);
+                *state = new ThisInstance(kept.make, context, has_constant_defaults);
                 return MOTET_OK;
             } catch (...) {
                 return fail_with_current_exception(raw);
             }
         },
-        [](void *state) { delete static_cast<ThisInstance *>(state); },
-        new Kept{std::move(make), std::move(usual_fields)},
+        [](void *state) { delete static_cast<ThisInstance *>(state); }, new Kept{std::move(make)},
         [](void *argument) { delete static_cast<Kept *>(argument); });
     return owner;
 }

@@ -61,6 +61,11 @@
         return {__VA_ARGS__};                                                                                          \
     }
 
+// Lists the fields whose initial values are always the same, so that a read of a new key need not store them:
+// MOTET_CONSTANT_DEFAULTS(limit). Use it in the public part of a class whose constructor the compiler cannot evaluate.
+#define MOTET_CONSTANT_DEFAULTS(...)                                                                                   \
+    [[maybe_unused]] static constexpr std::string_view motet_constant_defaults = #__VA_ARGS__;
+
 // Declares what all nodes that run a class must agree on. Use it in the public part of the class, with the members of
 // motet::ClassOptions in their order:
 //
@@ -132,9 +137,12 @@ inline const motet_ref_t *running_method(const char *what) {
 // even through a pointer, because they are not compared after it. Caches and connections go into MOTET_NOT_SENT.
 // What keeps growing goes into MOTET_ROWS (motet/rows.hpp).
 //
-// An initial value such as a random code is stored when the instance starts, so that it does not change later. To tell
-// it from a constant, the props construct one more object. Once an instance has differed from that, all later ones
-// store their initial values. So do all instances if the constructor takes a Context or a value that cannot be copied.
+// After each method, no std::shared_ptr in the fields shares its content, not even with a cache.
+//
+// An initial value such as a random code is stored when the instance starts, so that it does not change later. Only a
+// constant is not: a value that is zero, empty or in MOTET_CONSTANT_DEFAULTS, or each value if `Class()` is a constant
+// expression and the props have no arguments. For any other class, the props construct one more object, because a
+// random value can be zero.
 class Entity {
   public:
     // A class lists other messages as an actor class does (motet/behavior.hpp), such as those of a timer or the hooks

@@ -22,6 +22,10 @@
 
 namespace motet::detail {
 
+// The compiler can make a new object of such a type, so all its values are constants.
+template <class Value>
+concept Constant = requires { typename std::bool_constant<(static_cast<void>(Value()), true)>; };
+
 // Writes the JSON text of one schema.
 class Schema {
   public:
@@ -47,6 +51,14 @@ class Schema {
         Schema schema("followed");
         schema.add(R"(,"type":)").type<Item>();
         return schema.finish();
+    }
+
+    // Whether a struct inside a value has a default that is neither a constant nor empty.
+    template <class Value> MOTET_DETAIL_RARELY static bool has_computed_parts() {
+        Schema schema("");
+        schema.type<Value>();
+        schema.finish();
+        return schema.has_computed_parts_;
     }
 
   private:
@@ -250,7 +262,7 @@ class Schema {
                 if constexpr (requires { Value::motet_computes_defaults; }) {
                     add(R"(,"computed-default":true)");
                 } else if (fields_of<Value>[i].has_default) {
-                    default_value(&write_default<Value>, i);
+                    default_value(&write_default<Value>, i, Constant<Value>);
                 }
             }
             add("}");
@@ -269,7 +281,8 @@ class Schema {
 
     // A default that differs between two new structs is computed, and so is one that JSON cannot show.
     template <class = void>
-    MOTET_DETAIL_RARELY void default_value(void (*write)(Buffer &, std::size_t), std::size_t position) {
+    MOTET_DETAIL_RARELY void default_value(void (*write)(Buffer &, std::size_t), std::size_t position,
+                                           bool is_constant) {
         const auto json = [&]() -> std::string {
             try {
                 Buffer buffer;
@@ -290,10 +303,13 @@ class Schema {
         const bool varies = value != json();
         add(value.empty() || varies ? R"(,"computed-default":true)" : R"(,"default":)" + value);
         add(varies ? R"(,"varies":true)" : "");
+        const bool is_empty = std::string_view(R"( 0 0.0 false null "" [] {} )").contains(" " + value + " ");
+        has_computed_parts_ = has_computed_parts_ || varies || !(is_constant || is_empty);
     }
 
     std::string text_;
     std::vector<Record> records_;
+    bool has_computed_parts_ = false;
 };
 
 using MakeSchema = std::string (*)();

@@ -6,12 +6,16 @@
 #include <motet/exception.hpp>
 #include <motet/scanner.hpp>
 
+#include <algorithm>
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <new>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
+#include <variant>
 
 namespace motet::detail {
 
@@ -35,7 +39,125 @@ class MapEntries : private Scanner {
         skip();
         return as_text(rest.first(rest.size() - left_.size()));
     }
+
+    // Takes entries up to that of a field, by its present or a former name. Returns false if there is none.
+    bool find(const Field &field) {
+        while (!at_end()) {
+            const Head key = next();
+            const std::string_view name = key.kind == Kind::text ? characters(key.value) : (skip_rest(key), "");
+            skip();
+            const auto matches = [&](std::string_view other) { return same_name(name, other); };
+            if (matches(field.name) || std::any_of(field.was.begin(), field.was.end(), matches)) {
+                return true;
+            }
+        }
+        return false;
+    }
 };
+
+template <class Value> std::string encoding(const Value &value, const char *name) {
+    return encode(value, name, [](Bytes bytes) { return std::string(as_text(bytes)); });
+}
+
+template <class Value>
+inline constexpr bool has_parts =
+    form_of<Value> == Form::optional || form_of<Value> == Form::variant || form_of<Value> == Form::list ||
+    form_of<Value> == Form::map || form_of<Value> == Form::tuple || form_of<Value> == Form::record;
+template <class Value> inline constexpr bool has_parts<const Value> = false;
+template <> inline constexpr bool has_parts<std::monostate> = false;
+
+// Gives each std::shared_ptr inside a value a content of its own, as a load would. All other parts stay in their place.
+template <class Value> void unshare(Value &value, motet_system_t *system, const char *name) {
+    [[maybe_unused]] const auto each = [&](auto &...parts) { (detail::unshare(parts, system, name), ...); };
+    if constexpr (!has_parts<Value>) {
+    } else if constexpr (form_of<Value> == Form::optional) {
+        if constexpr (requires { value.use_count(); }) {
+            if (value.use_count() > 1) {
+                return decode_into(value, system, as_bytes(encoding(value, name)), name);
+            }
+        }
+        if (value) {
+            each(*value);
+        }
+    } else if constexpr (form_of<Value> == Form::variant) {
+        std::visit(each, value);
+    } else if constexpr (form_of<Value> == Form::tuple) {
+        std::apply(each, value);
+    } else if constexpr (form_of<Value> == Form::record) {
+        if constexpr (HasFields<Value>) {
+            value.motet_use_fields(each);
+        }
+    } else if constexpr (form_of<Value> == Form::map) {
+        if constexpr (has_parts<typename Value::mapped_type>) {
+            for (auto &&entry : value) {
+                each(entry.second);
+            }
+        }
+    } else if constexpr (has_parts<typename Value::value_type>) {
+        for (auto &item : value) {
+            each(item);
+        }
+    }
+}
+
+// Whether an initial value is empty, or that of a new object which the compiler can make.
+template <class Value> bool is_constant(const Value &value) {
+    if constexpr (std::is_empty_v<Value>) {
+        return true;
+    } else if constexpr (form_of<Value> == Form::optional) {
+        return !value;
+    } else if constexpr (form_of<Value> == Form::variant) {
+        return value.index() == 0 && detail::is_constant(std::get<0>(value));
+    } else if constexpr (Container<Value> && !is_std_array<Value>) {
+        return value.begin() == value.end();
+    } else if constexpr (Constant<Value>) {
+        try {
+            return encoding(value, "") == encoding(Value(), "");
+        } catch (const Error &) {  // an enum need not have a member for 0
+            return false;
+        }
+    } else {
+        bool are_all = form_of<Value> == Form::record;
+        for_each_field(value, [&](auto, const auto &field) { are_all = are_all && detail::is_constant(field); });
+        return are_all;
+    }
+}
+
+// Which fields of a class have had an initial value that is not constant. A later one can be zero by chance.
+template <class Class> inline std::array<std::atomic<bool>, fields_of<Class>.size()> computed_fields{};
+
+template <class Class> constexpr auto list_declared_constants() {
+    std::array<bool, fields_of<Class>.size()> are_listed{};
+    if constexpr (requires { Class::motet_constant_defaults; }) {
+        const auto members = split_names<fields_of<Class>.size()>(Class::motet_field_names);
+        for (std::size_t i = 0; i != members.size(); ++i) {
+            are_listed[i] = position_in(Class::motet_constant_defaults, members[i]) >= 0;
+        }
+    }
+    return are_listed;
+}
+
+// Takes a new object. Returns whether any field is known to be computed.
+template <class Class> bool note_computed(const Class &object) {
+    static constexpr auto are_declared = list_declared_constants<Class>();
+    bool has_any = false;
+    std::size_t position = 0;
+    for_each_field(object, [&](auto, const auto &field) {
+        std::atomic<bool> &is_computed = computed_fields<Class>[position];
+        if (!are_declared[position++] && !is_computed && !detail::is_constant(field)) {
+            is_computed = true;
+        }
+        has_any = has_any || is_computed;
+    });
+    return has_any;
+}
+
+template <class Class, class... Arguments> void note_sample(const Arguments &...arguments) {
+    try {
+        note_computed(Class(arguments...));
+    } catch (...) {  // each instance reports that itself
+    }
+}
 
 // Returns a map with those entries of `wanted` that differ from `present`. Both encode the fields of the same class.
 inline std::string differing_fields(std::string_view wanted, std::string_view present) {
@@ -101,6 +223,9 @@ class StoredFields {
     void finish(motet_context_t *context, bool may_have_changed) {
         const bool was_erased = std::exchange(was_erased_, false);
         const motet_ref_t *actor = motet_context_self(context);
+        if (may_have_changed) {
+            unshare(motet_context_system(context));
+        }
         has_replaced_ = (may_have_changed || was_erased) && encode(kept_, is_durable_ ? nullptr : &replaced_);
         const bool has_changed = has_replaced_ || must_store_default(context);
         if (is_durable_ && (has_changed || motet_step_must_save(actor, MOTET_STEP_CURRENT) != 0)) {
@@ -126,7 +251,7 @@ class StoredFields {
     }
 
     // Whether the next instance could begin with other values, so that those of this one must be stored.
-    [[nodiscard]] bool has_computed_defaults() const { return usual_ != nullptr || has_varying_parts_; }
+    [[nodiscard]] bool has_computed_defaults() const { return has_computed_fields_ || has_computed_parts_; }
 
     // Gives the fields their initial values, and deletes the stored state.
     void erase(motet_context_t *context) {
@@ -149,21 +274,12 @@ class StoredFields {
           type_(is_durable_ ? check_number(type_of_state(motet_context_system(context)), name) : 0) {}
     ~StoredFields() = default;
 
-    // has_differed: whether an object of the class has ever differed from its sample. A later one can equal that by
-    // chance, so the sample then proves nothing.
-    void keep_initial_values(const std::string &usual, std::atomic<bool> &has_differed, bool (*has_varying_parts)()) {
-        static const std::string no_sample;
-        has_varying_parts_ = is_durable_ && has_varying_parts();
+    void keep_initial_values(motet_context_t *context, bool has_computed_fields, bool (*has_computed_parts)()) {
+        has_computed_fields_ = is_durable_ && has_computed_fields;
+        has_computed_parts_ = is_durable_ && has_computed_parts();
+        unshare(motet_context_system(context));
         encode(initial_);
         kept_ = initial_;
-        if (is_durable_ && usual != initial_) {
-            usual_ = &usual;
-            if (!usual.empty()) {
-                has_differed = true;
-            }
-        } else if (is_durable_ && has_differed) {
-            usual_ = &no_sample;
-        }
     }
 
   private:
@@ -171,6 +287,9 @@ class StoredFields {
     // previous bytes, unless it is nullptr.
     virtual bool encode(std::string &bytes, std::string *earlier = nullptr) const = 0;
     virtual void decode(motet_system_t *system, Bytes bytes) = 0;
+    virtual void unshare(motet_system_t *system) = 0;
+    // stored: a state that load() has accepted, or nothing.
+    virtual bool lacks_computed(std::string_view stored) const = 0;
     // Decodes the state that the engine has, if there is one. copy: gets its bytes, unless it is nullptr.
     virtual void load(motet_context_t *context, std::string *copy) = 0;
 
@@ -208,19 +327,10 @@ class StoredFields {
 
     void reload(motet_context_t *context) {
         is_loaded_ = false;
-        std::string expected;  // the fields if the state has each computed one
-        const bool has_sample = usual_ != nullptr && !usual_->empty() && !has_varying_parts_;
+        std::string stored;
         try {
-            if (has_sample) {
-                restore(context, *usual_);
-                load(context, nullptr);
-                encode(expected);
-            }
             restore(context, initial_);
-            if (has_varying_parts_ && usual_ == nullptr) {
-                encode(expected);  // without a state, no default is missing
-            }
-            load(context, has_computed_defaults() && !has_sample ? &expected : nullptr);
+            load(context, has_computed_defaults() ? &stored : nullptr);
         } catch (const Error &error) {
             if (error.code() == Code::type_mismatch) {
                 throw Unreadable{error.what(), true};
@@ -228,15 +338,17 @@ class StoredFields {
             throw;
         }
         encode(kept_);
-        lacks_default_ = has_computed_defaults() && kept_ != expected;
+        lacks_default_ = (has_computed_fields_ && lacks_computed(stored)) ||
+                         (has_computed_parts_ && !stored.empty() && stored != kept_);
         is_loaded_ = true;
     }
 
-    // Leaves equal fields alone, because a cache or a paused stream may point into one of them.
+    // Leaves equal fields in their place, because a paused stream may point into one of them.
     void restore(motet_context_t *context, const std::string &bytes) {
         std::string changes = bytes;
         try {
             std::string now = bytes;
+            unshare(motet_context_system(context));
             if (!encode(now)) {
                 return;
             }
@@ -246,43 +358,30 @@ class StoredFields {
         decode(motet_context_system(context), as_bytes(changes));
     }
 
-    std::string initial_;                 // the fields as the constructor has left them
-    std::string kept_;                    // the fields as the last finished handler has left them
-    std::string replaced_;                // kept_ before its last change, if the class is not durable
-    const void *paused_ = nullptr;        // the coroutine that has run last, if it waits
-    const std::string *usual_ = nullptr;  // see sample_fields(); nullptr if no default is known to be computed
+    std::string initial_;           // the fields as the constructor has left them
+    std::string kept_;              // the fields as the last finished handler has left them
+    std::string replaced_;          // kept_ before its last change, if the class is not durable
+    const void *paused_ = nullptr;  // the coroutine that has run last, if it waits
     bool is_durable_;
     motet_type_t type_;
-    bool is_open_ = false;            // the fields may differ from kept_
-    bool has_replaced_ = false;       // the last finish() has changed kept_
-    bool was_erased_ = false;         // even a const method can do that
-    bool is_loaded_ = false;          // kept_ has what the engine has
-    bool is_stopping_ = false;        // it is not durable, and PostStop has begun
-    bool lacks_default_ = false;      // the state lacks a computed one
-    bool has_varying_parts_ = false;  // a struct inside the state has one, which no sample shows in an empty container
+    bool is_open_ = false;              // the fields may differ from kept_
+    bool has_replaced_ = false;         // the last finish() has changed kept_
+    bool was_erased_ = false;           // even a const method can do that
+    bool is_loaded_ = false;            // kept_ has what the engine has
+    bool is_stopping_ = false;          // it is not durable, and PostStop has begun
+    bool lacks_default_ = false;        // the state lacks a computed one
+    bool has_computed_fields_ = false;  // the class has one
+    bool has_computed_parts_ = false;   // a struct inside the state has one
 };
-
-// Returns the encoded fields of a new object. An instance that begins with other ones has computed defaults. The result
-// is empty if there is no such sample, and then each default counts as computed.
-template <class Class, class... Arguments> std::string sample_fields(const Arguments &...arguments) {
-    try {
-        Class sample(arguments...);
-        return encode(State<Class>{&sample}, "", [](Bytes bytes) { return std::string(as_text(bytes)); });
-    } catch (...) {  // each instance reports that itself
-        return {};
-    }
-}
 
 template <class Class> class StoredFieldsOf final : public StoredFields {
   public:
-    // usual: outlives this object.
-    StoredFieldsOf(Class &object, motet_context_t *context, const std::string &usual)
+    StoredFieldsOf(Class &object, motet_context_t *context, bool has_constant_defaults)
         : StoredFields(context, &type_of<State<Class>>, name) {
         state_.object = &object;
-        static std::atomic<bool> has_differed = false;
-        keep_initial_values(usual, has_differed, [] {
-            static const bool varies = schema_of<State<Class>>().find(R"("varies":true)") != std::string::npos;
-            return varies;
+        keep_initial_values(context, !has_constant_defaults && note_computed(object), [] {
+            static const bool has_any = Schema::has_computed_parts<State<Class>>();
+            return has_any;
         });
         if constexpr (has_rows<Class>) {
             RowsOf<Class>::bind(object, motet_context_system(context));
@@ -306,6 +405,21 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
     }
 
     void decode(motet_system_t *system, Bytes bytes) override { decode_into(state_, system, bytes, name); }
+
+    void unshare(motet_system_t *system) override {
+        if constexpr (HasFields<Class>) {
+            state_.motet_use_fields([&](auto &...fields) { (detail::unshare(fields, system, name), ...); });
+        }
+    }
+
+    bool lacks_computed(std::string_view stored) const override {
+        for (std::size_t i = 0; i != fields_of<Class>.size(); ++i) {
+            if (computed_fields<Class>[i] && (stored.empty() || !MapEntries(stored).find(fields_of<Class>[i]))) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     // Rejects a state of another class, or one that does not fit, so that no method can overwrite it.
     void load(motet_context_t *context, std::string *copy) override {
@@ -345,7 +459,7 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
 
 // Stands in for StoredFields in an actor that is not an Entity.
 struct NoFields {
-    NoFields(const auto &, motet_context_t *, const std::string &) {}
+    NoFields(const auto &, motet_context_t *, bool) {}
 };
 
 template <class Class> using FieldsFor = std::conditional_t<is_entity<Class>, StoredFieldsOf<Class>, NoFields>;
