@@ -111,6 +111,8 @@ class Release:
             count: int = 0
             stops: int = 0
             last: datetime.datetime | None = None  # each step gives it a zone, which the store drops
+            one: dict[str, bool] = {}
+            other: dict[str, bool] = {}  # each step makes it the same object as `one`, which a load does not
             journal: motet.RowList[Step]
             tags: motet.RowMap[str]
             seats: motet.RowList[Seat]
@@ -195,6 +197,9 @@ class Release:
                 self._issue(cell, child)
             cell.count += 1
             drifts, cell.last = bool(cell.last and cell.last.utcoffset()), context.now.astimezone(ZONE)
+            cell.one["step"] = True
+            drifts, cell.other = drifts or bool(cell.other), cell.one
+            cell.one.clear()
             at = self.stage.time_of(context.now)
             cell.journal.append(Step(cell.count, id, at, len(load), outcome, tags, drifts, mark))
         return cell.count

@@ -29,7 +29,8 @@ var (
 type (
 	Cell struct {
 		Count, Stops  int64
-		Last          *time.Time // Each step gives it a zone, which the store drops.
+		Last          *time.Time      // Each step gives it a zone, which the store drops.
+		One, Other    map[string]bool // Each step makes them one map, which a load does not.
 		Journal       motet.RowList[Step]
 		Tags          motet.RowMap[string]
 		Seats, Prices motet.RowList[Seat]
@@ -236,6 +237,9 @@ func (c *Cell) perform(ctx *motet.EntityContext, item *Item, load, outcome strin
 		}
 		c.Count++
 		step.Number, step.Drifts = c.Count, c.Last != nil && c.Last.Location() != time.UTC
+		c.One["step"] = true
+		step.Drifts, c.Other = step.Drifts || len(c.Other) > 0, c.One
+		clear(c.One)
 		c.Last = new(ctx.Now().In(time.FixedZone("", 10*60*60)))
 		c.Journal.Append(ctx, step)
 		return end(ctx, item, run)

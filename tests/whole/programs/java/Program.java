@@ -3,6 +3,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -156,6 +157,9 @@ public class Program {
         @Nullable
         Instant last; // The other languages give it a zone. An Instant has none, so it cannot drift.
 
+        Map<String, Boolean> one = new HashMap<>();
+        Map<String, Boolean> other = new HashMap<>(); // Each step makes it the same as one, which a load does not.
+
         final RowList<Step> journal = new RowList<>();
         final RowMap<String> tags = new RowMap<>();
         final RowList<Seat> seats = new RowList<>();
@@ -237,8 +241,12 @@ public class Program {
                 if (item.has("marks")) exchangeMark(item.id());
                 item.items("then").forEach(this::issue);
                 last = context.now();
+                one.put("step", true);
+                boolean drifts = !other.isEmpty();
+                one.clear();
+                other = one;
                 journal.append(
-                        new Step(++count, item.id(), Stage.timeOf(last), load.length(), outcome, seen, false, mark));
+                        new Step(++count, item.id(), Stage.timeOf(last), load.length(), outcome, seen, drifts, mark));
                 end(item, run);
                 return count;
             }
