@@ -147,7 +147,7 @@ void CallKeys::Lease::end(bool is_certain) {
         }
     }
     if (is_certain && passive_) {
-        keys.carry(*std::exchange(passive_, std::nullopt));
+        keys.carry(std::exchange(passive_, std::nullopt).value());
     } else if (place_) {
         keys.free(*place_);
     }

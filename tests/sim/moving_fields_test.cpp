@@ -138,21 +138,22 @@ class Counters {
 
     std::vector<std::string> list(const std::string &prefix = "", int limit = 0) {
         std::vector<std::string> all;
-        std::optional<Page> page = Page();
+        Page page{};
         do {
-            const ByteVector request = encode_body<PageRequestKeys>(prefix, page->next_page_token, limit);
-            page.reset();
-            const auto done = [&page](const Status &status, Envelope *reply) {
+            const ByteVector request = encode_body<PageRequestKeys>(prefix, page.next_page_token, limit);
+            bool is_done = false;
+            const auto done = [&](const Status &status, Envelope *reply) {
                 EXPECT_TRUE(status.ok()) << status.message();
                 page = reply ? decode<Page>(reply->payload()).value() : Page();
                 reply ? reply->destroy() : void();
+                is_done = true;
             };
             EXPECT_TRUE(
                 Ask::send(nodes[1]->system(), *entity("a"), types::list_keys, request, 100 * kSecond, {}, done).ok());
-            EXPECT_TRUE(soon([&] { return page.has_value(); }));
-            EXPECT_TRUE(page->next_page_token.empty() || std::ssize(page->keys) == (limit ? limit : 1000));
-            std::ranges::copy(page->keys, std::back_inserter(all));
-        } while (!page->next_page_token.empty());
+            EXPECT_TRUE(soon([&] { return is_done; }));
+            EXPECT_TRUE(page.next_page_token.empty() || std::ssize(page.keys) == (limit ? limit : 1000));
+            std::ranges::copy(page.keys, std::back_inserter(all));
+        } while (!page.next_page_token.empty());
         return all;
     }
 

@@ -1,5 +1,7 @@
 package motettest
 
+//lint:file-ignore U1000 Only reflection looks at the private fields of these classes.
+
 import (
 	"database/sql"
 	"fmt"

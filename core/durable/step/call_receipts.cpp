@@ -65,6 +65,7 @@ static store::Millis expiry_of_receipt(Nanos lasts, const Layout &layout, store:
 
 std::vector<store::Receipt> receipts_of(const CarriedReplies &carried, const Layout &layout, store::Millis now) {
     std::vector<store::Receipt> receipts;
+    receipts.reserve(carried.replies.size());
     for (const PassiveReply &each : carried.replies) {
         receipts.push_back(receipt_of({std::string(each.path), {each.key.begin(), each.key.end()}}, each.id,
                                       expiry_of_receipt(carried.lasts, layout, now), each.type, each.data));

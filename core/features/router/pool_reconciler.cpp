@@ -125,7 +125,7 @@ void PoolReconciler::drain(Cell &pool) {
         if (shared) {
             shared->leave(*routee);  // waits for the message that it is being given
         }
-        routee->deliver_unbounded(Envelope::certain(types::poison_pill, {}, nullptr, *stop_cause_));
+        routee->deliver_unbounded(Envelope::certain(types::poison_pill, {}, nullptr, stop_cause_.value()));
     }
 }
 

@@ -4,6 +4,7 @@
 
 namespace motet {
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): it does not see that try_emplace() moves the cell
 void Aliases::add(const ActorRef &other, Ptr<Cell> cell) {
     std::string path = other.full_path();
     sweep_if_due();

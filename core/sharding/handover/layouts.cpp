@@ -50,8 +50,11 @@ Layouts::Lookup Layouts::look_up(const std::string &path, uint32_t layout, Nanos
 
 std::optional<ByteVector> Layouts::answer(Bytes question) const {
     const std::optional<LayoutMessage> asked = decode<LayoutMessage>(question);
+    if (!asked) {
+        return std::nullopt;
+    }
     const std::lock_guard lock(mutex_);
-    const auto own = asked ? own_.find(asked->partitions) : own_.end();
+    const auto own = own_.find(asked->partitions);
     if (own == own_.end() || own->second.hash != asked->layout) {
         return std::nullopt;
     }
@@ -60,8 +63,11 @@ std::optional<ByteVector> Layouts::answer(Bytes question) const {
 
 void Layouts::on_answer(Bytes answer) {
     std::optional<LayoutMessage> message = decode<LayoutMessage>(answer);
+    if (!message) {
+        return;
+    }
     const std::lock_guard lock(mutex_);
-    const auto other = message ? others_.find(message->partitions) : others_.end();
+    const auto other = others_.find(message->partitions);
     if (other != others_.end() && other->second.hash == message->layout) {
         other->second.values = std::move(message->values);
     }

@@ -116,9 +116,12 @@ void list_live_keys(Context &context, int partitions) {
     constexpr int32_t kReserve = 32;
     constexpr Nanos kLongest = 3600 * kSecond;  // the deadline of the request comes first
     const std::optional<durable::KeyRequest> wanted = durable::read_key_request(context);
-    durable::OwnedEnvelope request(wanted ? context.envelope()->copy() : nullptr);
+    if (!wanted) {
+        return;
+    }
+    durable::OwnedEnvelope request(context.envelope()->copy());
     if (!request) {
-        return wanted ? context.drop(Code::NO_MEMORY) : void();
+        return context.drop(Code::NO_MEMORY);
     }
     hold_ask(*request);
     const int32_t share = std::min(wanted->limit, 2 * wanted->limit / partitions + kReserve);

@@ -36,7 +36,7 @@ std::vector<store::TableRef> unknown_tables_of(DurableActor &actor) {
 
 // A read fails with FAILED if its table is gone, and then there is nothing to protect.
 void find_unknown_rows(DurableActor &actor, std::vector<store::TableRef> tables,
-                       std::function<void(std::string)> then) {
+                       const std::function<void(std::string)> &then) {
     if (tables.empty()) {
         return then({});
     }

@@ -13,6 +13,7 @@ std::vector<store::TableRef> unknown_tables_of(DurableActor &actor);
 
 // Calls `then` on the writer's thread with the name of a collection in which the actor has a row, or with an empty
 // text. It is not called if the actor has lost its load meanwhile.
-void find_unknown_rows(DurableActor &actor, std::vector<store::TableRef> tables, std::function<void(std::string)> then);
+void find_unknown_rows(DurableActor &actor, std::vector<store::TableRef> tables,
+                       const std::function<void(std::string)> &then);
 
 }  // namespace motet::durable

@@ -216,6 +216,7 @@ class SiblingsTest : public RestartTest {
     std::vector<Ptr<Cell>> fail_at_once(const std::vector<Code> &codes, const Supervision &supervision) {
         parent = start("parent");
         std::vector<Ptr<Cell>> all;
+        all.reserve(codes.size());
         for (size_t i = 0; i < codes.size(); ++i) {
             all.push_back(start(std::to_string(i), supervision, parent.get()));
         }

@@ -43,7 +43,8 @@ public class Puppet implements Actor {
         system.events().subscribe(observer, DeadLetter.class);
         IO.println(system.address());
         Thread.ofPlatform().daemon().start(() -> {
-            while (IO.readln() instanceof String order) {
+            for (String line = IO.readln(); line != null; line = IO.readln()) {
+                String order = line;
                 Thread.ofPlatform().daemon().start(() -> converse(null, order, "order"));
             }
         });
@@ -148,7 +149,7 @@ public class Puppet implements Actor {
     }
 
     private static Object message(String[] command) {
-        String[] values = command[3].split(" ");
+        String[] values = command[3].split(" ", -1);
         return switch (command[2]) {
             case "do" -> new Do(Long.parseLong(values[0]), "x".repeat(Integer.parseInt(values[1])));
             case "note" -> new Note(command[3]);

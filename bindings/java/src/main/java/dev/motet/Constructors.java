@@ -108,7 +108,7 @@ final class Constructors {
                 isConstant = true;
             } else {
                 isTangled |=
-                        each instanceof StackInstruction && each.opcode() != Opcode.DUP && each.opcode() != Opcode.POP
+                        (each instanceof StackInstruction && each.opcode() != Opcode.DUP && each.opcode() != Opcode.POP)
                                 || each instanceof BranchInstruction
                                 || each instanceof TableSwitchInstruction
                                 || each instanceof LookupSwitchInstruction;
@@ -138,8 +138,8 @@ final class Constructors {
     /** A static field of the program can be computed once in each process. */
     private boolean isConstant(FieldInstruction field) throws ClassNotFoundException {
         return field.owner().asInternalName().startsWith("java/")
-                || field.typeSymbol().equals(field.owner().asSymbol())
-                        && (classOf(field.owner()).isEnum() || field.name().equalsString("INSTANCE"));
+                || (field.typeSymbol().equals(field.owner().asSymbol())
+                        && (classOf(field.owner()).isEnum() || field.name().equalsString("INSTANCE")));
     }
 
     /** Returns whether this is the constructor of a record, and adds only constants to its arguments. */
