@@ -26,12 +26,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [gate, extended, whole, asan, tsan, fuzz, network, postgres, upgrade, services, browser, docs, search, long, install, packages, arm64, debian]
+        suite: [gate, extended, lint, whole, asan, tsan, fuzz, network, postgres, upgrade, services, browser, docs, search, long, install, packages, arm64, debian]
     steps:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0  # the suite upgrade builds an earlier commit
+          fetch-depth: 0  # the gate and the suites lint and upgrade read earlier commits
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
         with:
