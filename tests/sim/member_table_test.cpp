@@ -358,7 +358,8 @@ TEST(MemberTable, ANodeWithAnotherProtocolGivesUpWithTheReasonAndRemovesNoMember
     TableCluster cluster(14, 2);
     const auto rows = [&] { return cluster.simulation.table.content("Sim").rows.size(); };
     const auto refuse = [&](uint8_t node, uint8_t by) {
-        cluster.nodes[node]->cluster()->refused(Simulation::address(by, "Sim"), Code::VERSION_MISMATCH, "Motet 7.8.9");
+        cluster.nodes[node]->cluster()->refused(Simulation::address(by, "Sim"), Code::VERSION_MISMATCH, "Motet 7.8.9",
+                                                Reason::none);
     };
     for (const uint8_t joiner : {3, 4}) {
         cluster.cut(1, joiner);

@@ -248,7 +248,7 @@ TEST(Cluster, ARefusalReachesWaitingCalls) {
     DirectWire wire;
     WiredNode one(wire, 1001, {{"cluster.seed-nodes", kTwo}});
     one.subscribe();
-    one.cluster->refused(Address::parse(kTwo).value(), Code::VERSION_MISMATCH, "it speaks version 9");
+    one.cluster->refused(Address::parse(kTwo).value(), Code::VERSION_MISMATCH, "it speaks version 9", Reason::none);
     const Status refused = one.cluster->wait_up(60 * kSecond);
     EXPECT_EQ(refused.code(), Code::JOIN_REFUSED);
     EXPECT_NE(refused.message().find("it speaks version 9"), std::string::npos);
@@ -259,7 +259,8 @@ TEST(Cluster, ARefusalReachesWaitingCalls) {
 TEST(Cluster, ARefusalIsTheReasonAfterTheEndToo) {
     DirectWire wire;
     WiredNode one(wire, 1001, {{"cluster.seed-nodes", kTwo}});
-    one.cluster->refused(Address::parse(kTwo).value(), Code::INCOMPATIBLE, "its configuration does not fit");
+    one.cluster->refused(Address::parse(kTwo).value(), Code::INCOMPATIBLE, "its configuration does not fit",
+                         Reason::none);
     EXPECT_TRUE(one.cluster->leave(one.address()).ok());
     for (int i = 0; i < 2; ++i) {
         const Status refused = one.cluster->wait_up(60 * kSecond);
