@@ -22,7 +22,7 @@ final class Sample {
     final boolean isUntouched;
 
     Sample(Supplier<? extends Entity<?>> factory) {
-        Map<Entity<?>, List<StackFrame>> callers = new IdentityHashMap<>();
+        IdentityHashMap<Entity<?>, List<StackFrame>> callers = new IdentityHashMap<>();
         // Unlike a method reference, this lambda has a frame, which ends those of the factory.
         entity = ScopedValue.where(CALLERS, callers).call(() -> factory.get());
         isUntouched =
