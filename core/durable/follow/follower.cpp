@@ -97,7 +97,8 @@ class Follower final : public RefCounted {
             return OwnedEnvelope(reply).reset();
         }
         const Ptr<Follower> first = followers.front();
-        const auto page = reply ? first->open_page(OwnedEnvelope(reply)) : Status(status.code(), status.message());
+        const auto page = reply ? first->open_page(OwnedEnvelope(reply))
+                                : Status(status.code(), status.message()).with(status.reason());
         if (!page.ok()) {
             for (const Ptr<Follower> &each : followers) {
                 reply ? each->fail(page.status()) : each->recover(page.status());
