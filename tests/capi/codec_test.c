@@ -1,6 +1,7 @@
 /* Payloads by codec: the codec in a type name, and conversion to and from JSON. */
 #include "check.h"
 
+#include <motet/binding/support.h>
 #include <msgpack.h>
 
 static void codec_in_a_name(void) {
@@ -84,6 +85,9 @@ static void refusals(void) {
     CHECK_ERROR(MOTET_E_MALFORMED, "column 4", motet_json_to_msgpack((const uint8_t *)"[1,", 3, &bytes));
     CHECK(bytes == NULL);
     CHECK_ERROR(MOTET_E_MALFORMED, "binaries", motet_json_from_msgpack((const uint8_t *)"\xc4\x01x", 3, &bytes));
+    CHECK_OK(motet_json_for_people((const uint8_t *)"\x81\x07\xc4\x01x", 5, &bytes));
+    CHECK_TEXT("{\"7\":\"eA==\"}", (const char *)motet_bytes_data(bytes));
+    motet_bytes_free(bytes);
     CHECK_ERROR(MOTET_E_INVALID, "data", motet_json_from_msgpack(NULL, 1, &bytes));
     CHECK_ERROR(MOTET_E_INVALID, "data", motet_msgpack_check(NULL, 1));
     CHECK_ERROR(MOTET_E_INVALID, "out", motet_json_from_msgpack(NULL, 0, NULL));
