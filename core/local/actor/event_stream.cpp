@@ -37,8 +37,8 @@ Result<std::vector<TypeRange>> EventStream::named(const TypeTable &types, std::s
             ranges.push_back(events);
         }
     }
-    if (is_one_event) {
-        return std::vector<TypeRange>{{*type, *type}};
+    if (is_one_event) {  // a program can have a type with the name of a topic, such as members
+        ranges.push_back({*type, *type});
     }
     if (!ranges.empty()) {
         return ranges;

@@ -109,6 +109,13 @@ TEST_F(EventStreamTest, ATopicStandsForItsTypes) {
     EXPECT_FALSE(stream().has_subscribers(types::join_refused));
 }
 
+TEST_F(EventStreamTest, ATypeOfTheProgramDoesNotHideATopicOfItsName) {
+    const TypeId own = system->types().intern("remoting").value();
+    const std::vector<TypeRange> named = EventStream::named(system->types(), "remoting").value();
+    EXPECT_LT(named.front().last, types::first_user);
+    EXPECT_TRUE(named.back().contains(own));
+}
+
 TEST_F(EventStreamTest, MembersAreExactlyTheChangesOfAMember) {
     const Result<std::vector<TypeRange>> members = EventStream::named(system->types(), "members");
     ASSERT_TRUE(members.ok());
