@@ -200,8 +200,12 @@ def test_only_literals_and_what_is_made_of_them_are_constants():
         has_won: bool = STARTED.year < 0
         years: list[Limits] = [Limits(STARTED.year)]
         overridden = STARTED.month
+        if STARTED.year > 2000:
+            plan: str = "new"
+        else:
+            plan: str = "old"
 
-    assert computed_in(Mixed) == {"inherited", "overridden", "year", "since", "code", "has_won", "years"}
+    assert computed_in(Mixed) == {"inherited", "overridden", "year", "since", "code", "has_won", "years", "plan"}
 
 
 def test_without_a_source_only_empty_defaults_are_constants():

@@ -68,7 +68,7 @@ def _body_of(cls: type) -> ast.AST:
 
 
 def _assigned(block: ast.AST, name: str) -> Iterator[ast.expr]:
-    """Yields each expression that a body gives to a name. It can have branches."""
+    """Yields each expression that a body gives to a name. In a branch or loop, that is the name, as for a variable."""
     for node in ast.iter_child_nodes(block):
         match node:
             case ast.AnnAssign(ast.Name(target), value=ast.expr() as value) | ast.Assign([ast.Name(target)], value):
@@ -79,7 +79,7 @@ def _assigned(block: ast.AST, name: str) -> Iterator[ast.expr]:
             case ast.FunctionDef() | ast.AsyncFunctionDef() | ast.ClassDef():
                 pass
             case _:
-                yield from _assigned(node, name)
+                yield from (ast.Name(name) for _ in _assigned(node, name))
 
 
 class _Judge:
