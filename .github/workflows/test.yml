@@ -26,7 +26,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [gate, extended, lint, gcc, whole, asan, tsan, fuzz, network, postgres, upgrade, services, browser, docs, search, long, install, packages, arm64, debian]
+        suite: [gate, extended, lint, gcc, whole, planted, asan, tsan, fuzz, network, postgres, upgrade, services, browser, docs, search, long, install, packages, arm64, debian]
     steps:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4

@@ -30,3 +30,4 @@ add_whole_test(actors/real/url ${actors} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/acto
 add_whole_test(actors/real/seeds ${actors} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/actors/real/seeds.json --real)
 set_tests_properties(whole/actors/seeds/more whole/actors/planted whole/actors/real/url whole/actors/real/seeds
     PROPERTIES LABELS whole TIMEOUT 1800)
+set_tests_properties(whole/planted whole/actors/planted PROPERTIES LABELS planted)  # they test the test
