@@ -103,7 +103,7 @@ class Inbox {
         Envelope *envelope = nullptr;
         bool again = false;
         bool is_scheduled = false;  // an input gate has kept it for this time, as a timer would
-        bool is_admitted = false;  // the input gate has done what admit() does
+        bool is_admitted = false;   // the input gate has done what admit() does
     };
     Popped pop();
 
