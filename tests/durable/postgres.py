@@ -222,8 +222,22 @@ class Postgres:
         wait_until(lambda: self.sql("SELECT pg_get_wal_replay_pause_state()") == "paused", "paused its replay")
 
     def promote(self):
-        self.sql("SELECT pg_wal_replay_resume()")
-        assert self.sql(f"SELECT pg_promote(true, {PATIENCE})") == "t"
+        """Ends the sessions that hold up the replay. A pooler can keep one in mid-query until it sees a new primary."""
+        self.sql("SELECT pg_wal_replay_resume(); SELECT pg_promote(false)")
+        is_held_up = """EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+            AND (wait_event_type IN ('Lock', 'BufferPin') OR wait_event LIKE 'RecoveryConflict%'))"""
+        others = "backend_type = 'client backend' AND pid <> pg_backend_pid()"
+
+        def is_promoted():
+            self.sql(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE {others} AND {is_held_up}")
+            return self.sql("SELECT pg_is_in_recovery()") == "f"
+
+        try:
+            wait_until(is_promoted, "been promoted")
+        except TimeoutError as error:
+            error.add_note(self.sql("SELECT backend_type, state, wait_event, query FROM pg_stat_activity"))
+            error.add_note(self.log()[-4000:])
+            raise
 
     def sql(self, statement, through=None):
         """Returns the rows as lines, with | between their values. through: a pooler."""

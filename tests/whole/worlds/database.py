@@ -72,8 +72,8 @@ class Database:
     def _start_after(self, seconds: float):
         time.sleep(seconds)
         self.primary.start()
+        self._attach_both()  # first, because an old session of the pooler could hold up the replay
         self._lag_anew()  # a standby does not connect again while its replay is paused
-        self._attach_both()
 
     def _wait_for_standby(self, waits: bool):
         self.primary.sql(f"ALTER SYSTEM SET synchronous_standby_names = '{'*' if waits else ''}'")
