@@ -57,10 +57,7 @@ func (s *System) shareTrace(ctx context.Context, trace *Trace) context.Context {
 		return ctx
 	}
 	baggage, _ := madeText(func(out *uintptr) uintptr { return raw.Trace_baggage_header(s.handle, trace[:], out) })
-	var tracestate string
-	if trace.sampled() {
-		tracestate, _ = madeText(func(out *uintptr) uintptr { return raw.Trace_state(s.handle, trace[:], out) })
-	}
+	tracestate, _ := madeText(func(out *uintptr) uintptr { return raw.Trace_state(s.handle, trace[:], out) })
 	span := *trace
 	return s.bridge.Enter(ctx, trace.String(), tracestate, baggage, func(kind, text string, time int64, attributes map[string]any) bool {
 		if attributes == nil {

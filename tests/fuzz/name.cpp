@@ -26,9 +26,7 @@ MOTET_FUZZER(name, data, size) {
     envelope->destroy();
     require(hops.first.size() <= Hops::kKept && hops.first.size() <= hops.all, "no more hops than there were");
     if (const auto trace = TraceContext::from_traceparent(text)) {
-        TraceContext written = *trace;
-        written.flags &= TraceContext::kSampled;  // see to_traceparent()
-        require(TraceContext::from_traceparent(trace->to_traceparent()) == written, "a trace comes back as it was");
+        require(TraceContext::from_traceparent(trace->to_traceparent()) == trace, "a trace comes back as it was");
     }
     TraceContext::from_bytes(data, size);
     if (const Status named = check_actor_name(text); named.ok()) {

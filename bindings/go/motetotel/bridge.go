@@ -26,9 +26,7 @@ type Bridge struct{}
 func (Bridge) Current(ctx context.Context) (traceparent, tracestate, header string) {
 	if span := trace.SpanContextFromContext(ctx); span.IsValid() {
 		traceparent = "00-" + span.TraceID().String() + "-" + span.SpanID().String() + "-" + span.TraceFlags().String()
-		if span.IsSampled() {
-			tracestate = span.TraceState().String()
-		}
+		tracestate = span.TraceState().String()
 	}
 	var members []string
 	for _, member := range baggage.FromContext(ctx).Members() {

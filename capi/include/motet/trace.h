@@ -113,9 +113,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_state(motet_syst
                                                                       MOTET_GIVES motet_bytes_t **out);
 
 /* Makes a context of this system from the values of the headers traceparent, tracestate and baggage, without a new
- * span. Each can be empty. What is malformed or exceeds the limits is left out, and so is the tracestate of a trace
- * that is not sampled. out gets MOTET_TRACE_SIZE bytes, or none if nothing is left; free it with motet_bytes_free().
- * Errors: INVALID, CLOSED, FORKED. Since 0.1. */
+ * span. Each can be empty. What is malformed or exceeds the limits is left out. out gets MOTET_TRACE_SIZE bytes, or
+ * none if nothing is left; free it with motet_bytes_free(). Errors: INVALID, CLOSED, FORKED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent,
                                                                        const char *tracestate, const char *baggage,
                                                                        MOTET_GIVES motet_bytes_t **out);

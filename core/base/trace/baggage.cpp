@@ -57,23 +57,45 @@ constexpr std::string_view kTracestateKey = "$tracestate";
 
 bool is_tracestate(std::string_view member) { return key_of_member(member) == kTracestateKey; }
 
-// W3C asks that 512 bytes are passed on, and that a longer header loses whole entries from its end.
+// REQUIRES: the entry has no comma, and no blank at its ends.
+bool is_tracestate_entry(std::string_view entry) {
+    constexpr size_t kMaxPart = 256;
+    const std::string_view key = key_of_member(entry);
+    const std::string_view value = entry.substr(std::min(key.size() + 1, entry.size()));
+    const auto begins_key = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); };
+    const auto is_in_key = [&](char c) { return begins_key(c) || std::string_view("_-*/@").contains(c); };
+    const auto is_in_value = [](char c) { return c >= ' ' && c <= '~' && c != '='; };
+    return !key.empty() && key.size() <= kMaxPart && begins_key(key[0]) && std::ranges::all_of(key, is_in_key) &&
+           !value.empty() && value.size() <= kMaxPart && std::ranges::all_of(value, is_in_value);
+}
+
+// W3C asks that 512 bytes are passed on. A longer header loses whole entries from its end, but the long ones first.
 std::string fitting_tracestate(std::string_view header) {
-    constexpr size_t kMaxSize = 512;
-    std::string fitting;
+    constexpr size_t kMaxEntries = 32, kMaxSize = 512, kLongEntry = 128;
+    std::vector<std::string_view> entries;
+    size_t count = 0, size = 0;  // the size includes a comma behind each entry
     for (const std::string_view part : baggage_parts(header, ',')) {
         const std::string_view entry = without_blanks(part);
-        const size_t key = key_of_member(entry).size();
-        if (key == 0 || key + 1 >= entry.size() ||
-            std::ranges::any_of(entry, [](char c) { return c < ' ' || c > '~'; })) {
+        if (entry.empty()) {
             continue;
         }
-        if (fitting.size() + (fitting.empty() ? 0 : 1) + entry.size() > kMaxSize) {
-            break;
+        if (++count > kMaxEntries || !is_tracestate_entry(entry)) {
+            return {};
         }
-        fitting.append(fitting.empty() ? "" : ",").append(entry);
+        if (std::ranges::find(entries, key_of_member(entry), key_of_member) == entries.end()) {
+            entries.push_back(entry);
+            size += entry.size() + 1;
+        }
     }
-    return fitting;
+    for (const size_t above : {kLongEntry, size_t{0}}) {
+        for (auto each = entries.end(); each != entries.begin() && size > kMaxSize + 1;) {
+            if ((--each)->size() > above) {
+                size -= each->size() + 1;
+                each = entries.erase(each);
+            }
+        }
+    }
+    return joined(entries, ",");
 }
 
 Status too_much_baggage(const std::string &found) {

@@ -31,8 +31,8 @@ Result<std::string> baggage_member(std::string_view key, std::string_view value)
 // Returns the decoded value of a key, without its properties; empty if there is none.
 std::string baggage_value(std::string_view baggage, std::string_view key);
 
-// Returns the member for the value of a tracestate header; empty if nothing of it is valid. Entries beyond 512 bytes
-// are left out.
+// Returns the member for the value of a tracestate header; empty if that is empty or malformed. It leaves out repeated
+// keys, and entries beyond 512 bytes.
 std::string tracestate_member(std::string_view tracestate);
 
 // Return the value of that header, and the baggage without it.

@@ -1,5 +1,7 @@
 #include "core/base/trace/context.h"
 
+#include <algorithm>
+
 #include "core/base/text.h"
 
 namespace motet {
@@ -51,7 +53,8 @@ TraceContext TraceContext::root(Random &random, bool sampled) {
     context.trace_high = random.next();
     context.trace_low = nonzero(random);
     context.span = nonzero(random);
-    context.flags = sampled ? kSampled : 0;  // without kRandom, see to_traceparent()
+    // OpenTelemetry for Go up to 1.41 and for Rust up to 0.31 drop a trace with kRandom. So it is only passed on.
+    context.flags = sampled ? kSampled : 0;
     return context;
 }
 
@@ -89,13 +92,14 @@ TraceContext TraceContext::from_local_bytes(const uint8_t *bytes, size_t size) {
     return context.none() || context.span == 0 ? TraceContext{} : context;
 }
 
-// propagation.TraceContext of go.opentelemetry.io/otel 1.41.0 drops a trace whose flags are 03; 1.42.0 reads it.
 std::string TraceContext::to_traceparent() const {
     return none() ? std::string()
-                  : "00-" + trace_id_hex(*this) + "-" + span_id_hex(span) + "-" + hex(flags & kSampled, 2);
+                  : "00-" + trace_id_hex(*this) + "-" + span_id_hex(span) + "-" + hex(flags & kKnownFlags, 2);
 }
 
 std::optional<TraceContext> TraceContext::from_traceparent(std::string_view text) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
+    text = text.substr(0, text.find_last_not_of(" \t") + 1);
     if (text.size() < kTraceparentSize || text[2] != '-' || text[35] != '-' || text[52] != '-') {
         return std::nullopt;
     }

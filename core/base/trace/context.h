@@ -50,8 +50,7 @@ struct TraceContext {
     // Does the same for bytes that have not left this node, and keeps that number.
     static TraceContext from_local_bytes(const uint8_t *bytes, size_t size);
 
-    // Returns the value of a traceparent header; empty without a trace. It leaves out kRandom: OpenTelemetry for Go up
-    // to 1.41 and for Rust up to 0.31 reject a header with unknown flags.
+    // Returns the value of a traceparent header; empty without a trace.
     std::string to_traceparent() const;
 
     // Parses the value of a traceparent header. Returns nothing if it is malformed: then start a new trace.

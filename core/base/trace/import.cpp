@@ -14,7 +14,7 @@ TraceContext import_context(BaggageTable &table, std::string_view traceparent, s
                             std::string_view baggage) {
     TraceContext context = TraceContext::from_traceparent(traceparent).value_or(TraceContext());
     std::string members = without_tracestate(fitting_baggage(baggage));
-    if (context.sampled() && !tracestate.empty()) {
+    if (!context.none() && !tracestate.empty()) {
         members = fitting_baggage(tracestate_member(tracestate) + "," + members);
     }
     if (context.none() && !members.empty()) {

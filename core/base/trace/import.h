@@ -10,8 +10,7 @@
 
 namespace motet {
 
-// Leaves out what is malformed or exceeds the limits. Returns an empty context if nothing is left. Only a sampled trace
-// keeps its tracestate, because each message of the others would pay for it in vain.
+// Leaves out what is malformed or exceeds the limits. Returns an empty context if nothing is left.
 TraceContext import_context(BaggageTable &table, std::string_view traceparent, std::string_view tracestate,
                             std::string_view baggage);
 

@@ -94,7 +94,7 @@ TraceContext SpanRecorder::root() {
 }
 
 TraceContext SpanRecorder::below(const TraceContext &parent) {
-    if (!records(parent)) {
+    if (!on_ || parent.none()) {
         return parent;
     }
     Random generator = random();

@@ -39,8 +39,8 @@ class SpanRecorder {
     // collector can count those that it does not get.
     TraceContext root();
 
-    // Returns the context of a span below parent. If nothing is recorded, returns parent itself, so that no trace
-    // refers to a missing span.
+    // Returns the context of a span below parent. A recorder that is off returns parent itself, so that no trace refers
+    // to a missing span.
     TraceContext below(const TraceContext &parent);
 
     // Starts a span below parent, or the first span of a new trace if parent is empty. End it with finish().

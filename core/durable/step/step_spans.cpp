@@ -45,7 +45,7 @@ std::string stored_trace(System &system, const TraceContext &trace, bool is_of_c
     trace.to_bytes(reinterpret_cast<uint8_t *>(bytes.data()));
     if (is_of_call && trace.baggage() != 0) {
         bytes += kBeforeBaggage + system.recorder().baggage().get(trace);
-    } else if (trace.sampled()) {
+    } else {
         bytes += tracestate_in(system.recorder().baggage().get(trace));
     }
     return bytes;

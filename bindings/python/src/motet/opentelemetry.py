@@ -25,7 +25,7 @@ class Bridge:
     def current(self) -> tuple[str, str, str]:
         span = trace.get_current_span().get_span_context()
         traceparent = _traceparent(span) if span.is_valid else ""
-        tracestate = span.trace_state.to_header() if span.trace_flags.sampled and span.trace_state else ""
+        tracestate = span.trace_state.to_header() if span.trace_state else ""
         members = (f"{_escape(key)}={_escape(value)}" for key, value in otel_baggage.get_all().items())
         return traceparent, tracestate, ",".join(members)
 

@@ -61,6 +61,53 @@ TEST(Baggage, ImportWithoutASpanMakesACarrier) {
     }
 }
 
+std::string passed_on(const std::string &tracestate, const std::string &flags = "00") {
+    BaggageTable table(BaggageTable::kDefaultSize);
+    const std::string parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-" + flags;
+    return tracestate_in(table.get(import_context(table, parent, tracestate, "")));
+}
+
+std::string numbered_entries(int count, const std::string &value) {
+    std::string header;
+    for (int i = 0; i < count; ++i) {
+        header += (i == 0 ? "k" : ",k") + std::to_string(i) + "=" + value;
+    }
+    return header;
+}
+
+TEST(Tracestate, TravelsWithEveryValidTraceparent) {
+    for (const char *flags : {"00", "01", "02", "03"}) {
+        EXPECT_EQ(passed_on("ot=th:8;rv:1,7_a-b*c/d@e= \"100%25\\", flags), "ot=th:8;rv:1,7_a-b*c/d@e= \"100%25\\");
+    }
+    EXPECT_EQ(passed_on("shop=1", "zz"), "");
+}
+
+TEST(Tracestate, LosesBlanksAndRepeatedKeys) {
+    EXPECT_EQ(passed_on(",\tshop=new , ,till=2\t,shop=old,"), "shop=new,till=2");
+}
+
+TEST(Tracestate, AMalformedOneIsDroppedAsAWhole) {
+    const std::string longest(256, 'x');
+    for (const std::string &entry :
+         std::vector<std::string>{"bad", "=x", "a=", "a =1", "Shop=1", "a.b=1", "_a=1", "a=1=2", "a=\n", "a=\xc3\xa4",
+                                  longest + "x=1", "a=x" + longest}) {
+        EXPECT_EQ(passed_on("first=1," + entry + ",last=1"), "") << entry;
+    }
+    EXPECT_EQ(passed_on(numbered_entries(33, "v")), "");
+    for (const std::string &header : {longest + "=1", "a=" + longest, numbered_entries(32, "v")}) {
+        EXPECT_EQ(passed_on(header), header);
+    }
+}
+
+TEST(Tracestate, ALongOneLosesItsLongEntriesAndThenItsLast) {
+    const std::string value(248, 'x'), full = "a=" + value + ",b=" + value + ",c=12345678";
+    ASSERT_EQ(full.size(), 512u);
+    EXPECT_EQ(passed_on(full), full);
+    EXPECT_EQ(passed_on(full + "9"), "a=" + value + ",c=123456789");
+    EXPECT_EQ(passed_on("a=" + value + "," + numbered_entries(6, value.substr(0, 100))),
+              numbered_entries(4, value.substr(0, 100)));
+}
+
 TEST(BaggageTable, KeepsEachBaggageOfATraceApart) {
     BaggageTable table(BaggageTable::kDefaultSize);
     const TraceContext plain{1, 2, 3, TraceContext::kSampled};

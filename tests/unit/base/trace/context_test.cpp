@@ -76,6 +76,11 @@ TEST(Traceparent, RoundTrip) {
     EXPECT_EQ(span_id_hex(context->span), "b7ad6b7169203331");
 }
 
+TEST(Traceparent, BlanksAroundItAreIgnored) {
+    EXPECT_EQ(TraceContext::from_traceparent(std::string("\t ") + kExample + " \t")->to_traceparent(), kExample);
+    EXPECT_FALSE(TraceContext::from_traceparent(std::string(60, ' ')));
+}
+
 TEST(Traceparent, FlagsAreBits) {
     std::string text = kExample;
     text.replace(53, 2, "03");
@@ -83,7 +88,7 @@ TEST(Traceparent, FlagsAreBits) {
     text.replace(53, 2, "02");
     EXPECT_FALSE(TraceContext::from_traceparent(text)->sampled());
     text.replace(53, 2, "ff");
-    EXPECT_EQ(TraceContext::from_traceparent(text)->to_traceparent().substr(53), "01") << "what all others know";
+    EXPECT_EQ(TraceContext::from_traceparent(text)->to_traceparent().substr(53), "03") << "only the defined flags";
 }
 
 TEST(Traceparent, HigherVersionIsReadAndWrittenAsCurrent) {
@@ -98,7 +103,7 @@ TEST(Traceparent, MalformedIsRefused) {
     const std::string good = kExample;
     auto with = [&](size_t at, const std::string &part) { return std::string(good).replace(at, part.size(), part); };
     for (const std::string &text :
-         {std::string(), good.substr(0, 54), good + "-", good + "-00", " " + good, with(0, "ff"), with(0, "0x"),
+         {std::string(), good.substr(0, 54), good + "-", good + "-00", "\n" + good, with(0, "ff"), with(0, "0x"),
           with(2, "_"), with(35, "_"), with(52, "_"), with(53, "0g"), with(3, "0AF7"), with(36, "B7"), with(0, "0A"),
           with(3, std::string(32, '0')), with(36, std::string(16, '0')), with(3, std::string(1, '\0'))}) {
         EXPECT_FALSE(TraceContext::from_traceparent(text)) << text;

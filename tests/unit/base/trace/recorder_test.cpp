@@ -48,6 +48,7 @@ TEST(SpanRecorder, ChildrenFollowTheFirst) {
     TraceContext unsampled = never.root();
     EXPECT_FALSE(unsampled.sampled());
     EXPECT_FALSE(always.below(unsampled).sampled());
+    EXPECT_NE(never.below(unsampled).span, unsampled.span);
     EXPECT_TRUE(never.below(always.root()).sampled());
 }
 

@@ -4,7 +4,6 @@
 
 #include "core/base/config/otel_variables.h"
 #include "core/base/text.h"
-#include "core/base/trace/baggage.h"
 
 namespace motet {
 namespace {
@@ -59,12 +58,6 @@ TEST(ResourceTest, ASamplerGivesTheRatioOrIsNamed) {
     }
     unsetenv("OTEL_TRACES_SAMPLER");
     unsetenv("OTEL_TRACES_SAMPLER_ARG");
-}
-
-TEST(ResourceTest, ATracestateLosesOnlyMalformedAndSurplusEntries) {
-    const auto kept = [](const std::string &header) { return tracestate_in(tracestate_member(header)); };
-    EXPECT_EQ(kept("ot=th:8;rv:1 , ,bad,=x,a=\n,b=100%25"), "ot=th:8;rv:1,b=100%25");
-    EXPECT_EQ(kept("a=1,b=" + std::string(512, 'x') + ",c=3"), "a=1");
 }
 
 }  // namespace

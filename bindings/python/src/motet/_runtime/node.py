@@ -140,7 +140,7 @@ class Node:
             return lambda: None
         try:
             baggage = _native.trace_baggage_header(self.any_handle, trace).decode()
-            tracestate = _native.trace_state(self.any_handle, trace).decode() if trace[-1] & 1 else ""  # if sampled
+            tracestate = _native.trace_state(self.any_handle, trace).decode()
         except Error:  # the system has closed
             baggage = tracestate = ""
         return self.bridge.enter(

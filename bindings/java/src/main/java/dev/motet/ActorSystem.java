@@ -666,7 +666,7 @@ public final class ActorSystem implements AutoCloseable {
         }
         String traceparent = Objects.requireNonNullElse(Span.format(trace), "");
         try {
-            String tracestate = Span.isSampled(trace) ? Span.text(out -> Motet.trace_state(handle, trace, out)) : "";
+            String tracestate = Span.text(out -> Motet.trace_state(handle, trace, out));
             return new TraceBridge.Headers(
                     traceparent, tracestate, Span.text(out -> Motet.trace_baggage_header(handle, trace, out)));
         } catch (MotetException.Closed ended) {
