@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <bitset>
+#include <cstdlib>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <utility>
@@ -34,6 +36,7 @@ struct Cron {
     enum Field { minute, hour, day, month, weekday };
     std::bitset<60> values[5];
     bool needs_both_days = false;  // as in crontab(5): the day or the weekday starts with *
+    bool has_fixed_time = false;   // as in cron(8): neither the minute nor the hour has *
     cctz::time_zone zone;
 };
 
@@ -96,6 +99,18 @@ bool is_zone_name(std::string_view name) {
            name.find_first_not_of(kAllowed) == std::string_view::npos;
 }
 
+// cctz remembers each name that it has failed to load. It knows a zone that was installed since then by its path.
+bool load_zone(const std::string &name, cctz::time_zone &zone) {
+    if (cctz::load_time_zone(name, &zone)) {
+        return true;
+    }
+    const char *folder = std::getenv("TZDIR");
+    std::error_code error;
+    const std::filesystem::path file =
+        std::filesystem::absolute(folder != nullptr && *folder != '\0' ? folder : "/usr/share/zoneinfo", error) / name;
+    return std::filesystem::is_regular_file(file, error) && cctz::load_time_zone(file.string(), &zone);
+}
+
 Result<Cron> parse_cron(std::string_view schedule, std::string_view text) {
     std::string_view words[6];
     for (std::string_view &word : words) {
@@ -124,7 +139,8 @@ Result<Cron> parse_cron(std::string_view schedule, std::string_view text) {
         cron.values[Cron::weekday].set(7);
     }
     cron.needs_both_days = words[Cron::day].starts_with('*') || words[Cron::weekday].starts_with('*');
-    if (!is_zone_name(words[5]) || !cctz::load_time_zone(std::string(words[5]), &cron.zone)) {
+    cron.has_fixed_time = !words[Cron::minute].contains('*') && !words[Cron::hour].contains('*');
+    if (!is_zone_name(words[5]) || !load_zone(std::string(words[5]), cron.zone)) {
         return bad_schedule(schedule, "this machine has no time zone " + excerpt(words[5]) +
                                           "; use UTC, or a name such as Europe/Berlin, which needs the package tzdata");
     }
@@ -140,27 +156,58 @@ bool cron_has_day(const Cron &cron, cctz::civil_day day) {
            (cron.needs_both_days ? by_date && by_weekday : by_date || by_weekday);
 }
 
+using CronInstant = cctz::time_point<cctz::seconds>;
+
+// Returns when a matching local time runs after start, if it does. This is the rule of cron(8) in Debian: if the clocks
+// change by less than three hours, a fixed time runs once, at the end of the gap or in the first pass. All other
+// schedules follow the clock, so they run in both passes, and not in a gap.
+std::optional<CronInstant> cron_run_of(const Cron &cron, cctz::civil_minute time, CronInstant start) {
+    const cctz::time_zone::civil_lookup found = cron.zone.lookup(time);
+    const bool runs_once = cron.has_fixed_time && std::chrono::abs(found.post - found.pre) < std::chrono::hours(3);
+    if (found.kind == cctz::time_zone::civil_lookup::SKIPPED) {
+        return runs_once ? std::optional(found.trans) : std::nullopt;
+    }
+    if (found.pre > start) {
+        return found.pre;
+    }
+    return !runs_once && found.post > start ? std::optional(found.post) : std::nullopt;
+}
+
+// Returns the run of the first local time from this one that has a run after start.
+std::optional<CronInstant> find_cron_run(const Cron &cron, cctz::civil_minute time, CronInstant start) {
+    for (const cctz::civil_day end = cctz::civil_day(time) + kLongestCronPauseDays; time < end;) {
+        if (!cron_has_day(cron, cctz::civil_day(time))) {
+            time = cctz::civil_day(time) + 1;
+        } else if (!cron_has(cron, Cron::hour, time.hour())) {
+            time = cctz::civil_hour(time) + 1;
+        } else if (const auto run =
+                       cron_has(cron, Cron::minute, time.minute()) ? cron_run_of(cron, time, start) : std::nullopt) {
+            return run;
+        } else {
+            ++time;
+        }
+    }
+    return std::nullopt;
+}
+
 Result<store::Millis> next_cron_time(std::string_view schedule, std::string_view text, store::Millis after) {
     Result<Cron> parsed = parse_cron(schedule, text);
     if (!parsed.ok()) {
         return std::move(parsed.status());
     }
     const Cron &cron = parsed.value();
-    const cctz::time_point<cctz::seconds> start{cctz::seconds(after / 1000)};
-    cctz::civil_minute time(cctz::convert(start, cron.zone));
-    for (const cctz::civil_day end = cctz::civil_day(time) + kLongestCronPauseDays; time < end;) {
-        if (!cron_has_day(cron, cctz::civil_day(time))) {
-            time = cctz::civil_day(time) + 1;
-        } else if (!cron_has(cron, Cron::hour, time.hour())) {
-            time = cctz::civil_hour(time) + 1;
-        } else if (!cron_has(cron, Cron::minute, time.minute()) || cctz::convert(time, cron.zone) <= start) {
-            ++time;
-        } else {
-            // convert() returns the end of the gap for a missing time, and the first of a double time.
-            return store::Millis{cctz::convert(time, cron.zone).time_since_epoch().count() * 1000};
-        }
+    const CronInstant start{cctz::seconds(after / 1000)};
+    const cctz::civil_second local = cctz::convert(start, cron.zone);
+    std::optional<CronInstant> run = find_cron_run(cron, cctz::civil_minute(local) + 1, start);
+    if (!run) {
+        return bad_schedule(schedule, "none of its months has such a day");
     }
-    return bad_schedule(schedule, "none of its months has such a day");
+    // If the clocks are about to go back, earlier local times are still to come.
+    if (const CronInstant change = cron.zone.lookup(local).trans; change > start) {
+        const cctz::civil_minute again(cctz::convert(change, cron.zone));
+        run = std::min(*run, find_cron_run(cron, again, start).value_or(*run));
+    }
+    return store::Millis{run->time_since_epoch().count() * 1000};
 }
 
 // Rounds up, so that no reminder is early. Returns -1 for a text that is not a duration.

@@ -1,7 +1,10 @@
 #include "core/durable/schedule/schedule.h"
 
+#include <cstdlib>
 #include <ctime>
+#include <filesystem>
 #include <string>
+#include <vector>
 
 #include <gtest/gtest.h>
 
@@ -71,6 +74,55 @@ TEST(ScheduleTest, DailyCronRunsOnceOnEachDayOfAYear) {
     EXPECT_EQ(first_due(daily, utc(2026, 3, 29)), utc(2026, 3, 29, 1, 0));
     EXPECT_EQ(first_due(daily, utc(2026, 10, 25)), utc(2026, 10, 25, 0, 30));
     EXPECT_EQ(first_due(daily, utc(2026, 10, 25, 1, 10)), utc(2026, 10, 26, 1, 30));
+}
+
+// Returns the runs after a time, as minutes since then.
+std::vector<int64_t> minutes_of_runs(const std::string &cron, store::Millis from, size_t count) {
+    std::vector<int64_t> minutes;
+    for (store::Millis due = from; minutes.size() < count; minutes.push_back((due - from) / 60'000)) {
+        due = first_due("cron " + cron, due);
+    }
+    return minutes;
+}
+
+TEST(ScheduleTest, CronWithAStarFollowsTheClockWhenThatChanges) {
+    using Minutes = std::vector<int64_t>;
+    const store::Millis autumn = utc(2026, 10, 24, 23), spring = utc(2026, 3, 29);  // both 01:00 in Berlin
+    EXPECT_EQ(minutes_of_runs("*/30 * * * * Europe/Berlin", autumn, 7), (Minutes{30, 60, 90, 120, 150, 180, 210}));
+    EXPECT_EQ(minutes_of_runs("10 * * * * Europe/Berlin", autumn, 4), (Minutes{10, 70, 130, 190}));
+    EXPECT_EQ(minutes_of_runs("*/30 2 * * * Europe/Berlin", autumn, 5), (Minutes{60, 90, 120, 150, 1560}));
+    EXPECT_EQ(minutes_of_runs("0,30 2 * * * Europe/Berlin", autumn, 3), (Minutes{60, 90, 1560}));
+    EXPECT_EQ(minutes_of_runs("10 * * * * Europe/Berlin", spring, 3), (Minutes{10, 70, 130}));
+    EXPECT_EQ(minutes_of_runs("*/30 2 * * * Europe/Berlin", spring, 1), Minutes{1440});
+    EXPECT_EQ(minutes_of_runs("0,30 2 * * * Europe/Berlin", spring, 2), (Minutes{60, 1440}));
+}
+
+TEST(ScheduleTest, CronOfEveryMinuteHasNoPauseInAnyZone) {
+    for (const auto &[zone, change] : {std::pair("America/New_York", utc(2026, 11, 1, 6)),
+                                       {"America/New_York", utc(2026, 3, 8, 7)},
+                                       {"Australia/Lord_Howe", utc(2026, 4, 4, 15)},   // by half an hour
+                                       {"America/Santiago", utc(2026, 4, 5, 3)},       // into the day before
+                                       {"Antarctica/Troll", utc(2026, 10, 25, 1)}}) {  // by two hours
+        for (store::Millis now = change - 3 * 3'600'000; now < change + 3 * 3'600'000; now += 30'000) {
+            ASSERT_EQ(first_due(std::string("cron * * * * * ") + zone, now), now - now % 60'000 + 60'000) << zone;
+        }
+    }
+}
+
+TEST(ScheduleTest, FixedTimeOfASkippedDayDoesNotRun) {  // Samoa had no December 30 in 2011
+    EXPECT_EQ(first_due("cron 0 9 * * * Pacific/Apia", utc(2011, 12, 29, 20)), utc(2011, 12, 30, 19));
+}
+
+TEST(ScheduleTest, ZoneThatIsInstalledLaterIsFound) {
+    std::string folder = testing::TempDir() + "motet-zones-XXXXXX";
+    ASSERT_NE(mkdtemp(folder.data()), nullptr);
+    setenv("TZDIR", folder.c_str(), 1);
+    const std::string name = "Later" + folder.substr(folder.size() - 6);
+    expect_bad_schedule("cron 0 9 * * * " + name, "no time zone");
+    std::filesystem::copy_file("/usr/share/zoneinfo/Asia/Tokyo", folder + "/" + name);
+    EXPECT_EQ(first_due("cron 0 9 * * * " + name, utc(2026, 1, 1, 1)), utc(2026, 1, 2));
+    unsetenv("TZDIR");
+    std::filesystem::remove_all(folder);
 }
 
 TEST(ScheduleTest, CronHasListsRangesStepsAndNames) {
