@@ -280,10 +280,12 @@ void PostgresConnection::start_connecting(const Options &options) {
 }
 
 // A server notices the death of its client only when it answers, so a trigger that hangs would keep its locks for ever.
-// This expression lets it look each second. It changes no session of a pooler, whose greeting has another process id.
-static std::string pg_watch_of_client(int process) {
-    return "CASE WHEN pg_backend_pid() = " + std::to_string(process) +
-           " AND version() ~ 'linux' THEN set_config('client_connection_check_interval', '1s', false) END";
+// The first expression lets it look each second. The second keeps a quiet connection of the pool, whose end would look
+// like a failure. They change no session of a pooler, whose greeting has another process id.
+static std::string pg_settings_of_session(int process) {
+    const std::string if_own = "CASE WHEN pg_backend_pid() = " + std::to_string(process);
+    return if_own + " AND version() ~ 'linux' THEN set_config('client_connection_check_interval', '1s', false) END, " +
+           if_own + " THEN set_config('idle_session_timeout', '0', false) END";
 }
 
 // libpq can look for a host that accepts writes, but it believes the greeting, and PgBouncer repeats the first greeting
@@ -333,7 +335,7 @@ Status PostgresConnection::identify_server() {
         return status;
     }
     const std::string query = pg_on_primary("SELECT extract(epoch FROM pg_postmaster_start_time()) AS start, " +
-                                            pg_watch_of_client(libpq().backendPID(connection_)));
+                                            pg_settings_of_session(libpq().backendPID(connection_)));
     return end_request(libpq().sendQuery(connection_, query.c_str()) == 1,
                        [this](const PgRow &row) { server_ = row.view("start"); });
 }

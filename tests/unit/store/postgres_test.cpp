@@ -374,6 +374,29 @@ TEST_F(PostgresFaults, NoRequestWaitsForAWeakLockInTheSchemaMotet) {
     EXPECT_EQ(erase({kPath, "a"}), 1);
 }
 
+TEST_F(PostgresFaults, TablesPassTheirCheckIfTheServerQuotesAllIdentifiers) {
+    url += "?options=-cquote_all_identifiers%3Don";
+    reopen();
+    const auto table = [](const char *collection, Table::Kind kind) {
+        return std::make_shared<Table>(Table{kPath, collection, table_name(kPath, collection), kind});
+    };
+    const TableRef tables[] = {table("", Table::Kind::state), table("lines", Table::Kind::list),
+                               table("tags", Table::Kind::map)};
+    must(store->queries().create_tables(tables));
+    must(store->queries().create_tables(tables));
+    EXPECT_TRUE(must(store->queries().inspect({}, 0)).faulty_tables.empty());
+}
+
+TEST_F(PostgresFaults, QuietConnectionOutlastsTheIdleTimeoutOfTheServer) {
+    url += "?options=-cidle_session_timeout%3D500";
+    store = another();
+    ASSERT_TRUE(soon([&] { return store->open("shop").ok(); }));
+    start();
+    const Session later(PQconnectdb(url.c_str()), PQfinish);
+    EXPECT_TRUE(soon([&] { return PQconsumeInput(later.get()) == 0; }));
+    commit({.saves = {save("a", "1")}});
+}
+
 TEST_F(PostgresFaults, CommitWithoutItsStandbyIsNotConfirmed) {
     use_unsafe_defaults();
     start();

@@ -59,7 +59,8 @@ BEGIN
 END $$;
 
 -- Raises an error if a table could lose a write, change a row behind its entity, or return rows in another order.
-CREATE FUNCTION motet.check_table(t motet.row_table) RETURNS void LANGUAGE plpgsql STABLE AS $$
+-- format_type() obeys quote_all_identifiers.
+CREATE FUNCTION motet.check_table(t motet.row_table) RETURNS void LANGUAGE plpgsql STABLE SET quote_all_identifiers = off AS $$
 DECLARE
     tree oid[] := motet.with_partitions(t.name);
     own_columns text[] := CASE t.kind WHEN 'state' THEN '{key text C, value jsonb}'
