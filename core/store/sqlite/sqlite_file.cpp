@@ -40,14 +40,32 @@ void sql_partition_of(sqlite3_context *context, int, sqlite3_value **values) {
 
 }  // namespace
 
+// Other software reads more into such a URL than the name of a file. Each of those forms is refused, since a wrong
+// guess would open a new, empty store. The messages show no query and no host, in which a password can be.
 Result<std::string> sqlite_path(const std::string &setting, const std::string &file) {
-    const bool has_host = file.starts_with("//") && !file.starts_with("///");
-    if (file.empty() || file == ":memory:" || has_host) {
-        return Status(Code::BAD_VALUE,
-                      setting + ": a file must follow \"sqlite:\", as in sqlite:motet.db or sqlite:/srv/motet.db");
+    const auto refuse = [&setting](const std::string &why) { return Status(Code::BAD_VALUE, setting + ": " + why); };
+    const size_t slashes = std::min(file.find_first_not_of('/'), file.size());
+    const std::string name = file.substr(slashes);
+    if (name == ":memory:") {
+        return refuse("a file must follow \"sqlite:\"; for a store in memory, the whole URL is memory");
+    }
+    if (name.empty() || slashes == 2 || file.starts_with("file:") || file.starts_with(' ')) {
+        return refuse("a file must follow \"sqlite:\", as in sqlite:motet.db or sqlite:/srv/motet.db");
+    }
+    if (name.contains('?')) {
+        return refuse(
+            "Motet sets the options of SQLite itself, so its URL has no query; remove the \"?\" and all after it");
+    }
+    if (slashes == 3) {
+        return refuse("three slashes are ambiguous, because they begin a relative path in SQLAlchemy and an absolute "
+                      "one elsewhere; write sqlite:" +
+                      printable(name) + " or sqlite:/" + printable(name));
+    }
+    if (file.starts_with("~/")) {
+        return refuse("only a shell replaces ~ by the home folder; write its path");
     }
     std::error_code error;
-    const std::filesystem::path path = std::filesystem::absolute(file.substr(file.starts_with("///") ? 2 : 0), error);
+    const std::filesystem::path path = std::filesystem::absolute(slashes > 0 ? "/" + name : name, error);
     if (error) {
         return Status(Code::BAD_VALUE,
                       setting + ": the working directory is unknown (" + error.message() + "); use an absolute path");

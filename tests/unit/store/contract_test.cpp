@@ -791,8 +791,26 @@ TEST(StoreUrl, ShowsNoPassword) {
     }
 }
 
+TEST(StoreUrl, FormOfOtherSoftwareOpensNoFile) {
+    for (const auto &[url, cause] : {std::pair("sqlite:a.db?mode=rwc", "has no query"),
+                                     {"sqlite:///a.db?key=secret", "has no query"},
+                                     {"sqlite:///data/a.db", "write sqlite:data/a.db or sqlite:/data/a.db"},
+                                     {"sqlite:///:memory:", "the whole URL is memory"},
+                                     {"sqlite://", "a file must follow"},
+                                     {"sqlite://a.db", "a file must follow"},
+                                     {"sqlite:file:a.db", "a file must follow"},
+                                     {"sqlite: a.db", "a file must follow"},
+                                     {"sqlite:~/a.db", "home folder"}}) {
+        const auto made = make_store(url, kSecond);
+        EXPECT_EQ(made.status().code(), Code::BAD_VALUE) << url;
+        EXPECT_TRUE(fails(made, cause)) << url;
+        EXPECT_FALSE(fails(made, "secret"));
+    }
+}
+
 TEST(StoreUrl, FileBecomesAbsolute) {
-    EXPECT_EQ(must(make_store("sqlite:///srv/a.db", kSecond))->name(), "sqlite:/srv/a.db");
+    EXPECT_EQ(must(make_store("sqlite:/srv/a.db", kSecond))->name(), "sqlite:/srv/a.db");
+    EXPECT_EQ(must(make_store("sqlite:////srv/a.db", kSecond))->name(), "sqlite:/srv/a.db");
     EXPECT_EQ(must(make_store("sqlite:a.db", kSecond))->name(), "sqlite:" + std::filesystem::absolute("a.db").string());
 }
 
