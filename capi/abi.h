@@ -478,6 +478,7 @@ int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *er
 motet_error_t *motet_log_failed_actor(const motet_ref_t *actor, const uint8_t *trace, size_t trace_size, motet_bytes_t **out);
 int32_t motet_trace_annotate(const motet_system_t *system, const uint8_t *trace, size_t trace_size, const uint8_t *data, size_t size);
 int64_t motet_public_path(const char *path, char *buffer, size_t capacity);
+int32_t motet_is_on(const char *value);
 const char *motet_type_codec(const char *type_name);
 motet_error_t *motet_json_for_people(const uint8_t *data, size_t size, motet_bytes_t **out);
 int64_t motet_payload_arrays(const uint8_t *data, size_t size, uint64_t *extents, size_t capacity);

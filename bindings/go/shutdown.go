@@ -30,8 +30,7 @@ const (
 // takeSigterm leaves SIGTERM to the engine if shutdown.on-sigterm is on. The handler of the engine calls that of
 // Go, which ends the process unless the program uses signal.Notify. The returned function ends this.
 func takeSigterm(settings uintptr) func() {
-	wanted := raw.Config_get(settings, "shutdown.on-sigterm")
-	if (wanted != "on" && wanted != "true") || ossignal.Ignored(syscall.SIGTERM) {
+	if raw.Is_on(raw.Config_get(settings, "shutdown.on-sigterm")) == 0 || ossignal.Ignored(syscall.SIGTERM) {
 		return func() {}
 	}
 	notified := make(chan os.Signal, 1)

@@ -148,7 +148,7 @@ func TestWhatHangsIsLeftBehind(t *testing.T) {
 func TestSigtermClosesASystemThatWantsIt(t *testing.T) {
 	for _, prepare := range []func(){func() {}, func() { ossignal.Ignore(syscall.SIGTERM) }} {
 		prepare()
-		system := start(t, map[string]string{"remote.enabled": "off", "shutdown.on-sigterm": "on"})
+		system := start(t, map[string]string{"remote.enabled": "off", "shutdown.on-sigterm": "Yes"})
 		if err := syscall.Kill(os.Getpid(), syscall.SIGTERM); err != nil {
 			t.Fatal(err)
 		}

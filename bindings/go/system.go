@@ -278,7 +278,7 @@ func (s *System) create(from spawner, described uintptr, props Props, name strin
 // setProperties sets the properties of props in those of the C interface.
 func setProperties(described uintptr, props Props) error {
 	all := merged(props.defaults, props.Settings)
-	if on := all["singleton"]; (on == "on" || on == "true") && props.class != nil {
+	if on, found := all["singleton"]; found && props.class != nil && raw.Is_on(on) != 0 {
 		all = merged(property.Set{}.Put("singleton.role", props.class.options.Role), all)
 	}
 	for key, value := range all {

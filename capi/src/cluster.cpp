@@ -46,7 +46,7 @@ motet_error_t *command(motet_system_t *system, const char *address, Command what
         if (address == nullptr) {
             return own_if_null ? (cluster.*what)(cluster.self().address) : null_argument("address");
         }
-        Result<Address> parsed = Address::parse(address);
+        Result<Address> parsed = Address::parse(motet::full_address(address, cluster.self().address.system));
         return parsed.ok() ? (cluster.*what)(parsed.value()) : std::move(parsed.status());
     });
 }
@@ -130,7 +130,8 @@ motet_error_t *motet_cluster_join(motet_system_t *system, const char *address) {
 
 motet_error_t *motet_cluster_join_seeds(motet_system_t *system, const char *seeds) {
     return on_cluster(system, {{"seeds", seeds}}, [&](Cluster &cluster) -> Status {
-        Result<std::vector<Address>> addresses = Address::parse_all(motet::parse_list(seeds));
+        Result<std::vector<Address>> addresses =
+            Address::parse_all(motet::full_addresses(seeds, cluster.self().address.system));
         return addresses.ok() ? cluster.join(addresses.value()) : std::move(addresses.status());
     });
 }

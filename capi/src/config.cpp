@@ -1,5 +1,7 @@
 #include "capi/src/config.h"
 
+#include <motet/binding/support.h>
+
 #include "capi/src/guard.h"
 #include "core/base/config/value.h"
 
@@ -40,6 +42,10 @@ int64_t motet_config_duration(const motet_config_t *config, const char *key) {
         }
         return motet::parse_duration(value.value()).value_or(MOTET_E_INVALID);
     });
+}
+
+int32_t motet_is_on(const char *value) {
+    return guard_or(0, [&] { return value != nullptr && motet::parse_boolean(motet::trim(value)) == true ? 1 : 0; });
 }
 
 motet_error_t *motet_config_load_file(motet_config_t *config, const char *path) {

@@ -84,7 +84,7 @@ static void properties(void) {
                                                "-1ns",
                                                "5",
                                                "",
-                                               "1 s",
+                                               "1m30",
                                                "soon",
                                                "1x",
                                                "1e3s",

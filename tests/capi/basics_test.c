@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "check.h"
 
+#include <motet/binding/support.h>
 #include <unistd.h>
 
 static void versions_of_headers_and_library_agree(void) {
@@ -47,6 +48,7 @@ static void configuration_is_set_and_read(void) {
     CHECK_CODE(MOTET_E_INVALID, motet_config_duration(config, "system.name"));
     CHECK_CODE(MOTET_E_INVALID, motet_config_duration(NULL, "cluster.heartbeat-interval"));
     CHECK_CODE(MOTET_E_INVALID, motet_config_duration(config, NULL));
+    CHECK(motet_is_on(" Yes ") == 1 && motet_is_on("0") == 0 && motet_is_on("maybe") == 0 && motet_is_on(NULL) == 0);
     CHECK_CODE(MOTET_E_UNKNOWN_SETTING, motet_config_duration(config, "cluster.heartbeat"));
     CHECK_OK(motet_config_set(config, "cluster.failure-detector.threshold", "9.5"));
     CHECK_TEXT("9.5", motet_config_get(config, "cluster.failure-detector.threshold"));

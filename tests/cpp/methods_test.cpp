@@ -550,6 +550,7 @@ TEST_F(CppMethods, SingletonHasTheRoleOfItsClassUnlessItNamesOneAndItsConstructo
     const motet::System node = kit.start(config().set("cluster.roles", "hall"));
     const auto props = motet::actor<Usher>(&started);
     node.spawn(motet::singleton(props), "door");
+    node.spawn(motet::Props(props).set("singleton", "Yes"), "typed");
     node.spawn(motet::singleton(props, {.role = "hall"}), "hall");
     kit.advance(1min);
     EXPECT_EQ(started, std::vector<std::string>{"hall"});

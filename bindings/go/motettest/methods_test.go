@@ -197,6 +197,9 @@ func TestSingletonHasTheRoleOfItsClassUnlessItNamesOne(t *testing.T) {
 			return &usher{func(actor *motet.Context) { started = append(started, actor.Parent().Name()) }}
 		})
 		spawnWith(f, system, "door", motet.Singleton(props, motet.SingletonOptions{}))
+		typed := props
+		typed.Settings = map[string]string{"singleton": "Yes"}
+		spawnWith(f, system, "typed", typed)
 		spawnWith(f, system, "hall", motet.Singleton(props, motet.SingletonOptions{Role: "hall"}))
 		f.kit.Advance(time.Minute)
 		f.is("[hall]")(started)

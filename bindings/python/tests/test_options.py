@@ -122,6 +122,7 @@ def test_a_singleton_has_the_role_of_its_class_unless_it_names_one():
     async def main():
         async with motet.System(SETTINGS | {"cluster.roles": "hall"}) as system:
             system.spawn(motet.singleton(Usher), "door")
+            system.spawn(motet.singleton(Usher).with_setting("singleton", "Yes"), "typed")
             system.spawn(motet.singleton(Usher, role="hall"), "hall")
             await asyncio.sleep(60)
 

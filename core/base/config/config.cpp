@@ -20,29 +20,17 @@ std::string quoted(std::string_view value) {
     return text.size() <= kReadable ? '"' + text + '"' : '"' + text.substr(0, kReadable) + "...\"";
 }
 
-struct Found {
-    const Setting *setting;
-    std::string key;
-};
-
-Result<Found> find(std::string_view key) {
-    auto parts = split_key(key);
-    const Setting *setting = parts ? find_setting(*parts) : nullptr;
-    if (setting == nullptr) {
-        const std::optional<std::string_view> nearest = nearest_key(key);
-        return Status(Code::UNKNOWN_SETTING,
-                      "unknown key " + quoted(key) + "; " +
-                          (nearest ? "did you mean " + quoted(*nearest) + "?" : kWhereKeysAreListed));
+Result<KnownKey> find(std::string_view key) {
+    if (std::optional<KnownKey> known = find_key(key)) {
+        return std::move(*known);
     }
-    if (is_open(*setting)) {  // one canonical key, with or without quotes in the input
-        const auto count = static_cast<size_t>(std::count(setting->key.begin(), setting->key.end(), '.')) + 1;
-        for (; parts->size() > count; parts->pop_back()) {
-            const std::string last = "." + parts->back();
-            (*parts)[parts->size() - 2] += last;
-        }
-    }
-    return Found{setting, join_key(*parts)};
+    const std::optional<std::string_view> nearest = nearest_key(key);
+    return Status(Code::UNKNOWN_SETTING,
+                  "unknown key " + quoted(key) + "; " +
+                      (nearest ? "did you mean " + quoted(*nearest) + "?" : kWhereKeysAreListed));
 }
+
+bool has_addresses(const Setting &setting) { return setting.accepts == "address"; }
 
 // Returns the parts of a key after a prefix; none if the key does not begin with it.
 std::vector<std::string> rest_of(const std::string &key, const std::vector<std::string> &prefix) {
@@ -66,22 +54,22 @@ Status Config::set(std::string_view key, std::string_view value) {
     }
     const Setting &setting = *found.value().setting;
     if (!accepted(setting, trim(value))) {
-        return refuse_value(found.value().key, value, describe_accepted(setting));
+        return refuse_value(found.value().key, value, describe_expected(setting, trim(value)));
     }
-    values_[found.value().key] = trim(value);
+    values_[found.value().key] = usual_spelling(setting, trim(value));
     adopted_.erase(found.value().key);
     return {};
 }
 
 Status Config::set_from_file(std::string_view key, std::string_view value) {
-    const Result<Found> found = find(key);
+    const Result<KnownKey> found = find(key);
     const auto adopted = found.ok() ? adopted_.find(found.value().key) : adopted_.end();
     if (adopted == adopted_.end()) {
         return set(key, value);
     }
     Status status = Config().set(key, value);
     if (status.ok()) {
-        adopted->second.of_file = trim(value);
+        adopted->second.of_file = usual_spelling(*found.value().setting, trim(value));
     }
     return status;
 }
@@ -91,11 +79,10 @@ Result<std::string> Config::get(std::string_view key) const {
     if (!found.ok()) {
         return std::move(found.status());
     }
-    auto value = values_.find(found.value().key);
-    if (value != values_.end()) {
-        return value->second;
-    }
     const Setting &setting = *found.value().setting;
+    if (const auto value = values_.find(found.value().key); value != values_.end()) {
+        return has_addresses(setting) ? joined(full_addresses(value->second, text("system.name")), ",") : value->second;
+    }
     return setting.key == "log.category.<name>" ? get("log.level") : standard(setting);
 }
 
@@ -141,7 +128,8 @@ std::string Config::text(KeyOf<Kind::text, Kind::choice> key, std::string_view n
     return value(key.setting(), name);
 }
 std::vector<std::string> Config::list(KeyOf<Kind::list> key, std::string_view name) const {
-    return parse_list(value(key.setting(), name));
+    const std::string items = value(key.setting(), name);
+    return has_addresses(key.setting()) ? full_addresses(items, text("system.name")) : parse_list(items);
 }
 
 std::vector<std::string> Config::names(std::string_view prefix) const {

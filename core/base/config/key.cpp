@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <numeric>
+#include <ranges>
 
+#include "core/base/config/value.h"
 #include "core/base/text.h"
 
 namespace motet {
@@ -19,7 +21,7 @@ bool matches(const Setting &setting, const std::vector<std::string> &parts) {
     for (size_t i = 0; i < parts.size(); ++i) {
         size_t dot = rest.find('.');
         std::string_view expected = rest.substr(0, dot);
-        if (!expected.starts_with('<') && expected != parts[i]) {
+        if (!expected.starts_with('<') && !is_spelling_of(expected, parts[i])) {
             return false;
         }
         if (dot == std::string_view::npos) {
@@ -100,6 +102,22 @@ const Setting *find_setting(const std::vector<std::string> &parts) {
     auto found = std::find_if(std::begin(kSettings), std::end(kSettings),
                               [&](const Setting &setting) { return matches(setting, parts); });
     return found == std::end(kSettings) ? nullptr : &*found;
+}
+
+std::optional<KnownKey> find_key(std::string_view key) {
+    const std::optional<std::vector<std::string>> typed = split_key(key);
+    const Setting *setting = typed ? find_setting(*typed) : nullptr;
+    if (setting == nullptr) {
+        return std::nullopt;
+    }
+    std::vector<std::string> parts;
+    for (const auto part : std::views::split(setting->key, '.')) {
+        parts.emplace_back(part.front() == '<' ? (*typed)[parts.size()] : std::string_view(part));
+    }
+    for (const std::string &rest : *typed | std::views::drop(parts.size())) {  // of an open key
+        parts.back() += "." + rest;
+    }
+    return KnownKey{setting, join_key(parts)};
 }
 
 std::optional<std::string_view> nearest_key(std::string_view key) {

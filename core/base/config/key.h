@@ -22,6 +22,12 @@ constexpr bool is_open(const Setting &setting) { return setting.key.ends_with('>
 // Returns the setting of a key, also if the key contains a name of the user; nullptr if there is none.
 const Setting *find_setting(const std::vector<std::string> &parts);
 
+struct KnownKey {
+    const Setting *setting;
+    std::string key;  // the same for all spellings, with or without quotes
+};
+std::optional<KnownKey> find_key(std::string_view key);
+
 // Returns the most similar key of the table; nothing if none is similar.
 std::optional<std::string_view> nearest_key(std::string_view key);
 

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <ranges>
 #include <set>
+#include <span>
 
 #include "core/base/host.h"
 #include "core/base/text.h"
@@ -15,14 +17,30 @@ namespace {
 constexpr size_t kMaxValueSize = 65536;
 
 struct Unit {
-    std::string_view name;
+    std::string_view names;  // in lower case
     double factor;
 };
 
-constexpr Unit kTimeUnits[] = {{"ns", 1.0},     {"us", 1e3},       {"ms", 1e6},       {"s", 1e9},
-                               {"m", 60 * 1e9}, {"h", 3600 * 1e9}, {"d", 86400 * 1e9}};
-constexpr Unit kSizeUnits[] = {{"", 1.0},   {"B", 1.0},  {"KiB", 0x1p10}, {"MiB", 0x1p20}, {"GiB", 0x1p30},
-                               {"kB", 1e3}, {"KB", 1e3}, {"MB", 1e6},     {"GB", 1e9}};
+constexpr Unit kTimeUnits[] = {{"ns|nanosecond|nanoseconds", 1.0},
+                               {"us|\u00b5s|\u03bcs|microsecond|microseconds", 1e3},
+                               {"ms|msec|millis|millisecond|milliseconds", 1e6},
+                               {"s|sec|secs|second|seconds", 1e9},
+                               {"m|min|mins|minute|minutes", 60 * 1e9},
+                               {"h|hr|hrs|hour|hours", 3600 * 1e9},
+                               {"d|day|days", 86400 * 1e9},
+                               {"w|week|weeks", 7 * 86400 * 1e9}};
+constexpr Unit kSizeUnits[] = {{"|b|byte|bytes", 1.0},
+                               {"ki|kib", 0x1p10},
+                               {"mi|mib", 0x1p20},
+                               {"gi|gib", 0x1p30},
+                               {"ti|tib", 0x1p40},
+                               {"kb", 1e3},
+                               {"mb", 1e6},
+                               {"gb", 1e9},
+                               {"tb", 1e12}};
+
+// The words of one group stand for each other in a choice.
+constexpr std::string_view kSynonyms[] = {"warn|warning", "off|none|false|no"};
 
 template <typename T> std::optional<T> parse_number(std::string_view text) {
     T number{};
@@ -30,15 +48,84 @@ template <typename T> std::optional<T> parse_number(std::string_view text) {
     return error == std::errc() && end == text.data() + text.size() ? std::optional<T>(number) : std::nullopt;
 }
 
-template <size_t kCount> std::optional<int64_t> parse_with_unit(std::string_view text, const Unit (&units)[kCount]) {
-    size_t digits = std::min(text.find_first_not_of("+-.0123456789"), text.size());
-    auto number = parse_number<double>(text.substr(0, digits));
-    auto unit = std::find_if(std::begin(units), std::end(units),
-                             [&](const Unit &candidate) { return candidate.name == text.substr(digits); });
-    if (!number || unit == std::end(units) || std::abs(*number * unit->factor) > 9e18) {
-        return std::nullopt;
+std::string in_lower_case(std::string_view text) {
+    std::string lower(text);
+    for (char &c : lower) {
+        c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
     }
-    return static_cast<int64_t>(std::llround(*number * unit->factor));
+    return lower;
+}
+
+// A number and its unit, as they were typed.
+struct Quantity {
+    std::string_view digits;
+    std::string_view unit;
+};
+
+Quantity take_quantity(std::string_view &text) {
+    const std::string_view digits = text.substr(0, text.find_first_not_of(".0123456789"));
+    text = trim(text.substr(digits.size()));
+    const std::string_view unit = text.substr(0, text.find_first_of(".0123456789 \t"));
+    text = trim(text.substr(unit.size()));
+    return {digits, unit};
+}
+
+// Adds up quantities whose units fall, as in 1h30m. most: their largest number.
+std::optional<int64_t> parse_with_units(std::string_view text, std::span<const Unit> units, size_t most) {
+    const bool is_negative = text.starts_with('-');
+    text.remove_prefix(is_negative ? 1 : 0);
+    double sum = 0;
+    double last_factor = INFINITY;
+    do {
+        const Quantity quantity = take_quantity(text);
+        const std::optional<double> number = parse_number<double>(quantity.digits);
+        const std::string name = in_lower_case(quantity.unit);
+        const auto unit =
+            std::ranges::find_if(units, [&](const Unit &each) { return find_choice(each.names, name).has_value(); });
+        if (!number || unit == units.end() || unit->factor >= last_factor || most-- == 0) {
+            return std::nullopt;
+        }
+        last_factor = unit->factor;
+        sum += *number * unit->factor;
+    } while (!text.empty());
+    return sum > 9e18 ? std::nullopt : std::optional<int64_t>(std::llround(is_negative ? -sum : sum));
+}
+
+// Returns the two meanings that other software gives to a duration or a size; empty if it has not two.
+std::string ambiguity_of(Kind kind, std::string_view text) {
+    const Quantity quantity = take_quantity(text);
+    const std::optional<double> number = parse_number<double>(quantity.digits);
+    if (!text.empty() || !number || quantity.digits.size() > 20) {
+        return "";
+    }
+    const std::string digits(quantity.digits);
+    if (kind == Kind::duration && quantity.unit.empty() && *number != 0) {
+        return "it lacks a unit, as in " + digits + "s or " + digits + "ms";
+    }
+    if (kind == Kind::duration && quantity.unit == "M") {
+        return "M is ambiguous, because it can mean months: for minutes, write " + digits + "m";
+    }
+    if (const auto power = find_choice("k|m|g|t", in_lower_case(quantity.unit)); kind == Kind::size && power) {
+        const std::string begin = digits + "KMGT"[*power];
+        return std::string(quantity.unit) + " is ambiguous: write " + begin + "iB for powers of 1024, or " + begin +
+               "B for powers of 1000";
+    }
+    return "";
+}
+
+// Returns the choice that a text means, as the table spells it.
+std::optional<std::string_view> meant_choice(std::string_view choices, std::string_view text) {
+    const std::string word = in_lower_case(text);
+    for (const auto part : std::views::split(choices, '|')) {
+        const std::string_view choice(part);
+        const auto has_both = [&](std::string_view group) {
+            return find_choice(group, choice) && find_choice(group, word);
+        };
+        if (is_spelling_of(choice, text) || std::ranges::any_of(kSynonyms, has_both)) {
+            return choice;
+        }
+    }
+    return std::nullopt;
 }
 
 // Returns whether a text has only letters, digits and the characters of more, and begins with a letter or digit.
@@ -83,15 +170,15 @@ bool is_method_name(std::string_view text) { return is_type_name(text) && !find_
 
 bool is_type_priority(std::string_view text) {
     size_t equal = text.find('=');
-    return equal != std::string_view::npos && is_type_name(text.substr(0, equal)) &&
-           parse_number<int32_t>(text.substr(equal + 1)).has_value();
+    return equal != std::string_view::npos && is_type_name(trim(text.substr(0, equal))) &&
+           parse_number<int32_t>(trim(text.substr(equal + 1))).has_value();
 }
 
 bool is_host(std::string_view text) {
     if (text.find(':') != std::string_view::npos) {
         return is_ipv6(std::string(text));
     }
-    return text.size() <= 253 && is_word(text, "-.");
+    return text.size() <= 253 && is_word(text, "-._");
 }
 
 bool is_host_or_empty(std::string_view text) { return text.empty() || text == "*" || is_host(text); }
@@ -99,7 +186,7 @@ bool is_host_or_empty(std::string_view text) { return text.empty() || text == "*
 bool is_ipc_name(std::string_view text) { return text.size() <= 64 && is_word(text, "-_."); }
 bool is_ipc_name_or_empty(std::string_view text) { return text.empty() || is_ipc_name(text); }
 
-bool is_address(std::string_view text) {
+bool is_full_address(std::string_view text) {
     constexpr std::string_view kScheme = "motet.tcp://";
     constexpr std::string_view kIpcScheme = "motet.ipc://";
     size_t at = text.find('@');
@@ -120,6 +207,8 @@ bool is_address(std::string_view text) {
     auto port = parse_number<uint16_t>(text.substr(colon + 1));
     return is_system_name(text.substr(kScheme.size(), at - kScheme.size())) && is_host(host) && port && *port != 0;
 }
+
+bool is_address(std::string_view text) { return is_full_address(full_address(text, "motet")); }
 
 bool is_local_path(std::string_view text) {
     return text.size() > 1 && text.size() <= 2048 && text.front() == '/' && text.back() != '/' &&
@@ -142,7 +231,7 @@ constexpr Rule kRules[] = {
     {"host-or-empty", is_host_or_empty, "a host name, an IP address, * for every interface, or nothing"},
     {"ipc-name-or-empty", is_ipc_name_or_empty,
      "1 to 64 letters, digits, '-', '_' and '.', starting with a letter or digit, or nothing"},
-    {"address", is_address, "motet.tcp://System@host:port or motet.ipc://System@name"},
+    {"address", is_address, "host:port, motet.tcp://System@host:port or motet.ipc://System@name"},
     {"role", is_role, "letters, digits, '-', '_' and '.', starting with a letter or digit"},
     {"role-or-empty", is_role_or_empty,
      "letters, digits, '-', '_' and '.', starting with a letter or digit, or nothing"},
@@ -202,10 +291,11 @@ bool is_list(const Setting &setting, std::string_view text) {
 }  // namespace
 
 std::optional<bool> parse_boolean(std::string_view text) {
-    if (text == "on" || text == "true") {
+    const std::string word = in_lower_case(text);
+    if (find_choice("on|true|yes|1", word)) {
         return true;
     }
-    return text == "off" || text == "false" ? std::optional<bool>(false) : std::nullopt;
+    return find_choice("off|false|no|0", word) ? std::optional(false) : std::nullopt;
 }
 
 std::optional<int64_t> parse_integer(std::string_view text) { return parse_number<int64_t>(text); }
@@ -216,23 +306,79 @@ std::optional<double> parse_real(std::string_view text) {
 }
 
 std::optional<Nanos> parse_duration(std::string_view text) {
-    return text == "0" ? std::optional<Nanos>(0) : parse_with_unit(text, kTimeUnits);
+    if (text == "0") {
+        return 0;
+    }
+    if (text.starts_with("PT")) {  // ISO 8601, in which Java prints a Duration
+        return parse_with_units(text.substr(2), kTimeUnits, SIZE_MAX);
+    }
+    return ambiguity_of(Kind::duration, text).empty() ? parse_with_units(text, kTimeUnits, SIZE_MAX) : std::nullopt;
 }
 
-std::optional<int64_t> parse_size(std::string_view text) { return parse_with_unit(text, kSizeUnits); }
+std::optional<int64_t> parse_size(std::string_view text) { return parse_with_units(text, kSizeUnits, 1); }
 
 std::vector<std::string> parse_list(std::string_view text) {
     std::vector<std::string> items;
-    if (trim(text).empty()) {
-        return items;
+    while (!trim(text).empty()) {
+        const std::string_view item = text.substr(0, text.find(','));
+        items.emplace_back(trim(item));
+        text.remove_prefix(std::min(item.size() + 1, text.size()));
     }
-    while (true) {
-        size_t comma = text.find(',');
-        items.emplace_back(trim(text.substr(0, comma)));
-        if (comma == std::string_view::npos) {
-            return items;
-        }
-        text.remove_prefix(comma + 1);
+    return items;
+}
+
+std::string full_address(std::string_view text, std::string_view system) {
+    if (!text.contains(':') || text.contains('/')) {
+        return std::string(text);
+    }
+    return "motet.tcp://" + (text.contains('@') ? "" : std::string(system) + "@") + std::string(text);
+}
+
+std::vector<std::string> full_addresses(std::string_view list, std::string_view system) {
+    std::vector<std::string> items = parse_list(list);
+    for (std::string &item : items) {
+        item = full_address(item, system);
+    }
+    return items;
+}
+
+bool is_spelling_of(std::string_view name, std::string_view text) {
+    return std::ranges::equal(name, text, [](char own, char typed) {
+        return typed == own || (own == '-' && typed == '_') || (own >= 'a' && own <= 'z' && typed == own - 'a' + 'A');
+    });
+}
+
+std::string usual_spelling(const Setting &setting, std::string_view text) {
+    if (setting.kind == Kind::choice) {
+        return std::string(meant_choice(setting.accepts, text).value_or(text));
+    }
+    // Members compare settings, and those of 0.1.0 do that by their text. So true and false stay.
+    if (const std::optional<bool> on = parse_boolean(text); setting.kind == Kind::boolean && on) {
+        return text == "true" || text == "false" ? std::string(text) : *on ? "on" : "off";
+    }
+    const std::string scheme = in_lower_case(text.substr(0, text.find(':')));
+    if (setting.key.ends_with(".url") && find_choice("memory|sqlite|postgres|postgresql", scheme)) {
+        return scheme + std::string(text.substr(scheme.size()));
+    }
+    return std::string(text);
+}
+
+bool mean_the_same(const Setting &setting, std::string_view left, std::string_view right) {
+    const auto are_equal_by = [&](auto parse) { return parse(left).has_value() && parse(left) == parse(right); };
+    switch (setting.kind) {
+    case Kind::boolean:
+        return are_equal_by(parse_boolean);
+    case Kind::integer:
+    case Kind::real:
+        return are_equal_by(parse_real);
+    case Kind::duration:
+        return are_equal_by(parse_duration);
+    case Kind::size:
+        return are_equal_by(parse_size);
+    case Kind::list:
+        return parse_list(left) == parse_list(right);
+    default:
+        return left == right;
     }
 }
 
@@ -274,7 +420,7 @@ bool accepted(const Setting &setting, std::string_view text) {
     case Kind::size:
         return in_range(setting, text, parse_size);
     case Kind::choice:
-        return find_choice(setting.accepts, text).has_value();
+        return meant_choice(setting.accepts, text).has_value();
     case Kind::text:
         return rule_of(setting).holds(text);
     case Kind::list:
@@ -303,6 +449,13 @@ std::string describe_accepted(const Setting &setting) {
         return "a comma-separated list without duplicates; each item: " + std::string(rule_of(setting).description);
     }
     return "";
+}
+
+std::string describe_expected(const Setting &setting, std::string_view refused) {
+    const std::string cause = refused.size() > kMaxValueSize
+                                  ? "it has more than " + std::to_string(kMaxValueSize) + " bytes"
+                                  : ambiguity_of(setting.kind, refused);
+    return describe_accepted(setting) + (cause.empty() ? "" : "; ") + cause;
 }
 
 std::string_view trim(std::string_view text) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/config/cluster_use.h"
+#include "core/base/config/key.h"
 #include "core/base/config/value.h"
 #include "core/base/status.h"
 
@@ -120,11 +121,26 @@ Status add_values_of_program(const Config &config, Requirements &requirements) {
     return {};
 }
 
+// Returns the keys of a list as the table spells them.
+std::vector<std::string> known_spellings(std::vector<std::string> keys) {
+    for (std::string &key : keys) {
+        if (std::optional<KnownKey> known = find_key(key)) {
+            key = std::move(known->key);
+        }
+    }
+    return keys;
+}
+
 // The settings whose values must never be sent to other nodes.
-bool is_secret(std::string key) {
-    std::erase(key, '"');  // each part of a key can be in quotes
+bool is_secret(const std::string &key) {
     return key == "remote.cookie" || key == "store.url" || key == "cluster.url" || key == "otlp.endpoint" ||
            key == "otlp.headers" || key.rfind("remote.curve.", 0) == 0;
+}
+
+bool have_same_meaning(const Requirements &left, const Requirements &right, const std::string &key) {
+    const std::optional<KnownKey> known = find_key(key);
+    return known && left.by_key.contains(key) && right.by_key.contains(key) &&
+           mean_the_same(*known->setting, left.by_key.at(key).value, right.by_key.at(key).value);
 }
 
 std::string told(const Requirements &side, const std::string &key) {
@@ -160,7 +176,7 @@ Result<Requirements> Requirements::from(const Config &config) {
     if (uses_member_table(config)) {  // each row has the lease of its node
         std::erase(keys, "cluster.quorum-lease.duration");
     }
-    for (const std::string &key : config.list("cluster.compatibility.keys")) {
+    for (const std::string &key : known_spellings(config.list("cluster.compatibility.keys"))) {
         if (is_secret(key)) {
             return Status(Code::BAD_VALUE,
                           "cluster.compatibility.keys: \"" + key +
@@ -178,7 +194,7 @@ Result<Requirements> Requirements::from(const Config &config) {
     if (Status added = add_values_of_program(config, requirements); !added.ok()) {
         return added;
     }
-    for (const std::string &key : config.list("cluster.compatibility.log-only")) {
+    for (const std::string &key : known_spellings(config.list("cluster.compatibility.log-only"))) {
         const auto found = requirements.by_key.find(key);
         if (found == requirements.by_key.end()) {
             return Status(Code::BAD_VALUE, "cluster.compatibility.log-only: \"" + key +
@@ -203,8 +219,8 @@ Difference difference(const Requirements &joiner, const Requirements &member) {
     for (const std::string &key : keys) {
         const std::string theirs = told(joiner, key);
         const std::string ours = told(member, key);
-        if (theirs == ours || key.starts_with(kAcceptPrefix) || accepts_value_of(joiner, member, key) ||
-            accepts_value_of(member, joiner, key)) {
+        if (theirs == ours || have_same_meaning(joiner, member, key) || key.starts_with(kAcceptPrefix) ||
+            accepts_value_of(joiner, member, key) || accepts_value_of(member, joiner, key)) {
             continue;
         }
         const auto enforces = [&](const Requirements &side) {

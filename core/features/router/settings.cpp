@@ -39,9 +39,9 @@ std::string routers() {
 }
 
 bool set_router(Settings &settings, std::string_view text) {
-    const bool group = text.ends_with("-group");
     for (const auto &logic : kLogics) {
-        if (text == std::string(logic.name) + (group && logic.has_group ? "-group" : "-pool")) {
+        const bool group = logic.has_group && is_spelling_of(std::string(logic.name) + "-group", text);
+        if (group || is_spelling_of(std::string(logic.name) + "-pool", text)) {
             settings.logic = logic.which;
             settings.group = group;
             return true;
@@ -84,7 +84,7 @@ bool set_metrics(Settings &settings, std::string_view text) {
 
 bool set_resizer(Settings &settings, std::string_view text) {
     for (const auto &resizer : kResizers) {
-        if (text == resizer.name) {
+        if (is_spelling_of(resizer.name, text) || (resizer.which == ResizerKind::off && parse_boolean(text) == false)) {
             settings.resizer.kind = resizer.which;
             return true;
         }

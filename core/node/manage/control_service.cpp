@@ -86,9 +86,9 @@ Result<CommandOutput> describe_levels(const Logger &log) {
                          }};
 }
 
-Result<std::vector<Address>> addresses_of(const std::string &argument) {
+Result<std::vector<Address>> addresses_of(const std::string &argument, std::string_view system) {
     std::vector<Address> addresses;
-    for (const std::string &text : parse_list(argument)) {
+    for (const std::string &text : full_addresses(argument, system)) {
         Result<Address> address = Address::parse(text);
         if (!address.ok()) {
             return std::move(address.status());
@@ -260,7 +260,7 @@ Result<CommandOutput> ControlService::carry_out_in_cluster(std::string_view comm
         Result<UniqueAddress> instance = instance_of(argument);
         status = instance.ok() ? cluster_->confirm_dead(instance.value()) : std::move(instance.status());
     } else if (command == "join" || command == "leave" || command == "down") {
-        const Result<std::vector<Address>> addresses = addresses_of(argument);
+        const Result<std::vector<Address>> addresses = addresses_of(argument, sources_.system->name());
         if (!addresses.ok()) {
             return Status(addresses.status().code(), addresses.status().message());
         }

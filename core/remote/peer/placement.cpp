@@ -1,5 +1,6 @@
 #include "core/remote/peer/placement.h"
 
+#include "core/base/config/value.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/spawn/properties.h"
 #include "core/remote/peer/remoting.h"
@@ -34,7 +35,7 @@ class RemoteStrategy final : public SpawnStrategy {
 };
 
 Status set_placement(Props &props, const PropertyValue &value) {
-    if (value.text() == "local") {
+    if (is_spelling_of("local", value.text())) {
         props.strategies[SpawnStage::placement] = nullptr;
         return Status();
     }

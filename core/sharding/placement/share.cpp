@@ -80,12 +80,9 @@ std::optional<uint16_t> take_number(std::string_view &text) {
 std::optional<std::vector<Share::Range>> parse_ranges(std::string_view text) {
     std::vector<Share::Range> ranges;
     for (skip_spaces(text); !text.empty();) {
-        if (!ranges.empty() && !take_sign(text, ',')) {
-            return std::nullopt;
-        }
         const std::optional<uint16_t> first = take_number(text);
         const std::optional<uint16_t> last = take_sign(text, '-') ? take_number(text) : first;
-        if (!first || !last || *last < *first) {
+        if (!first || !last || *last < *first || (!take_sign(text, ',') && !text.empty())) {
             return std::nullopt;
         }
         if (!ranges.empty() && ranges.back().last + 1 == *first) {  // the typed options list each number

@@ -175,6 +175,28 @@ class Log(logging.Handler):
         assert re.search(".*".join(map(re.escape, texts)), self.text, re.DOTALL), self.text
 
 
+def test_host_and_port_name_a_seed_node_of_the_own_system():
+    class Fixed(motet.Discovery):
+        def lookup(self):
+            return ["10.0.0.1:2551"]
+
+    async def story(kit):
+        shop = {**QUIET, "system.name": "shop"}
+        systems = [motet.System({"cluster.seed-nodes": "10.0.0.1:2551,", **shop}) for _ in range(2)]
+        systems += [
+            motet.System(shop),
+            motet.System(shop),
+            motet.System({**shop, "cluster.discovery.method": "Custom"}),
+        ]
+        systems[2].cluster.join("10.0.0.1:2551")
+        systems[3].cluster.join_seeds(["10.0.0.1:2551"])
+        systems[4].cluster.set_discovery(Fixed())
+        await asyncio.sleep(30)
+        assert [len(system.cluster.state().members) for system in systems] == [5] * 5
+
+    simulate(story)
+
+
 def test_the_debug_log_explains_a_join_by_a_seed_node():
     seed, joiner = Log(), Log()
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <motet/actor.h>
+#include <motet/binding/support.h>
 #include <motet/error.hpp>
 #include <motet/owned.hpp>
 
@@ -60,14 +61,15 @@ class Props {
     // functions of motet/options.hpp.
     Props &set(const std::string &key, const std::string &value) & {
         detail::check(motet_props_set(props_.get(), detail::to_text(key), detail::to_text(value)));
+        const bool is_off = key == "singleton" && motet_is_on(value.c_str()) == 0;
         for (const char *kind : {"router", "singleton", "partitions"}) {
-            if (key == kind && (value != "off" || key == kind_)) {
-                kind_ = value != "off" ? kind : "";
+            if (key == kind && (!is_off || key == kind_)) {
+                kind_ = is_off ? "" : kind;
             }
         }
         if (key == "singleton.role") {
             role_.clear();
-        } else if (key == "singleton" && (value == "on" || value == "true") && !role_.empty()) {
+        } else if (key == "singleton" && !is_off && !role_.empty()) {
             set("singleton.role", std::exchange(role_, {}));
         }
         return *this;

@@ -3625,6 +3625,20 @@ long long _wrap_public_path_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
 }
 
 
+intgo _wrap_is_on_raw(_gostring_ _swig_go_0) {
+  char *arg1 = 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = strndup(_swig_go_0.n > 0 ? _swig_go_0.p : "", _swig_go_0.n); 
+  
+  result = (int32_t)motet_is_on((char const *)arg1);
+  _swig_go_result = result; 
+  free(arg1);
+  return _swig_go_result;
+}
+
+
 _gostring_ _wrap_type_codec_raw(_gostring_ _swig_go_0) {
   char *arg1 = 0 ;
   char *result = 0 ;

@@ -285,61 +285,62 @@ typedef _gostring_ swig_type_255;
 typedef _goslice_ swig_type_256;
 typedef _gostring_ swig_type_257;
 typedef _gostring_ swig_type_258;
-typedef long long swig_type_259;
-typedef _gostring_ swig_type_260;
-typedef _goslice_ swig_type_261;
-typedef long long swig_type_262;
-typedef _gostring_ swig_type_263;
-typedef long long swig_type_264;
-typedef _gostring_ swig_type_265;
-typedef long long swig_type_266;
-typedef _gostring_ swig_type_267;
+typedef _gostring_ swig_type_259;
+typedef long long swig_type_260;
+typedef _gostring_ swig_type_261;
+typedef _goslice_ swig_type_262;
+typedef long long swig_type_263;
+typedef _gostring_ swig_type_264;
+typedef long long swig_type_265;
+typedef _gostring_ swig_type_266;
+typedef long long swig_type_267;
 typedef _gostring_ swig_type_268;
 typedef _gostring_ swig_type_269;
 typedef _gostring_ swig_type_270;
-typedef long long swig_type_271;
-typedef _gostring_ swig_type_272;
-typedef _goslice_ swig_type_273;
-typedef _gostring_ swig_type_274;
-typedef long long swig_type_275;
+typedef _gostring_ swig_type_271;
+typedef long long swig_type_272;
+typedef _gostring_ swig_type_273;
+typedef _goslice_ swig_type_274;
+typedef _gostring_ swig_type_275;
 typedef long long swig_type_276;
 typedef long long swig_type_277;
-typedef _gostring_ swig_type_278;
+typedef long long swig_type_278;
 typedef _gostring_ swig_type_279;
-typedef _goslice_ swig_type_280;
-typedef _gostring_ swig_type_281;
+typedef _gostring_ swig_type_280;
+typedef _goslice_ swig_type_281;
 typedef _gostring_ swig_type_282;
 typedef _gostring_ swig_type_283;
 typedef _gostring_ swig_type_284;
 typedef _gostring_ swig_type_285;
 typedef _gostring_ swig_type_286;
-typedef _goslice_ swig_type_287;
-typedef _gostring_ swig_type_288;
-typedef _goslice_ swig_type_289;
-typedef long long swig_type_290;
-typedef _goslice_ swig_type_291;
+typedef _gostring_ swig_type_287;
+typedef _goslice_ swig_type_288;
+typedef _gostring_ swig_type_289;
+typedef _goslice_ swig_type_290;
+typedef long long swig_type_291;
 typedef _goslice_ swig_type_292;
-typedef long long swig_type_293;
-typedef _gostring_ swig_type_294;
-typedef _goslice_ swig_type_295;
+typedef _goslice_ swig_type_293;
+typedef long long swig_type_294;
+typedef _gostring_ swig_type_295;
 typedef _goslice_ swig_type_296;
-typedef _gostring_ swig_type_297;
+typedef _goslice_ swig_type_297;
 typedef _gostring_ swig_type_298;
 typedef _gostring_ swig_type_299;
-typedef long long swig_type_300;
+typedef _gostring_ swig_type_300;
 typedef long long swig_type_301;
-typedef _gostring_ swig_type_302;
-typedef long long swig_type_303;
+typedef long long swig_type_302;
+typedef _gostring_ swig_type_303;
 typedef long long swig_type_304;
 typedef long long swig_type_305;
-typedef _goslice_ swig_type_306;
-typedef long long swig_type_307;
+typedef long long swig_type_306;
+typedef _goslice_ swig_type_307;
 typedef long long swig_type_308;
-typedef _gostring_ swig_type_309;
+typedef long long swig_type_309;
 typedef _gostring_ swig_type_310;
 typedef _gostring_ swig_type_311;
 typedef _gostring_ swig_type_312;
-typedef _goslice_ swig_type_313;
+typedef _gostring_ swig_type_313;
+typedef _goslice_ swig_type_314;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -535,76 +536,77 @@ extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_250 
 extern uintptr_t _wrap_log_failed_actor_raw(uintptr_t arg1, swig_type_251 arg2, swig_voidp arg3);
 extern swig_intgo _wrap_trace_annotate_raw(uintptr_t arg1, swig_type_252 arg2, swig_type_253 arg3);
 extern swig_type_254 _wrap_public_path_raw(swig_type_255 arg1, swig_type_256 arg2);
-extern swig_type_257 _wrap_type_codec_raw(swig_type_258 arg1);
-extern swig_type_259 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_260 arg2, swig_type_261 arg3);
-extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_262 arg2);
-extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_263 arg3, swig_type_264 arg4);
-extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_265 arg3, swig_type_266 arg4);
+extern swig_intgo _wrap_is_on_raw(swig_type_257 arg1);
+extern swig_type_258 _wrap_type_codec_raw(swig_type_259 arg1);
+extern swig_type_260 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_261 arg2, swig_type_262 arg3);
+extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_263 arg2);
+extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_264 arg3, swig_type_265 arg4);
+extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_266 arg3, swig_type_267 arg4);
 extern swig_intgo _wrap_shutdown_reason_raw(uintptr_t arg1);
-extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_267 arg2);
-extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_268 arg2);
-extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_269 arg2);
-extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_270 arg2);
+extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_268 arg2);
+extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_269 arg2);
+extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_270 arg2);
+extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_271 arg2);
 extern uintptr_t _wrap_cluster_prepare_for_full_shutdown_raw(uintptr_t arg1);
 extern uintptr_t _wrap_cluster_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_271 arg2);
-extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_272 arg2, swig_type_273 arg3);
-extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_274 arg2);
+extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_272 arg2);
+extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_273 arg2, swig_type_274 arg3);
+extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_275 arg2);
 extern uintptr_t _wrap_cluster_report_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_cluster_snapshot_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_275 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
-extern swig_type_276 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_277 arg2);
+extern swig_type_276 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
+extern swig_type_277 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_278 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_keys_create_raw(swig_type_278 arg1);
+extern uintptr_t _wrap_keys_create_raw(swig_type_279 arg1);
 extern uintptr_t _wrap_system_reload_keys_raw(uintptr_t arg1);
-extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_279 arg2, swig_type_280 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_280 arg2, swig_type_281 arg3, swig_voidp arg4);
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
-extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_281 arg2, swig_type_282 arg3);
-extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_283 arg3);
-extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_284 arg2, swig_type_285 arg3);
-extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_286 arg2);
-extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_287 arg2, swig_type_288 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_289 arg2, swig_voidp arg3);
+extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_282 arg2, swig_type_283 arg3);
+extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_284 arg3);
+extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_285 arg2, swig_type_286 arg3);
+extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_287 arg2);
+extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_288 arg2, swig_type_289 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_290 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_span_hand_off_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_290 _wrap_trace_format_raw(swig_type_291 arg1, swig_type_292 arg2);
-extern swig_type_293 _wrap_trace_parse_raw(swig_type_294 arg1, swig_type_295 arg2);
-extern uintptr_t _wrap_trace_state_raw(uintptr_t arg1, swig_type_296 arg2, swig_voidp arg3);
-extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_297 arg2, swig_type_298 arg3, swig_type_299 arg4, swig_voidp arg5);
-extern uintptr_t _wrap_testkit_new_raw(swig_type_300 arg1);
+extern swig_type_291 _wrap_trace_format_raw(swig_type_292 arg1, swig_type_293 arg2);
+extern swig_type_294 _wrap_trace_parse_raw(swig_type_295 arg1, swig_type_296 arg2);
+extern uintptr_t _wrap_trace_state_raw(uintptr_t arg1, swig_type_297 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_298 arg2, swig_type_299 arg3, swig_type_300 arg4, swig_voidp arg5);
+extern uintptr_t _wrap_testkit_new_raw(swig_type_301 arg1);
 extern void _wrap_testkit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_testkit_start_at_raw(uintptr_t arg1, swig_type_301 arg2);
-extern uintptr_t _wrap_testkit_store_in_raw(uintptr_t arg1, swig_type_302 arg2);
+extern uintptr_t _wrap_testkit_start_at_raw(uintptr_t arg1, swig_type_302 arg2);
+extern uintptr_t _wrap_testkit_store_in_raw(uintptr_t arg1, swig_type_303 arg2);
 extern void _wrap_testkit_skip_idle_raw(uintptr_t arg1, swig_intgo arg2);
 extern uintptr_t _wrap_testkit_start_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_voidp arg4);
 extern swig_intgo _wrap_testkit_step_raw(uintptr_t arg1);
-extern swig_type_303 _wrap_testkit_now_raw(uintptr_t arg1);
+extern swig_type_304 _wrap_testkit_now_raw(uintptr_t arg1);
 extern swig_intgo _wrap_testkit_crash_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_store_faults_raw(uintptr_t arg1, double arg2);
 extern swig_intgo _wrap_testkit_store_away_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_table_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_304 arg2);
+extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_305 arg2);
 extern swig_intgo _wrap_testkit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_heal_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, double arg4);
-extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_305 arg4);
-extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_306 arg2);
+extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_306 arg4);
+extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_307 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
-extern swig_type_307 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_308 arg2);
-extern swig_type_309 _wrap_testkit_activity_raw(uintptr_t arg1);
+extern swig_type_308 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_309 arg2);
+extern swig_type_310 _wrap_testkit_activity_raw(uintptr_t arg1);
 extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
 extern void _wrap_process_kit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_310 arg3);
+extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_311 arg3);
 extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_process_kit_terminate_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_process_kit_pause_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_process_kit_resume_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_process_kit_exit_code_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_311 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_312 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_type_312 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_313 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_313 arg2);
+extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_314 arg2);
 extern void _wrap_process_kit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
@@ -2835,10 +2837,20 @@ func Public_path(arg1 string, arg2 []byte) (_swig_ret int64) {
 	return swig_r
 }
 
+func Is_on(arg1 string) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	swig_r = (int)(C._wrap_is_on_raw(*(*C.swig_type_257)(unsafe.Pointer(&_swig_i_0))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg1
+	}
+	return swig_r
+}
+
 func Type_codec(arg1 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
-	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_258)(unsafe.Pointer(&_swig_i_0)))
+	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_259)(unsafe.Pointer(&_swig_i_0)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
@@ -2853,7 +2865,7 @@ func Console_snapshot(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret int64) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_260)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_261)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_261)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_262)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2874,7 +2886,7 @@ func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_262(_swig_i_1)))
+	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_263(_swig_i_1)))
 	return swig_r
 }
 
@@ -2884,7 +2896,7 @@ func Shutdown_run(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret ui
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_263)(unsafe.Pointer(&_swig_i_2)), C.swig_type_264(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_264)(unsafe.Pointer(&_swig_i_2)), C.swig_type_265(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2897,7 +2909,7 @@ func Shutdown_begin(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret 
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_265)(unsafe.Pointer(&_swig_i_2)), C.swig_type_266(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_266)(unsafe.Pointer(&_swig_i_2)), C.swig_type_267(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2915,7 +2927,7 @@ func Cluster_join(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_267)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_268)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2926,7 +2938,7 @@ func Cluster_join_seeds(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_268)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_269)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2937,7 +2949,7 @@ func Cluster_leave(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_269)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_270)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2948,7 +2960,7 @@ func Cluster_down(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_270)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_271)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2977,7 +2989,7 @@ func Cluster_wait_up(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_271(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_272(_swig_i_1)))
 	return swig_r
 }
 
@@ -2986,7 +2998,7 @@ func Cluster_set_data(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_272)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_273)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_273)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_274)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3000,7 +3012,7 @@ func Cluster_remove_data(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_274)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_275)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3042,7 +3054,7 @@ func Quorum_lease_takeover_wait(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_277(_swig_i_1)))
+	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_278(_swig_i_1)))
 	return swig_r
 }
 
@@ -3062,7 +3074,7 @@ func System_peers(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 func Keys_create(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_278)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_279)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -3084,7 +3096,7 @@ func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_re
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_279)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_280)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_280)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_281)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3105,7 +3117,7 @@ func Span_set(arg1 uintptr, arg2 string, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_281)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_282)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_282)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_283)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3118,7 +3130,7 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_283)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_284)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -3129,7 +3141,7 @@ func Span_set_baggage(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_284)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_285)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_285)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_286)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3143,7 +3155,7 @@ func Span_add_baggage(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_286)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_287)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3156,7 +3168,7 @@ func Trace_baggage(arg1 uintptr, arg2 []byte, arg3 string, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_287)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_288)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_288)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_289)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3171,7 +3183,7 @@ func Trace_baggage_header(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_289)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_290)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3190,7 +3202,7 @@ func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_291)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_292)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_292)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_293)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -3204,7 +3216,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_294)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_295)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_295)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_296)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -3219,7 +3231,7 @@ func Trace_state(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_state_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_296)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_state_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_297)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3233,7 +3245,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 string, arg5 *uin
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_297)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_298)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_299)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
+	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_298)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_299)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_300)(unsafe.Pointer(&_swig_i_3)), C.swig_voidp(_swig_i_4)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3249,7 +3261,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 string, arg5 *uin
 func Testkit_new(arg1 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_300(_swig_i_0)))
+	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_301(_swig_i_0)))
 	return swig_r
 }
 
@@ -3262,7 +3274,7 @@ func Testkit_start_at(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_testkit_start_at_raw(C.uintptr_t(_swig_i_0), C.swig_type_301(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_testkit_start_at_raw(C.uintptr_t(_swig_i_0), C.swig_type_302(_swig_i_1)))
 	return swig_r
 }
 
@@ -3270,7 +3282,7 @@ func Testkit_store_in(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_testkit_store_in_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_302)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_testkit_store_in_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_303)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3344,7 +3356,7 @@ func Testkit_table_failover(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_304(_swig_i_1)))
+	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_305(_swig_i_1)))
 	return swig_r
 }
 
@@ -3382,7 +3394,7 @@ func Testkit_delay(arg1 uintptr, arg2 int, arg3 int, arg4 int64) (_swig_ret int)
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_305(_swig_i_3)))
+	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_306(_swig_i_3)))
 	return swig_r
 }
 
@@ -3390,7 +3402,7 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_306)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_307)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3406,7 +3418,7 @@ func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_308(_swig_i_1)))
+	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_309(_swig_i_1)))
 	return swig_r
 }
 
@@ -3438,7 +3450,7 @@ func Process_kit_start(arg1 uintptr, arg2 int, arg3 string) (_swig_ret uintptr) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_310)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_311)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -3521,7 +3533,7 @@ func Process_kit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_313)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_314)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}

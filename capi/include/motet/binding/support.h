@@ -1,4 +1,5 @@
-/* Rules for logs and payloads that the engine keeps for the bindings, so that all languages follow the same ones.
+/* Rules for logs, settings and payloads that the engine keeps for the bindings, so that all languages follow the same
+ * ones.
  *
  * Threads: every function may be called from any thread.
  */
@@ -60,6 +61,10 @@ MOTET_API int32_t motet_trace_annotate(const motet_system_t *system, const uint8
  * an entity, where it leaves out the actors of the engine: "rooms/a/cart#17". Truncates it if capacity is too small.
  * Returns the full length, or INVALID. Since 0.1. */
 MOTET_API int64_t motet_public_path(const char *path, char *buffer, size_t capacity);
+
+/* Returns 1 if the value of a setting or property is a switch that is on, such as "on", "True" or "1"; otherwise 0.
+ * Since 0.2. */
+MOTET_API int32_t motet_is_on(MOTET_NULLABLE const char *value);
 
 /* Returns the codec in the name of a message type: "json" for "demo.Job+json", "msgpack" for "demo.Job". Valid as long
  * as the name. NULL for NULL. Since 0.1. */

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/block_pool.h"
+#include "core/base/config/value.h"
 #include "core/base/machine.h"
 #include "core/base/text.h"
 
@@ -68,7 +69,7 @@ Result<MailboxSettings> Mailboxes::of(const Props &props) const {
     settings.high_watermark = config_.integer("actor.mailbox.<name>.high-watermark", name);
     for (const std::string &item : config_.list("actor.mailbox.<name>.priorities", name)) {
         size_t equal = item.find('=');
-        Result<TypeId> type = types_.intern(item.substr(0, equal));
+        Result<TypeId> type = types_.intern(trim(item.substr(0, equal)));
         if (!type.ok()) {
             return std::move(type.status());
         }

@@ -33,7 +33,7 @@ bool PropertyValue::is_accepted() const { return property_.has_own_parser || acc
 Status PropertyValue::refusal() const {
     const Setting &setting = property_.setting;
     return refuse_value(key_, given_,
-                        property_.has_own_parser ? std::string(setting.accepts) : describe_accepted(setting));
+                        property_.has_own_parser ? std::string(setting.accepts) : describe_expected(setting, text_));
 }
 
 bool PropertyValue::is_default() const {
@@ -57,14 +57,14 @@ int64_t PropertyValue::number() const {
     case Kind::size:
         return parse_size(text_).value();
     case Kind::choice:
-        return find_choice(property_.setting.accepts, text_).value();
+        return find_choice(property_.setting.accepts, usual_spelling(property_.setting, text_)).value();
     default:
         return parse_integer(text_).value();
     }
 }
 
 void PropertyValue::read(double &place) const { place = parse_real(text_).value(); }
-void PropertyValue::read(std::string &place) const { place = text_; }
+void PropertyValue::read(std::string &place) const { place = usual_spelling(property_.setting, text_); }
 void PropertyValue::read(std::vector<std::string> &place) const { place = parse_list(text_); }
 
 }  // namespace motet

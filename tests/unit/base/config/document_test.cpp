@@ -22,11 +22,22 @@ later ones override earlier ones:
 | source | settings |
 |---|---|
 | `motet_config_new()` | the defaults below |
-| `motet_config_load_file()` | a TOML file. Tables form keys with dots, and arrays form lists: `[cluster]` with `seed-nodes = ["motet.tcp://shop@10.0.0.1:7355"]` sets `cluster.seed-nodes` |
+| `motet_config_load_file()` | a TOML file. Tables form keys with dots, and arrays form lists: `[cluster]` with `seed-nodes = ["10.0.0.1:7355"]` sets `cluster.seed-nodes` |
 | the environment | variables `MOTET_*`, which every node reads when it starts, except in the test kit. Write a dot as two underscores and a dash as one: `MOTET_CLUSTER__SEED_NODES` sets `cluster.seed-nodes`. Names that you choose become lower case |
 | `motet_config_set()` | one key, in the code of the program |
 
-- Durations and sizes have a unit: `500ms`, `1.5s`, `64KiB`, `10MB`. Lists are separated by commas.
+Keys, switches, choices and units can have any letter case. A key or a choice can have `_` for `-`. The properties of actors take the same values.
+
+| value | examples | refused, because it is ambiguous |
+|---|---|---|
+| switch | `on`, `true`, `yes`, `1`; `off`, `false`, `no`, `0` | |
+| choice | `INFO`; `warn` for `warning`; `none`, `false` or `no` for `off` | |
+| duration | `500ms`, `1.5s`, `30 s`, `1m30s`, `5 minutes`, `2w`, `PT1M30S` | `30` without a unit; `6M`, which can mean months |
+| size | `64MiB`, `64Mi` or `64 MiB` for powers of 1024; `10MB` for powers of 1000; `4096` for bytes | `64M` |
+| list | `web, worker`, also with a comma at its end | |
+| seed node, contact | `10.0.0.1:7355` or `[::1]:7355`, which get `system.name`; `motet.tcp://shop@10.0.0.1:7355` | |
+
+- In a file, each value except a number, `true` and `false` needs quotes. A file has at most 1 MiB. A key has at most 16 parts, and all keys together 50,000.
 - `<name>` in a key stands for a name that you choose. Put it in double quotes if it has other characters than letters, digits, `-`
   and `_`.
 - An unknown key and an invalid value are errors. So is a variable with an evident typo, such as `MOTET_CLUSTER_URL` or

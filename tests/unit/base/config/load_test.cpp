@@ -119,6 +119,52 @@ TEST_F(LoadFile, RefusesFilesThatCannotBeRead) {
     EXPECT_TRUE(load("").ok());
 }
 
+TEST_F(LoadFile, KeyThatIsTooDeepIsRefusedWithItsLine) {
+    std::string key = "a";
+    while (key.size() < 120'000) {
+        key += key.size() % 3 == 0 ? ".a" : " . \"=,#\"";
+    }
+    for (const std::string &line : {key + " = 1", "[" + key + "]", "[[" + key + "]]", "b = {" + key + " = 1}",
+                                    R"(b = {c = """x"""", d = '\', )" + key + " = 1}"}) {
+        const Status status = load("# it's deep\n" + line);
+        EXPECT_EQ(status.code(), Code::MALFORMED);
+        EXPECT_EQ(status.message(), path_ + ":2: a key has more than 16 parts, which is deeper than any setting");
+    }
+}
+
+TEST_F(LoadFile, FileWithTooManyKeysIsRefused) {
+    std::string text;
+    for (int role = 0; role < 12'500; ++role) {
+        text += "cluster.role.r" + std::to_string(role) + ".min-members = 1\n";
+    }
+    EXPECT_TRUE(load(text).ok());
+    EXPECT_EQ(load(text + "remote.port = 1").code(), Code::TOO_LARGE);
+}
+
+TEST_F(LoadFile, DotsOfTextsAndCommentsDoNotCountForAKey) {
+    const std::string dots(100, '.');
+    for (const std::string &value : {"\"\\\"" + dots + "\"", "'" + dots + "'", "\"\"\"\n\"" + dots + "\"\"\""}) {
+        const Status status = load("remote.cookie = " + value + "  # " + dots);
+        EXPECT_TRUE(status.ok()) << status.message();
+        EXPECT_TRUE(config_.text("remote.cookie").ends_with(dots));
+    }
+}
+
+TEST_F(LoadFile, BareValueGetsTheAdviceToQuoteIt) {
+    for (const std::string value : {"INFO", "True", "yes", "30s", "64 MiB", "10.0.0.1:7355", "[web, worker]"}) {
+        const Status status = load("[log]\r\nlevel = " + value + "  # it's typed\r\n");
+        EXPECT_EQ(status.code(), Code::MALFORMED);
+        EXPECT_TRUE(status.message().starts_with(path_ + ":2: ") && status.message().contains("needs quotes"))
+            << status.message();
+    }
+    EXPECT_FALSE(load("remote.port = 1\nremote.port = 2").message().contains("quotes"));
+}
+
+TEST_F(LoadFile, KeyInTwoSpellingsIsRefused) {
+    EXPECT_EQ(load("[Log]\nLevel = 'debug'\n[log]\nlevel = 'off'").message(),
+              path_ + ":4: log.level: line 2 sets it too, in another spelling");
+}
+
 class LoadEnvironment : public ::testing::Test {
   protected:
     void set(const char *name, const char *value) {

@@ -34,7 +34,7 @@ struct Refused {
 TEST(BadInput, InvalidSettingsAreRefusedWithTheReason) {
     const Refused table[] = {
         {{{"cluster.seed-nodes", ","}}, Code::BAD_VALUE, {"cluster.seed-nodes", "motet.tcp://System@host:port"}},
-        {{{"cluster.seed-nodes", "10.0.0.1:1001"}}, Code::BAD_VALUE, {"10.0.0.1:1001", "motet.tcp://"}},
+        {{{"cluster.seed-nodes", "10.0.0.1"}}, Code::BAD_VALUE, {"10.0.0.1", "host:port"}},
         {{{"cluster.seed-nodes", "motet.tcp://Unit@10.0.0.1"}}, Code::BAD_VALUE, {"Unit@10.0.0.1"}},
         {{{"cluster.seed-nodes", "motet.tcp://Unit@10.0.0.1:0"}}, Code::BAD_VALUE, {"10.0.0.1:0"}},
         {{{"cluster.seed-nodes", "motet.tcp://Unit@10.0.0.1:70000"}}, Code::BAD_VALUE, {"70000"}},

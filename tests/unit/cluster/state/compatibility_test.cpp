@@ -81,9 +81,25 @@ TEST(Compatibility, EitherSideCanAcceptTheValueOfTheOther) {
     EXPECT_FALSE(difference(of({}).value(), own).fatal.empty());
 }
 
+TEST(Compatibility, SettingsAreComparedByTheirMeaning) {
+    const auto node = [](const char *merge, const char *lease, const char *key, const char *size) {
+        return of({{"cluster.downing.merge", merge},
+                   {"cluster.quorum-lease.duration", lease},
+                   {"cluster.compatibility.keys", key},
+                   {key, size}})
+            .value();
+    };
+    const Requirements member = node("on", "90s", "remote.queue-size", "64MiB");
+    EXPECT_EQ(difference(node("true", "1m30s", "Remote.Queue_Size", "64 Mi"), member).logged, "");
+    EXPECT_EQ(difference(node("yes", "90 s", "remote.queue-size", "64MB"), member).fatal,
+              "remote.queue-size is \"64MB\" on the new node and \"64MiB\" in the cluster");
+}
+
 TEST(Compatibility, IncomparableKeyIsRefused) {
     const std::vector<std::pair<std::vector<std::pair<std::string, std::string>>, std::string>> table = {
         {{{"cluster.compatibility.keys", "remote.cookie"}}, "secret"},
+        {{{"cluster.compatibility.keys", "Remote.COOKIE"}}, "secret"},
+        {{{"cluster.compatibility.keys", "remote.\"cookie\""}}, "secret"},
         {{{"cluster.compatibility.keys", "store.url"}}, "secret"},
         {{{"cluster.compatibility.keys", "remote.curve.key-file"}}, "secret"},
         {{{"cluster.compatibility.keys", "cluster.nonsense"}}, "cluster.nonsense"},

@@ -92,7 +92,7 @@ TEST(RouterSettingsTest, EachErrorNamesTheAcceptedValues) {
         {"router.interval", "-1ms", "a duration above 0"},
         {"router.virtual-nodes-factor", "0", "from 1 to 10000"},
         {"router.hash-key", "", "the name of a field"},
-        {"router.cluster", "yes", "on or off"},
+        {"router.cluster", "maybe", "on or off"},
         {"router.use-roles", "a,,b", "roles with commas"},
         {"router.max-instances-per-node", "0", "from 1 to 10000"},
         {"router.resizer", "on", "off or pressure"},

@@ -10,7 +10,7 @@ namespace {
 
 TEST(Share, PreferencesAreNumbersAndRanges) {
     Share share;
-    ASSERT_TRUE(share.set_preferred(" 0-9, 17 ,20 - 21").ok());
+    ASSERT_TRUE(share.set_preferred(" 0-9, 17 ,20 - 21, ").ok());
     EXPECT_EQ(share.preferred, (std::vector<Share::Range>{{0, 9}, {17, 17}, {20, 21}}));
     EXPECT_TRUE(share.prefers(0) && share.prefers(9) && !share.prefers(10));
     EXPECT_TRUE(share.check(22).ok());
@@ -34,7 +34,7 @@ TEST(Share, WrongPreferencesChangeNothing) {
     for (size_t i = 0; i < Share::kMaxRanges; ++i) {
         too_many += ",1";
     }
-    for (const char *text : {"a", "1,", ",1", "1 2", "-1", "1-", "2-1", "1-2-3", "65536", too_many.c_str()}) {
+    for (const char *text : {"a", "1,,", ",1", "1 2", "-1", "1-", "2-1", "1-2-3", "65536", too_many.c_str()}) {
         Share share;
         EXPECT_EQ(share.set_preferred(text).code(), Code::BAD_VALUE) << text;
         EXPECT_EQ(share, Share()) << text;

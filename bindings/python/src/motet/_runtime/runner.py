@@ -68,7 +68,7 @@ class ActorRunner:
             self._node.codec.declare_stored(description.state)
             for collection in description.collections:
                 self._node.codec.declare_stored(collection.row)
-            if props.settings.get("singleton") in ("on", "true") and "singleton.role" not in props.settings:
+            if _native.is_on(props.settings.get("singleton", "")) and "singleton.role" not in props.settings:
                 return props._with({"singleton.role": description.hosting.get("entities.role")})
         return props
 

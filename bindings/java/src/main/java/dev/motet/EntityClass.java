@@ -55,7 +55,7 @@ final class EntityClass implements Supplier<Actor> {
         }
         Map<String, String> options = ClassOptions.of(methods, stored.type);
         checkOpen(options.getOrDefault("entities.open-to-clients", ""));
-        if (given.settings.getOrDefault("singleton", "").matches("on|true") && options.containsKey("entities.role")) {
+        if (options.containsKey("entities.role") && Motet.is_on(given.settings.getOrDefault("singleton", "")) != 0) {
             options.put("singleton.role", given.settings.getOrDefault("singleton.role", options.get("entities.role")));
         }
         if (!given.settings.containsKey("entities")) {

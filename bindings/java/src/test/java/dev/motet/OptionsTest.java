@@ -109,6 +109,7 @@ class OptionsTest {
             assertEquals("door", role.apply(Props.singleton(rooms, Singleton.of())));
             assertEquals(
                     "hall", role.apply(Props.singleton(rooms, Singleton.of().role("hall"))));
+            assertEquals("door", role.apply(rooms.with("singleton", "Yes")));
             assertEquals(null, role.apply(rooms));
         }
     }
