@@ -51,7 +51,7 @@ void tell(const Discovery::Found &found, const std::string &system, const Result
     if (answer.ok()) {
         found(addresses_of(answer.value(), system));
     } else {
-        found(Status(answer.status().code(), answer.status().message()));
+        found(answer.status());
     }
 }
 

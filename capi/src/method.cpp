@@ -408,7 +408,7 @@ motet_error_t *motet_request_wait(motet_request_t *request, const motet_value_t 
         request->check();
         Result<Value *> value = request->request->wait();
         if (MethodRun *run = MethodRun::of_thread(); run != nullptr && !request->request->is_caught()) {
-            run->note({value.status().code(), value.status().message()});
+            run->note(value.status());
         }
         if (value.ok() && out != nullptr) {
             *out = to_handle(value.value());

@@ -15,8 +15,8 @@ enum class ProblemKind : uint8_t {
 };
 
 struct ProblemTraits {
-    // What two problems of this kind must share to be one line. Numbers in a text do not count.
-    enum Equal { by_kind, by_text, by_group, by_type };
+    // What two problems of this kind must share to be one line.
+    enum Equal { by_kind, by_subject, by_group, by_type };
 
     ProblemKind kind;
     std::string_view name;

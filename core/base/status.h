@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/base/assertion.h"
+#include "core/base/ref_counted.h"
 
 namespace motet {
 
@@ -34,7 +35,7 @@ enum class Reason : uint8_t {
 };
 
 // A Status is success, or a code with a message that names the values involved. If there is no memory for the message,
-// it is only the code.
+// it is only the code. Copies share the message, so a copy cannot fail.
 class [[nodiscard]] Status {
   public:
     Status() = default;
@@ -43,7 +44,7 @@ class [[nodiscard]] Status {
     // subject: what the error is about, such as a table, for a caller that must tell.
     Status(Code code, std::string message, std::string subject = {}) noexcept : code_(code) {
         if (!message.empty()) {
-            texts_.reset(new (std::nothrow) Texts{std::move(message), std::move(subject)});
+            texts_ = Ptr<const Texts>::adopt(new (std::nothrow) Texts(std::move(message), std::move(subject)));
         }
     }
 
@@ -59,14 +60,15 @@ class [[nodiscard]] Status {
     bool is_about(std::string_view subject) const { return texts_ && texts_->subject == subject; }
 
   private:
-    struct Texts {
+    struct Texts final : RefCounted {
+        Texts(std::string text, std::string about) : message(std::move(text)), subject(std::move(about)) {}
         std::string message;
         std::string subject;
     };
 
     Code code_ = Code::OK;
     Reason reason_ = Reason::none;
-    std::unique_ptr<const Texts> texts_;
+    Ptr<const Texts> texts_;
 };
 
 // A Result is a value, or a Status that is not OK.

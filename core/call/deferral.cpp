@@ -60,12 +60,6 @@ std::string_view cause_of_deferral(const Status &error) {
     return text.substr(is_deferral(error) ? std::min(text.size(), kNotRun.size() + kNeedsRelease.size()) : 0);
 }
 
-std::string stored_error(std::string_view text, bool awaits) {
-    return std::string(awaits ? kNeedsRelease : awaits_release(text) ? "error: " : "").append(text);
-}
-
-bool awaits_release(std::string_view stored_error) { return stored_error.starts_with(kNeedsRelease); }
-
 ByteVector encode_deferral(const Envelope &call, const Status &error, const ActorRef &receiver) {
     const std::string path = called_path(receiver);
     return with_reason(encode_body<DeferralKeys>(error.code(), std::string_view(error.message()),

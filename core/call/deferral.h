@@ -21,11 +21,6 @@ inline bool is_deferral(const Status &error) { return error.reason() == Reason::
 // Returns the `why` of a deferral, and the whole text of any other error.
 std::string_view cause_of_deferral(const Status &error);
 
-// Stored work has no field that says whether it waits for a release. So its error begins with a mark if it does, and
-// never otherwise.
-std::string stored_error(std::string_view text, bool awaits_release);
-bool awaits_release(std::string_view stored_error);
-
 // Returns the payload of the failure that gives a call back, and whether a failure is one. error: a deferral().
 ByteVector encode_deferral(const Envelope &call, const Status &error, const ActorRef &receiver);
 bool returns_call(const Envelope &failure);

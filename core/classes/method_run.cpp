@@ -79,7 +79,7 @@ template <typename Work> Code MethodRun::in_turn(const Work &work) {
 }
 
 void MethodRun::abandon(const Status &why) {
-    note({why.code(), why.message()});
+    note(why);
     if (waits_) {
         waits_->abandon(why);
     }

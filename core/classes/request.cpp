@@ -399,7 +399,7 @@ Result<Value *> Request::take() {
     const Envelope *reply = done ? done->reply() : nullptr;
     const Bytes payload = reply && reply->type() != types::posted ? reply->payload() : Bytes();
     if (done && !done->status().ok()) {
-        note({done->status().code(), done->status().message()});
+        note(done->status());
     }
     const bool has_value = std::exchange(has_result_, false) || reply;
     if (errors_.ok() && has_value) {

@@ -52,7 +52,7 @@ class FirstError {
     }
 
     bool ok() const { return is_ok_; }
-    Status status() const { return ok() ? Status() : Status(first_.code(), first_.message()); }
+    Status status() const { return ok() ? Status() : first_; }
     const char *text() const {
         return ok() ? "" : first_.message().empty() ? code_text(first_.code()) : first_.message().c_str();
     }

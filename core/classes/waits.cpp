@@ -111,7 +111,7 @@ bool Waits::deliver_result() {
     ready_.erase(next);
     lock.unlock();
     awaited.request->deliver([&](Result<Value *> result) {
-        Status failure(result.status().code(), result.status().message());
+        Status failure = result.status();
         awaited.then(std::move(result));
         errors_->note(awaited.request->is_caught() ? Status() : std::move(failure));
     });
@@ -190,7 +190,7 @@ void Waits::abandon(const Status &why) {
         future ? future->cancel() : void();
     }
     for (const auto &[number, each] : awaited) {
-        each.request->abort({why.code(), why.message()});
+        each.request->abort(why);
         each.request->deliver(each.then);
     }
     if (item && item->then) {

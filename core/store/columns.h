@@ -8,6 +8,7 @@
 #include "core/store/keys.h"
 #include "core/store/row_rules.h"
 #include "core/store/store.h"
+#include "core/store/stored_error.h"
 
 namespace motet::store {
 
@@ -30,6 +31,7 @@ Message live_message_in(const auto &row, std::string path) {
             .schedule = row.bytes("schedule"),
             .attempts = row.small("attempts"),
             .error = row.bytes("error"),
+            .awaits_release = awaits_release(row.bytes("error")),
             .type = row.bytes("type"),
             .data = row.bytes("data"),
             .trace = row.bytes("trace"),

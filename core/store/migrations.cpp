@@ -310,7 +310,7 @@ Status migrate(SqliteFile &file, const Formats &formats, Opener opener) {
         return file.finish();
     });
     if (!status.ok()) {
-        file.fail({status.code(), status.message()});  // so that no statement runs on tables that were refused
+        file.fail(status);  // so that no statement runs on tables that were refused
     }
     return status;
 }

@@ -76,11 +76,12 @@ struct Message {
     int32_t count = 1;  // as its sender knows it. If the path has claims, their count applies instead
     int64_t id = 0;     // from the store. Later commits get higher ones, but a failover or restore takes them back
     Millis due = kPost;
-    std::string name;         // of a reminder or a task; empty for a post
-    bool is_of_task = false;  // it is the outcome of the task with that name
-    std::string schedule;     // of a reminder that repeats
-    int32_t attempts = 0;     // that have failed
-    std::string error;        // of the last one
+    std::string name;             // of a reminder or a task; empty for a post
+    bool is_of_task = false;      // it is the outcome of the task with that name
+    std::string schedule;         // of a reminder that repeats
+    int32_t attempts = 0;         // that have failed
+    std::string error;            // of the last one
+    bool awaits_release = false;  // that error says so. Only a store sets it
     std::string type;
     std::string data;
     std::string trace;        // any bytes
@@ -350,6 +351,7 @@ struct Waiting {
     Millis since = 0;  // of the oldest: when a post was stored, or a reminder was due. 0: none has such a time
     std::string key = {};
     std::string error = {};
+    bool awaits_release = false;
 };
 
 struct Survey {

@@ -7,9 +7,10 @@ from tables.text import aligned, mark, snake, upper_first
 def rows(messages):
     for message in messages:
         rights, _, peer = message.sender.partition("_")
+        wrapper = f", Wrapper::{message.wrapper}" if message.wrapper else ""
         yield (
             f'    {{types::{message.constant}, "{message.wire_name}", TypeGroup::{message.group}, '
-            f"Rights::{rights}, Sender::{peer or 'any'}}},"
+            f"Rights::{rights}, Sender::{peer or 'any'}{wrapper}}},"
         )
 
 
@@ -49,8 +50,7 @@ def header(messages, structs):
 
 #include <string_view>
 
-#include "core/local/message/message.h"
-#include "core/local/message/type_group.h"
+#include "core/base/type_group.h"
 
 namespace motet {{
 
@@ -76,4 +76,4 @@ namespace keys {{
 
 
 def outputs():
-    return {"core/local/message/types.h": header(*types.read())}
+    return {"core/base/message_types.h": header(*types.read())}

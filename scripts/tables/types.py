@@ -61,6 +61,7 @@ class Message:
     is_hidden: bool
     own_fields: list = field(default_factory=list)
     struct: Struct = None
+    wrapper: str = ""
 
     @property
     def fields(self):
@@ -139,6 +140,8 @@ def read():
                     fields = structs[row[0]].fields
                 elif macro == "FIELDS_OF":
                     messages[-1].struct = structs[row[0]]
+                elif macro == "WRAPPER":
+                    messages[-1].wrapper = row[0]
                 elif macro == "FIELD":
                     fields.append(Field(*row))
                 elif macro != "TOPIC":

@@ -1,6 +1,6 @@
 // The messages by which a peer sends its schemas. Each is a byte for its type, two for its size, and its payload.
 #include "core/features/contract/exchange.h"
-#include "core/local/message/types.h"
+#include "core/local/message/message.h"
 #include "tests/fuzz/fuzz.h"
 
 MOTET_FUZZER(contract_exchange, data, size) {

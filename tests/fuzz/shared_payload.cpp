@@ -8,7 +8,7 @@
 #include <algorithm>
 
 #include "core/local/message/large_arrays.h"
-#include "core/local/message/types.h"
+#include "core/local/message/message.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace motet {

@@ -9,7 +9,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 GOOD = {
     "core/base/clock.h": "#include <cstdint>\n",
     "core/local/message/envelope.h": '#include "core/base/clock.h"\n#include "core/base/trace/context.h"\n',
-    "core/local/message/types.h": "constexpr TypeId cluster_state = 16;\n",
+    "core/base/message_types.h": "constexpr TypeId cluster_state = 16;\n",
     "core/features/router/router.h": "// in a cluster\n",
     "core/base/trace/context.h": '#include "core/base/clock.h"\n',
     "core/base/trace/export.cpp": (

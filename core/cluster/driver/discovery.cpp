@@ -49,13 +49,13 @@ Result<std::vector<ServiceTarget>> read_srv_answer(const std::vector<uint8_t> &a
     const Status malformed(Code::MALFORMED, "an answer of the DNS is malformed");
     ns_msg message;
     if (ns_initparse(answer.data(), static_cast<int>(answer.size()), &message) != 0) {
-        return Status(malformed.code(), malformed.message());
+        return malformed;
     }
     std::vector<ServiceTarget> targets;
     for (int i = 0; i < ns_msg_count(message, ns_s_an); ++i) {
         ns_rr record;
         if (ns_parserr(&message, ns_s_an, i, &record) != 0) {
-            return Status(malformed.code(), malformed.message());
+            return malformed;
         }
         if (ns_rr_type(record) != ns_t_srv) {
             continue;
@@ -63,7 +63,7 @@ Result<std::vector<ServiceTarget>> read_srv_answer(const std::vector<uint8_t> &a
         char host[NS_MAXDNAME];
         if (ns_rr_rdlen(record) <= kFixed || ns_name_uncompress(ns_msg_base(message), ns_msg_end(message),
                                                                 ns_rr_rdata(record) + kFixed, host, sizeof host) < 0) {
-            return Status(malformed.code(), malformed.message());
+            return malformed;
         }
         const auto port = static_cast<uint16_t>(ns_get16(ns_rr_rdata(record) + 4));
         if (port != 0 && host[0] != '\0' && std::string(host) != "." && targets.size() < kMaxDiscovered) {

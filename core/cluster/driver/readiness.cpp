@@ -29,7 +29,7 @@ bool Readiness::update(Nanos now, bool holds_lease) {
 
 std::optional<Status> Readiness::outcome(bool closed) const {
     if (!refusal_.ok() && machine_.refused()) {  // first, because a permanently refused node ends
-        return Status(refusal_.code(), refusal_.message());
+        return refusal_;
     }
     if (closed) {
         return Status(Code::CLOSED, "the system is closed");

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/text.h"
-#include "core/call/deferral.h"
 #include "core/durable/report/actor_names.h"
 
 namespace motet::durable {
@@ -18,12 +17,12 @@ std::string describe_waiting(int64_t count, const ActorId &oldest, Nanos age, co
 constexpr Nanos kOldMessage = 10 * kSecond;
 constexpr size_t kMaxWaitingProblems = 10;
 
-static std::string describe_error(const std::string &error) {
-    return error.empty()           ? ""
-           : awaits_release(error) ? ", because " + error +
-                                         ". Deploy such a release on all hosts; to give that work up, "
-                                         "use `motet state discard`"
-                                   : ", and has failed: " + error;
+static std::string describe_error(const std::string &error, bool awaits_release) {
+    return error.empty()    ? ""
+           : awaits_release ? ", because " + error +
+                                  ". Deploy such a release on all hosts; to give that work up, "
+                                  "use `motet state discard`"
+                            : ", and has failed: " + error;
 }
 
 void WaitingMessages::add(const Layout &layout, const store::Waiting &partition, store::Millis now) {
@@ -38,6 +37,7 @@ void WaitingMessages::add(const Layout &layout, const store::Waiting &partition,
         path.age = age;
         path.key = layout.has_entities() ? partition.key : "";
         path.error = printable(partition.error);
+        path.awaits_release = partition.awaits_release;
     }
 }
 
@@ -52,8 +52,9 @@ void WaitingMessages::write_to(StoreReport &report) const {
             report.waiting.oldest = {name, name, printable(path.key)};
         }
         if (path.age >= kOldMessage) {
-            std::string text = describe_waiting(path.count, oldest, path.age) + describe_error(path.error);
-            const ProblemKind kind = awaits_release(path.error) ? ProblemKind::mismatch : ProblemKind::backlog;
+            std::string text =
+                describe_waiting(path.count, oldest, path.age) + describe_error(path.error, path.awaits_release);
+            const ProblemKind kind = path.awaits_release ? ProblemKind::mismatch : ProblemKind::backlog;
             report.waiting.problems.push_back({kind, std::move(text), oldest, path.age, name});
         }
     }

@@ -25,6 +25,7 @@ class WaitingMessages {
         Nanos age = -1;  // this and the following: of the oldest message
         std::string key;
         std::string error;
+        bool awaits_release = false;
     };
 
     std::map<std::string, OfPath> paths_;

@@ -97,8 +97,7 @@ class Follower final : public RefCounted {
             return OwnedEnvelope(reply).reset();
         }
         const Ptr<Follower> first = followers.front();
-        const auto page = reply ? first->open_page(OwnedEnvelope(reply))
-                                : Status(status.code(), status.message()).with(status.reason());
+        const auto page = reply ? first->open_page(OwnedEnvelope(reply)) : status;
         if (!page.ok()) {
             for (const Ptr<Follower> &each : followers) {
                 reply ? each->fail(page.status()) : each->recover(page.status());
@@ -152,8 +151,7 @@ class Follower final : public RefCounted {
         const bool can_pass = PostRepeater::can_pass(error.code(), !cursor.continues) ||
                               (error.code() == Code::TIMEOUT && cursor.continues) || is_deferral(error);
         if (!can_pass || system().guardians().closing()) {
-            return fail(can_pass ? Status(Code::CLOSED, "the system was closed")
-                                 : Status(error.code(), error.message()));
+            return fail(can_pass ? Status(Code::CLOSED, "the system was closed") : error);
         }
         const auto due = [](RefCounted &object, int64_t, uint64_t) { static_cast<Follower &>(object).ask(); };
         if (is_deferral(error) && failures_ == kFailuresBeforeWarning) {

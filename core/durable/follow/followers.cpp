@@ -131,8 +131,8 @@ Status Followers::add_follower(const std::shared_ptr<Question> &question, Nanos 
         const std::string_view of_class = std::string_view(layout_.path).substr(layout_.path.rfind('/') + 1);
         if (Contracts::of(question->message->sender()->system())
                 .is_allowed_elsewhere(of_class, &contract::Hosting::followed, what)) {
-            return Status(Code::UNHANDLED,
-                          stored_error("this one does not let callers follow " + excerpt(cursor->what), true))
+            return Status(Code::UNHANDLED, "it needs a host of another release: this one does not let callers follow " +
+                                               excerpt(cursor->what))
                 .with(Reason::given_back);
         }
         const std::vector<std::string> &open = layout_.settings.followed;

@@ -72,7 +72,7 @@ void Jobs::fail_first(Status why) {
 Status Jobs::run_all(store::Store &store) {
     Status status;
     while (!line_.empty()) {
-        status.ok() ? void(status = run_first(store)) : fail_first({status.code(), status.message()});
+        status.ok() ? void(status = run_first(store)) : fail_first(status);
     }
     return status;
 }

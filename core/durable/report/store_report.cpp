@@ -75,6 +75,7 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems, const 
                             "some requests to the store " + name + " keep failing: " + jobs.error,
                             {},
                             now - jobs.since});
+        problems.back().subject = "jobs";
     }
     if (!lost_claim.empty() && now - lost_claim_at < kIsShown) {
         problems.push_back({ProblemKind::claims, lost_claim, {}, now - lost_claim_at});
@@ -93,6 +94,7 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems, const 
                                 std::to_string(parked) + (parked == 1 ? " parked call" : " parked calls") +
                                 "; `motet state parked` shows the errors",
                             first_parked});
+        problems.back().subject = "calls";
     }
 }
 

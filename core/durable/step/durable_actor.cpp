@@ -14,6 +14,7 @@
 #include "core/local/actor/lifecycle/failure_log.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
+#include "core/store/stored_error.h"
 
 namespace motet::durable {
 
@@ -71,8 +72,8 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
     held.attempt = message.attempts + 1;
     step.fate =
         fate_of(cause_of_failure(held, code, listener), listener, message.attempts + 1 >= layout.settings.attempts);
-    step.error = stored_error(printable(std::string_view(failure.message()).substr(0, kMaxError)),
-                              step.fate == Fate::awaits_release);
+    step.error = store::stored_error(printable(std::string_view(failure.message()).substr(0, kMaxError)),
+                                     step.fate == Fate::awaits_release);
     step.bytes += message.data.size();  // its batch can have a copy
     if (step.comes_again()) {
         return;
@@ -442,6 +443,7 @@ void DurableActor::begin(const Envelope *message) {
     step.starts_instance = !message;
     will_repeat_ = false;
     held.call.kind = kind_of_call(message, step.handled.get());
+    held.is_hook = !step.handled && (!message || step.is_last);
     held.method = cell_.system().monitor().runs().find(type, open_.of_class);
     held.id = &id;
     if (step.handled) {

@@ -103,7 +103,6 @@ static void count_run(const HeldStep &held, System &system) {
 }
 
 void HeldStep::release(System &system) {
-    const bool is_hook = call.kind == std::string_view("start") || call.kind == std::string_view("stop");
     if (tag != 0 && (!is_hook || call.code != Code::OK)) {
         system.monitor().calls().add(tag, call, error);
         if (method && wait == CallCheck::Wait::no) {

@@ -44,6 +44,7 @@ struct HeldStep {
     int32_t attempt = 1;
     RunOutcome outcome = RunOutcome::ok;
     bool is_rejected = false;  // by the database
+    bool is_hook = false;      // it starts or stops the instance, which is recorded only if it fails
 
     TraceContext trace;                // of its handler
     std::unique_ptr<StepSpans> spans;  // nullptr unless a trace is recorded

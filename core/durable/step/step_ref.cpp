@@ -47,7 +47,7 @@ Status StepRef::check_readable(const OpenStep::Access &open) const {
     if (known.value && !known.unknown_collection.empty()) {
         return unfit(*known.value, unreadable(describe_unknown({known.unknown_collection}, *actor_.partition->layout)));
     }
-    return known.rejection.ok() ? Status() : Status(known.rejection.code(), known.rejection.message());
+    return known.rejection;
 }
 
 // Also checks that the state is readable. The search takes time, so it runs without the lock, once after each load.
@@ -135,7 +135,7 @@ Status StepRef::reject_state(std::string_view reason) const {
     }
     const OpenStep::Access open(actor_.open_step(), number_);
     const Status &rejection = open.state().rejection = unfit(*present.value(), unreadable(reason));
-    return drop_unread(open, {rejection.code(), rejection.message()});
+    return drop_unread(open, rejection);
 }
 
 // A program must not overwrite a state that it cannot understand, such as one that a newer release has written. Its

@@ -68,7 +68,7 @@ Status with_kind_for_child(const Status &error, const Cell &child, const std::st
     for (size_t at = 0; (at = text.find(path, at)) != std::string::npos; at += kind.size()) {
         text.replace(at, path.size(), kind);
     }
-    return {error.code(), std::move(text)};
+    return Status(error.code(), std::move(text)).with(error.reason());
 }
 
 Nanos wait_of_task(const store::Task &task, store::Millis now) {
@@ -162,14 +162,12 @@ Status TaskAttempts::ask(Attempt &attempt, Bytes call, Nanos now) {
     }
     const auto done = [this, post, is_wanted = !attempt.terms.done.type.empty()](Status status, Envelope *envelope) {
         const OwnedEnvelope own(envelope);
-        const auto reply = std::make_shared<Result<store::Message>>(result_of_task(is_wanted ? envelope : nullptr));
-        post([this, reply, code = status.code(), reason = status.reason(), text = std::string(status.message()),
-              at = system_.clock().mono()](Attempt &running) {
+        post([this, status = std::move(status), reply = result_of_task(is_wanted ? envelope : nullptr),
+              at = system_.clock().mono()](Attempt &running) mutable {
             if (running.span) {
                 running.span->note_return(at);
             }
-            code == Code::OK ? on_reply(running, std::move(*reply))
-                             : on_failure(running, Status(code, text).with(reason));
+            status.ok() ? on_reply(running, std::move(reply)) : on_failure(running, status);
         });
     };
     TraceContext trace = restored_trace(system_, task.trace);
@@ -223,9 +221,7 @@ void TaskAttempts::on_reply(Attempt &attempt, Result<store::Message> reply) {
 
 void TaskAttempts::on_failure(Attempt &attempt, const Status &of_child) {
     MOTET_ASSERT(!attempt.held);
-    const Status failure = (attempt.child ? with_kind_for_child(of_child, *attempt.child, attempt.task.kind)
-                                          : Status(of_child.code(), of_child.message()))
-                               .with(of_child.reason());
+    const Status failure = attempt.child ? with_kind_for_child(of_child, *attempt.child, attempt.task.kind) : of_child;
     if (attempt.span) {
         attempt.span->note_outcome(failure.code(), failure.message());
     }

@@ -5,6 +5,7 @@
 #include "core/base/text.h"
 #include "core/call/deferral.h"
 #include "core/durable/step/output.h"
+#include "core/store/stored_error.h"
 
 namespace motet::durable {
 
@@ -35,7 +36,7 @@ store::TaskEnd end_after_failure(const store::Task &task, const Status &failure,
     const Fate fate = fate_of(code == Code::REFUSAL ? Cause::refusal : Cause::error,
                               task.on_failure.empty() ? Listener::none : Listener::failed,
                               is_final || task.attempts + 1 >= TaskTerms::of(task).attempts);
-    store::TaskEnd end{.attempts = 1, .error = stored_error(stored_task_error(failure.message()), false)};
+    store::TaskEnd end{.attempts = 1, .error = store::stored_error(stored_task_error(failure.message()), false)};
     if (fate == Fate::is_repeated) {
         end.due = now + pause_of_task(task.attempts + 1, random);
     } else if (fate == Fate::is_parked) {
@@ -74,7 +75,7 @@ store::TaskEnd end_for_other_release(const Status &failure, std::string release)
     static_assert(fate_of(Cause::release, Listener::none, true) == Fate::awaits_release &&
                   fate_of(Cause::release, Listener::failed, true) == Fate::awaits_release);
     return {.then = store::TaskEnd::Then::returns,
-            .error = stored_error(stored_task_error(cause_of_deferral(failure)), true),
+            .error = store::stored_error(stored_task_error(cause_of_deferral(failure)), true),
             .release = std::move(release)};
 }
 

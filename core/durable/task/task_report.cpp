@@ -22,7 +22,6 @@ TaskReport::Queue TaskReport::advance(Queue queue, const store::TasksOfKind &kin
     return queue;
 }
 
-// All nodes report these, and the console joins equal texts. So a text names no key that changes while a queue moves.
 std::optional<Problem> TaskReport::judge(const Queue &queue, const store::TasksOfKind &kind, store::Millis now) {
     constexpr store::Millis kOld = 10'000, kVeryOld = 30'000;
     constexpr int kRises = 3;
@@ -86,10 +85,11 @@ void TaskReport::add(std::span<const store::TasksOfKind> kinds, store::Millis no
                 {ProblemKind::parked, "the kind " + printable(kind.kind) + " has " + std::to_string(kind.parked) +
                                           (kind.parked == 1 ? " parked task" : " parked tasks") +
                                           "; `motet tasks list --status parked` shows the errors"});
+            report.waiting.problems.back().subject = "tasks " + kind.kind;
         }
         const Queue &queue = queues[kind.kind] = advance(queues_[kind.kind], kind, now);
         if (auto problem = judge(queue, kind, now); problem && report.waiting.problems.size() < kMaxProblems) {
-            report.waiting.problems.push_back(std::move(*problem));
+            report.waiting.problems.push_back(std::move(*problem).about(kind.kind));
         }
     }
     queues_.swap(queues);

@@ -1,9 +1,9 @@
 // A Download collects the schemas of one digest from a peer, page by page, and verifies them.
 #pragma once
 
+#include "core/base/rights.h"
 #include "core/features/contract/catalog.h"
 #include "core/features/contract/protocol.h"
-#include "core/local/message/rights.h"
 
 namespace motet::contract {
 

@@ -4,7 +4,7 @@
 
 #include "core/base/json.h"
 #include "core/base/text.h"
-#include "core/local/message/types.h"
+#include "core/local/message/message.h"
 
 namespace motet::contract {
 

@@ -98,7 +98,7 @@ void Maps::end_sending(Status loss) {
 
 Status Maps::losses() const {
     const std::lock_guard lock(mutex_);
-    return loss_.ok() ? Status() : Status(loss_.code(), loss_.message());
+    return loss_;
 }
 
 Status Maps::start(System &system) {

@@ -6,7 +6,6 @@
 
 #include "core/local/message/fields.h"
 #include "core/local/message/message.h"
-#include "core/local/message/types.h"
 
 namespace motet {
 

@@ -8,8 +8,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "core/local/message/message.h"
 #include "core/local/message/signals.h"
-#include "core/local/message/types.h"
 
 namespace motet {
 

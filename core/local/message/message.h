@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/message_types.h"
 #include "core/base/ref_counted.h"
 #include "core/base/trace/context.h"
 #include "core/local/message/hop.h"
@@ -17,9 +18,6 @@
 namespace motet {
 
 class ActorRef;
-
-// The number of a message type; see TypeTable.
-using TypeId = int32_t;
 
 using Bytes = std::span<const uint8_t>;
 

@@ -14,7 +14,7 @@
 #include <unordered_map>
 
 #include "core/base/status.h"
-#include "core/local/message/types.h"
+#include "core/local/message/message.h"
 
 namespace motet {
 
@@ -27,10 +27,12 @@ inline constexpr auto kTypesByNumber = [] {
     return by_number;
 }();
 
-// Returns what a message of the engine is; none for a type of the program.
-constexpr TypeGroup group_of(TypeId type) {
-    return type > 0 && type < types::first_user ? kTypesByNumber[static_cast<size_t>(type)].group : TypeGroup::none;
+// A type of the program has the empty row.
+constexpr const EngineType &row_of_type(TypeId type) {
+    return kTypesByNumber[type > 0 && type < types::first_user ? static_cast<size_t>(type) : 0];
 }
+
+constexpr TypeGroup group_of(TypeId type) { return row_of_type(type).group; }
 
 // Returns whether a type is a signal. The engine sends it or handles it, and an actor may leave it unhandled.
 constexpr bool is_signal(TypeId type) {

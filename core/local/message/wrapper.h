@@ -5,17 +5,14 @@
 #include <string_view>
 
 #include "core/local/message/decode.h"
-#include "core/local/message/types.h"
+#include "core/local/message/type_table.h"
 
 namespace motet {
 
-// Only the input gate of an actor can take such a wrapper. It is not lost before then, because its sender keeps it.
-constexpr bool is_for_gate(TypeId type) { return type == types::post; }
+constexpr bool contains_message(TypeId type) { return row_of_type(type).wrapper != Wrapper::none; }
 
-constexpr bool contains_message(TypeId type) {
-    return is_for_gate(type) || type == types::broadcast || type == types::consistent_hashable_envelope ||
-           type == types::child_envelope;
-}
+// Only the input gate of an actor can take such a wrapper. It is not lost before then, because its sender keeps it.
+constexpr bool is_for_gate(TypeId type) { return row_of_type(type).wrapper == Wrapper::for_gate; }
 
 // The message inside a wrapper. Both views point into the payload of the wrapper.
 struct WrappedMessage {

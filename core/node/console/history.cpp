@@ -2,31 +2,24 @@
 
 #include <algorithm>
 #include <array>
-#include <sstream>
 
 namespace motet::console {
 
-std::string subject_of(ProblemKind kind, const std::string &group, const std::string &type, const std::string &text) {
-    std::string subject = std::string(traits_of(kind).name) + " ";
-    switch (traits_of(kind).equal) {
-    case ProblemTraits::by_kind:
-        return subject;
+std::string subject_of(const Problem &problem) {
+    const std::string kind = std::string(traits_of(problem.kind).name) + " ";
+    switch (traits_of(problem.kind).equal) {
     case ProblemTraits::by_group:
-        return subject + group;
+        return kind + problem.actor.group;
     case ProblemTraits::by_type:
-        return subject + type;
-    case ProblemTraits::by_text:
+        return kind + problem.type;
+    case ProblemTraits::by_subject:
+        return kind + (problem.subject.empty() ? problem.actor.text() : problem.subject);
+    case ProblemTraits::by_kind:
         break;
     }
-    std::istringstream words(text);
-    for (std::string word; words >> word;) {
-        subject += word.find_first_not_of("0123456789") == std::string::npos ? " " : word + " ";
-    }
-    return subject;
+    return kind;
 }
 
-// The text about one key changes as its problem grows, for example when messages begin to wait for a stuck handler.
-// Each unreachable member has an episode of its own.
 void ProblemHistory::update(const std::vector<Problem> &problems, Now now) {
     constexpr size_t kLongestText = 600;
     std::erase_if(episodes_, [now](const Episode &each) { return now.mono - each.last.mono >= kKept; });
@@ -35,9 +28,8 @@ void ProblemHistory::update(const std::vector<Problem> &problems, Now now) {
     }
     for (const Problem &problem : problems) {
         Problem kept{problem.kind, problem.text.substr(0, kLongestText), problem.actor, 0, problem.type};
-        const bool is_of_key = !kept.actor.key.empty() && traits_of(kept.kind).equal == ProblemTraits::by_text;
-        std::string subject = subject_of(kept.kind, kept.actor.group, kept.type, is_of_key ? "" : kept.text);
-        subject += is_of_key ? kept.actor.text() : kept.kind == ProblemKind::unreachable ? kept.text : "";
+        kept.subject = problem.subject;
+        std::string subject = subject_of(kept);
         const auto same = std::ranges::find_if(episodes_, [&](const Episode &each) {
             return each.subject == subject && now.mono - each.last.mono <= kLongestPause;
         });

@@ -9,9 +9,8 @@
 
 namespace motet::console {
 
-// Returns what equal problems have in common. Counts and times differ between nodes and moments, but digits in a name
-// matter.
-std::string subject_of(ProblemKind kind, const std::string &group, const std::string &type, const std::string &text);
+// Returns what equal problems have in common. Their texts differ between nodes and moments.
+std::string subject_of(const Problem &problem);
 
 class ProblemHistory {
   public:

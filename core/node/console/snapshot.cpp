@@ -27,9 +27,9 @@ const Json &part_shape() {
         "language": "", "time_ms": 0, "uptime": 0, "cpu": 0, "memory": 0, "paused": 0, "lost_rate": 0,
         "failed_asks": 0, "ended_asks": [{"time": 0, "rate": 0}], "handled_asks": [{"time": 0, "rate": 0}],
         "problems": [{"kind": "", "text": "", "actor": "", "group": "", "key": "", "entity": "", "age": 0, "type": "",
-                      "trace": "", "stack": ""}],
-        "history": [{"kind": "", "text": "", "group": "", "key": "", "entity": "", "type": "", "first_ms": 0,
-                     "last_ms": 0, "lasts": false}],
+                      "trace": "", "stack": "", "subject": ""}],
+        "history": [{"kind": "", "text": "", "actor": "", "group": "", "key": "", "entity": "", "type": "",
+                     "first_ms": 0, "last_ms": 0, "lasts": false, "subject": ""}],
         "groups": [{"name": "", "actors": 0, "messages": 0, "rate": 0, "failures": 0, "failure_rate": 0, "waiting": 0,
                     "oldest_handler": 0, "p99": 0}],
         "methods": [{"class": "", "method": "", "task": false, "ok": 0, "refused": 0, "failed": 0, "timed_out": 0,
@@ -100,7 +100,8 @@ void keep_most_serious(std::vector<Json> &problems, size_t most) {
 }
 
 std::string subject_in(const Json &problem) {
-    return subject_of(kind_of_problem(problem), problem["group"], problem["type"], problem["text"]);
+    const ActorId actor{problem["actor"], problem["group"], problem["key"]};
+    return subject_of(Problem{kind_of_problem(problem), {}, actor, 0, problem["type"]}.about(problem["subject"]));
 }
 
 // An equal problem only adds its node. The line keeps the text of the first one.
@@ -180,7 +181,7 @@ void merge_episode(Json episode, const std::string &node, std::vector<Json> &his
     constexpr size_t kMaxEpisodes = 100;
     constexpr double kPause = ProblemHistory::kLongestPause / kMillisecond;
     const ProblemKind kind = kind_of_problem(episode);
-    const Json subject = kind == ProblemKind::unreachable ? episode["text"] : Json(subject_in(episode));
+    const Json subject = subject_in(episode);
     const double first = episode["first_ms"], last = episode["last_ms"];
     const auto equal = std::ranges::find_if(history, [&](const Json &other) {
         return other["subject"] == subject && other["first_ms"] <= last + kPause && other["last_ms"] >= first - kPause;
@@ -215,7 +216,8 @@ Json to_json(const Problem &problem) {
                                  {"age", problem.age / kSecond},
                                  {"type", problem.type},
                                  {"trace", problem.trace},
-                                 {"stack", problem.stack}});
+                                 {"stack", problem.stack},
+                                 {"subject", problem.subject}});
 }
 
 // These are the tasks of the whole store, so a view takes them from the node that has counted last.

@@ -262,7 +262,7 @@ Result<CommandOutput> ControlService::carry_out_in_cluster(std::string_view comm
     } else if (command == "join" || command == "leave" || command == "down") {
         const Result<std::vector<Address>> addresses = addresses_of(argument, sources_.system->name());
         if (!addresses.ok()) {
-            return Status(addresses.status().code(), addresses.status().message());
+            return addresses.status();
         }
         const Address &first = addresses.value().front();
         status = command == "join"    ? cluster_->join(addresses.value())

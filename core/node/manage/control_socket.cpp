@@ -104,11 +104,11 @@ Result<ControlReply> read_reply(const std::string &raw, const std::string &path)
     const char *end = raw.data() + std::min(line, raw.size());
     const auto [after_code, bad_code] = std::from_chars(raw.data(), end, code);
     if (line == std::string::npos || bad_code != std::errc() || after_code == end || *after_code != ' ') {
-        return Status(strange.code(), strange.message());
+        return strange;
     }
     const auto [after_length, bad_length] = std::from_chars(after_code + 1, end, length);
     if (bad_length != std::errc() || after_length != end || code > 0 || raw.size() - line - 1 != length) {
-        return Status(strange.code(), strange.message());
+        return strange;
     }
     return ControlReply{static_cast<Code>(code), raw.substr(line + 1)};
 }
@@ -136,7 +136,7 @@ ControlSocket::ControlSocket(std::string path, Answer answer, Logger &log, Sessi
 Status ControlSocket::listen() {
     const Result<sockaddr_un> place = place_of(path_);
     if (!place.ok()) {
-        return Status(place.status().code(), place.status().message());
+        return place.status();
     }
     if (Status freed = free_socket_path(path_, place.value()); !freed.ok()) {
         return freed;
@@ -299,7 +299,7 @@ static Status no_answer(const std::string &path, Nanos timeout) {
 static Result<Descriptor> connect_to_socket(const std::string &path, Nanos timeout) {
     const Result<sockaddr_un> place = place_of(path);
     if (!place.ok()) {
-        return Status(place.status().code(), place.status().message());
+        return place.status();
     }
     Descriptor node(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
     const Nanos patience = std::max<Nanos>(timeout, kMillisecond);

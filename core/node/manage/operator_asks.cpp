@@ -153,7 +153,7 @@ Result<std::string> OperatorAsks::await(Result<Ptr<Future>> begun) {
         }
     }
     if (!future.status().ok()) {
-        return Status(future.status().code(), future.status().message());
+        return future.status();
     }
     const Envelope *reply = future.reply();
     if (reply == nullptr) {

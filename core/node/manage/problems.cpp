@@ -26,6 +26,7 @@ void find_stalled_dispatchers(System &system, const MonitorReport &report, std::
                                     std::to_string(age / kSecond) + " s, though no handler blocks it",
                                 {},
                                 age});
+            problems.back().subject = name;
         }
     }
 }
@@ -51,7 +52,7 @@ void check_members(const ClusterSnapshot &cluster, std::vector<Problem> &problem
             {ProblemKind::split, "a second cluster runs beside this one; a packet came " + cluster.other_cluster});
     }
     if (!cluster.table_failure.empty()) {
-        problems.push_back({ProblemKind::store, cluster.table_failure});
+        problems.push_back(Problem{ProblemKind::store, cluster.table_failure}.about("members"));
     }
     std::vector<std::string> slow;
     Nanos longest = 0;
@@ -59,6 +60,7 @@ void check_members(const ClusterSnapshot &cluster, std::vector<Problem> &problem
         const auto link = cluster.links.find(member.uid());
         if (cluster.unreachable.contains(member.uid())) {
             problems.push_back({ProblemKind::unreachable, member.node.address.text() + " is unreachable"});
+            problems.back().subject = member.node.address.text();
         } else if (link != cluster.links.end() && link->second.round_trip >= kSlowLink) {
             slow.push_back(member.node.address.text());
             longest = std::max(longest, link->second.round_trip);
@@ -68,6 +70,7 @@ void check_members(const ClusterSnapshot &cluster, std::vector<Problem> &problem
         problems.push_back({ProblemKind::link, "the link to " + joined(slow, " and ") +
                                                    " is slow: a round trip takes " +
                                                    std::to_string(longest / kMillisecond) + " ms"});
+        problems.back().subject = joined(slow);
     }
 }
 
@@ -87,6 +90,7 @@ void check_clock(const ClusterSnapshot &cluster, std::vector<Problem> &problems)
                 {ProblemKind::clock, "the clock of the node is " + std::to_string(seconds) +
                                          (sign > 0 ? " s behind" : " s ahead of") +
                                          " the other members, so its reminders come at the wrong time; check NTP"});
+            problems.back().subject = sign > 0 ? "behind" : "ahead";
         }
     }
 }
@@ -180,6 +184,7 @@ std::vector<Problem> find_problems(System &system, const Health &health, const C
                             "it gets no work: " + (cluster.joining.empty()
                                                        ? ready.message()
                                                        : "the node has not joined its cluster: " + cluster.joining)});
+        problems.back().subject = cluster.joining.empty() ? "" : "joining";
     }
     remove_effects(problems);
     return problems;

@@ -10,7 +10,6 @@
 #include "core/base/json.h"
 #include "core/base/percent.h"
 #include "core/base/text.h"
-#include "core/call/deferral.h"
 #include "core/durable/discard.h"
 #include "core/durable/step/origin.h"
 #include "core/durable/step/progress.h"
@@ -115,7 +114,7 @@ OrderedJson time_or_null(store::Millis time) { return time > 0 ? OrderedJson(tim
 
 std::string due_text(const store::Message &message) {
     const store::Millis due = message.due;
-    if (due != store::kParked && awaits_release(message.error)) {
+    if (due != store::kParked && message.awaits_release) {
         return "release";
     }
     if (due <= store::kOverdue || due >= store::kAtClaim) {

@@ -119,7 +119,7 @@ void Trends::update(Reading reading, std::vector<Problem> &problems) {
                   [&](const auto &each) { return reading.at - each.second.last > each.second.longest_pause; });
     for (const auto &[subject, streak] : streaks_) {
         if (streak.last - streak.first >= streak.needed) {
-            problems.emplace_back(streak.problem).age = reading.at - streak.first;
+            problems.emplace_back(Problem(streak.problem).about(subject)).age = reading.at - streak.first;
         }
     }
     last_ = std::move(reading);

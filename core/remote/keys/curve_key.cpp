@@ -68,7 +68,7 @@ Result<CurveKeyPair> CurveKeyPair::of_secret(const CurveKey &secret) {
 static Result<CurveKey> read_key_file(const std::string &path, bool is_secret, const char *complaint) {
     const Result<std::string> text = read_guarded_file(path, is_secret);
     if (!text.ok()) {
-        return Status(text.status().code(), text.status().message());
+        return text.status();
     }
     const std::optional<CurveKey> key = parse_key(std::string_view(text.value()).substr(0, text.value().find('\n')));
     if (!key) {

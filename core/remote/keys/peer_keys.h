@@ -18,8 +18,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/rights.h"
 #include "core/local/message/address.h"
-#include "core/local/message/rights.h"
 #include "core/remote/keys/curve_key.h"
 
 namespace motet {

@@ -5,7 +5,7 @@
 
 #include "core/base/segment.h"
 #include "core/local/message/large_arrays.h"
-#include "core/local/message/types.h"
+#include "core/local/message/message.h"
 
 namespace motet {
 

@@ -246,7 +246,7 @@ wire::Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &r
         type_name = known_type != nullptr ? known_type->name : read.type.text();
         const Result<TypeId> number = learn_type(type_name, target, path);
         type = number.ok() ? number.value() : 0;
-        refused = number.ok() ? Status() : Status(number.status().code(), number.status().message());
+        refused = number.status();
         if (known_type != nullptr) {
             known_type->id = type;
         }

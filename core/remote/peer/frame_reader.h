@@ -11,8 +11,8 @@
 #include <deque>
 #include <string>
 
+#include "core/base/rights.h"
 #include "core/local/message/address.h"
-#include "core/local/message/rights.h"
 #include "core/local/message/type_table.h"
 #include "core/remote/lane/inbound_lane.h"
 #include "core/remote/lane/large_receiver.h"

@@ -125,7 +125,7 @@ Status HostedActors::create(Peer &peer, const wire::System &message) {
         actors_[&peer][path] = made.value();
         node_.deployment.aliases().add(*parent->stand_in, made.value());
     }
-    return made.ok() ? Status() : Status(made.status().code(), made.status().message());
+    return made.status();
 }
 
 // Leaves the decision about a failure to the parent. Called on the thread of the guardian.

@@ -67,13 +67,13 @@ RemotingNode::RemotingNode(System &its_system, std::unique_ptr<Transport> its_tr
 Status RemotingNode::listen() {
     const Result<ListenPlan> plan = ListenPlan::of(system.config(), system.uid());
     if (!plan.ok()) {
-        return Status(plan.status().code(), plan.status().message());
+        return plan.status();
     }
     const ListenPlan &where = plan.value();
     const Result<uint16_t> bound =
         where.local ? transport->listen_locally(where.host) : transport->listen(where.bind_host, where.bind_port);
     if (!bound.ok()) {
-        return Status(bound.status().code(), bound.status().message());
+        return bound.status();
     }
     const uint16_t port = where.port != 0 ? where.port : bound.value();
     Result<Address> own = Address::parse(where.local ? Address::ipc(system.name(), where.host).text()

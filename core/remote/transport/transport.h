@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/base/rights.h"
 #include "core/base/shared_bytes.h"
 #include "core/base/status.h"
 #include "core/local/dispatch/shared_io.h"
 #include "core/local/message/address.h"
-#include "core/local/message/rights.h"
 #include "core/local/message/wire.h"
 
 namespace motet {

@@ -21,13 +21,13 @@ Result<uint16_t> ZmqTransport::listen(const std::string &host, uint16_t port) {
     const Result<std::vector<std::string>> found =
         numeric ? Result<std::vector<std::string>>({host}) : settings_.resolver(host);
     if (!found.ok()) {
-        return Status(found.status().code(), found.status().message());
+        return found.status();
     }
     const std::string &first = found.value().front();
     // "::" means both families, and "*" all families that the machine has.
     const Result<std::string> bound = bind(tcp_endpoint(first, port), is_ipv6(first) || first == "*");
     if (!bound.ok()) {
-        return Status(bound.status().code(), bound.status().message());
+        return bound.status();
     }
     hosts_ = is_wildcard_host(first) ? interface_hosts() : std::vector<std::string>{first};
     if (first == "0.0.0.0") {
@@ -44,7 +44,7 @@ Result<uint16_t> ZmqTransport::listen_locally(const std::string &name) {
     place_ = std::move(place.value());
     const Result<std::string> bound = bind(IpcPlace::endpoint(settings_.ipc_directory, name), false);
     if (!bound.ok()) {
-        return Status(bound.status().code(), bound.status().message());
+        return bound.status();
     }
     chmod((settings_.ipc_directory + "/" + name).c_str(), 0600);
     return uint16_t{0};

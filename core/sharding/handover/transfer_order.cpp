@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/local/actor/entity_ref.h"
-#include "core/local/message/types.h"
+#include "core/local/message/message.h"
 
 namespace motet {
 

@@ -428,7 +428,7 @@ class PostgresQueries final : public StoreQueries {
             } else if (survey.partitions.size() < claims.size()) {
                 survey.partitions.push_back({row.number("outside_backlogs") + row.number("in_backlogs"),
                                              row.number("bytes"), row.number("since"), row.bytes("oldest_key"),
-                                             row.bytes("oldest_error")});
+                                             row.bytes("oldest_error"), awaits_release(row.bytes("oldest_error"))});
                 survey.cost += row.number("outside_backlogs") + row.number("backlogs") +
                                std::min(row.number("backlogs"), Waiting::kMaxSearched) * kSurveyCostOfBacklog;
             }

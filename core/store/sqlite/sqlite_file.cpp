@@ -409,7 +409,7 @@ Status SqliteFile::finish() {
     if (!is_simulated()) {
         disconnect();  // rolls back
     }
-    return {error_.code(), error_.message()};
+    return error_;
 }
 
 void SqliteFile::copy_from(const SqliteFile &source) {

@@ -353,6 +353,7 @@ void SqliteMessages::note_oldest(const Claim &claim, int64_t backlog, Millis now
         auto row = file_.query(sqlite_sql::waiting_since, claim.path, claim.partition, backlog, first, last, 1);
         if (row.next() && (waiting.since == 0 || row.number("since") < waiting.since)) {
             waiting = {waiting.count, waiting.size, row.number("since"), row.bytes("key"), row.bytes("error")};
+            waiting.awaits_release = awaits_release(waiting.error);
         }
     }
 }

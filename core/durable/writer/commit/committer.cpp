@@ -66,7 +66,7 @@ Status Committer::send(Nanos now) {
         lose_message(error.message(), now);
         return {};
     } else if (!error.ok()) {
-        open_->error = {error.code(), error.message()};
+        open_->error = error;
         open_->new_writer = static_cast<int64_t>(system_.secret_number() | 1);
         return std::move(stored.status());
     }
@@ -307,7 +307,7 @@ Status Committer::settle(Nanos now) {
     }
     Fence &fence = parts_.fence;
     const std::vector<store::Claim> own = open_->batch.claims;
-    const Status error(open_->error.code(), open_->error.message());
+    const Status error = open_->error;
     const store::LastCommit last = fence.last();
     Result<store::Checked> checked =
         error.ok() ? store_.check(own, last.writer) : store_.seal(own, last, open_->new_writer);

@@ -239,7 +239,8 @@ void IndexUpkeep::add_problems(std::vector<Problem> &problems) const {
         const bool waits = (each->holds_back || !each->blocker.empty()) && now - each->since >= StoreReport::kSlowAfter;
         if (each->is_missing && (waits || !each->error.empty())) {
             problems.push_back(
-                {ProblemKind::store, each->describe(), id_in_console({each->table->path, ""}), now - each->since});
+                Problem{ProblemKind::store, each->describe(), id_in_console({each->table->path, ""}), now - each->since}
+                    .about(each->table->name + each->index->tag));
         }
     }
 }

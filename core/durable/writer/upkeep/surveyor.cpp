@@ -56,6 +56,7 @@ void judge_tables(const WriterQueue &queue, const std::map<std::string, std::str
                                                "is no longer safe to use: " +
                                                faults.at(table->name),
                                            id_in_console({layout->path, ""})});
+                report.findings.back().subject = table->name;
             }
         }
     }
@@ -75,6 +76,7 @@ void judge_indexes(const WriterQueue &queue, const std::multimap<std::string, st
                                                    " is invalid, because its build has not finished, so no query uses "
                                                    "it; drop it, and create it again if you need it",
                                                id_in_console({layout->path, ""})});
+                    report.findings.back().subject = name;
                 }
             }
         }
@@ -272,6 +274,7 @@ void Surveyor::judge_inbox(std::span<const store::InboxRows> queues, StoreReport
                      "); " + (is_background ? "unless they wait for their earlier posts, " : "") +
                      "check that name, and host its class with the option open_to_sql",
                  id_in_console({host_path(name), ""}), now - since});
+            report.findings.back().subject = (is_background ? "background " : "inbox ") + name;
         }
     }
     inbox_.swap(seen);
@@ -294,6 +297,7 @@ void Surveyor::judge_snapshot(const std::optional<store::OldestSnapshot> &snapsh
                                        snapshot->holder.remedy,
                                    {},
                                    age});
+        report.findings.back().subject = "snapshot";
     }
 }
 

@@ -72,7 +72,7 @@ class Future final : public RefCounted, public Pooled {
     void complete(Status status, Envelope *reply);
     Status check_wait(Nanos &left);
     bool blocks_loop(Nanos &left);
-    Status outcome() const { return status_.ok() ? Status() : Status(status_.code(), status_.message()); }
+    Status outcome() const { return status_; }
     Envelope *copy_for(const ActorRef *sender) const;
 
     const Ptr<System> system_;

@@ -2,8 +2,6 @@
 
 namespace motet {
 
-static Status copy_of_status(const Status &status) { return Status(status.code(), status.message()); }
-
 Result<Ptr<Stream>> Stream::open(ActorRef &target, TypeId type, Bytes payload, AskOptions options,
                                  const TraceContext &trace) {
     auto stream = Ptr<Stream>::adopt(new Stream(trace));
@@ -40,13 +38,12 @@ void Stream::add(Envelope *item) {
 }
 
 void Stream::end(const Status &status) {
-    Status kept = copy_of_status(status);
     std::unique_lock lock(mutex_);
-    end_ = std::move(kept);
+    end_ = status;
     const Ptr<Future> reader = std::move(reader_);
     lock.unlock();
     if (reader) {
-        reader->complete(copy_of_status(status), nullptr);
+        reader->complete(status, nullptr);
     }
 }
 
@@ -61,7 +58,7 @@ Result<Ptr<Future>> Stream::next() {
         lock.unlock();
         give(*future, item);
     } else if (end_) {
-        Status end = copy_of_status(*end_);
+        Status end = *end_;
         lock.unlock();
         future->complete(std::move(end), nullptr);
     } else {

@@ -97,7 +97,7 @@ class Refuser final : public ActorRef {
 
     Code deliver(Envelope *question) override {
         if (Ask *ask = Ask::from(question->sender())) {
-            ask->withdraw({refusal_.code(), refusal_.message()});
+            ask->withdraw(refusal_);
         }
         question->destroy();
         return Code::OK;

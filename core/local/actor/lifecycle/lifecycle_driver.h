@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "core/local/actor/cell.h"
-#include "core/local/message/types.h"
+#include "core/local/message/message.h"
 
 namespace motet {
 

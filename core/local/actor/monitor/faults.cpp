@@ -116,6 +116,7 @@ void Faults::report(Nanos now, MonitorReport &into) const {
              now - lost.burst.first,
              report.type});
         into.problems.back().cause = report.cause;
+        into.problems.back().subject = report.target + ' ' + report.type + ' ' + code_name(report.cause);
     }
     std::sort(into.lost.begin(), into.lost.end(),
               [](const LostReport &a, const LostReport &b) { return a.last_ms > b.last_ms; });

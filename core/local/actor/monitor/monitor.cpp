@@ -184,7 +184,7 @@ void ActorMonitor::note_error(const ActorRef &actor, const Envelope &message, Co
 
 void ActorMonitor::note_problem(const char *source, const std::string &subject, Problem problem, Nanos listed_for) {
     const Nanos now = system_.clock().mono();
-    faults_.add_note(source, subject, {std::move(problem), now, now + listed_for});
+    faults_.add_note(source, subject, {std::move(problem).about(subject), now, now + listed_for});
 }
 
 void ActorMonitor::add_source(Source source) {

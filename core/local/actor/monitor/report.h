@@ -138,7 +138,13 @@ struct Problem {
     std::string type = {};
     std::string trace = {};
     std::string stack = {};
-    Code cause = Code::OK;  // of lost messages
+    Code cause = Code::OK;     // of lost messages
+    std::string subject = {};  // what tells it from others of its kind, on every node and at any time; empty: its actor
+
+    Problem about(std::string its_subject) && {
+        subject = std::move(its_subject);
+        return std::move(*this);
+    }
 };
 
 // The asks in a second, over the last seconds.

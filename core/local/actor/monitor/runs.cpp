@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "core/base/text.h"
+#include "core/local/message/message.h"
 #include "core/local/message/type_table.h"
-#include "core/local/message/types.h"
 
 namespace motet {
 

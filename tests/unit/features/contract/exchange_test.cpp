@@ -4,7 +4,7 @@
 
 #include <deque>
 
-#include "core/local/message/types.h"
+#include "core/local/message/message.h"
 #include "tests/unit/features/contract/schemas.h"
 
 namespace motet::contract {

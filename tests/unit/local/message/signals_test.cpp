@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "core/call/deferral.h"
+#include "core/store/stored_error.h"
 
 namespace motet {
 namespace {
@@ -48,9 +49,9 @@ TEST(SignalsTest, OnlyItsReasonMakesAFailureADeferral) {
     EXPECT_TRUE(is_deferral(read));
     EXPECT_EQ(cause_of_deferral(read), "a new method");
 
-    const std::string waiting = stored_error("a new method", true);
-    EXPECT_TRUE(awaits_release(waiting));
-    EXPECT_FALSE(awaits_release(stored_error(waiting, false)));
+    const std::string waiting = store::stored_error("a new method", true);
+    EXPECT_TRUE(store::awaits_release(waiting));
+    EXPECT_FALSE(store::awaits_release(store::stored_error(waiting, false)));
 }
 
 // A length from a peer allocates no memory by itself: here an array claims 2^32 - 1 values that do not follow.

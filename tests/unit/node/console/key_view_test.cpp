@@ -100,13 +100,18 @@ TEST(ProblemHistory, AProblemIsOneEpisodeUntilItPausesAndIsKeptForAnHour) {
     EXPECT_EQ(at(3619, {}), 2u);
     EXPECT_FALSE(history.episodes()[1].lasts);
     EXPECT_EQ(at(3620, {}), 1u);
+
+    // Only its subject tells a problem from another one, and never its words.
+    at(3621, {{ProblemKind::store, "it has not answered"}});
+    EXPECT_EQ(at(3622, {{ProblemKind::store, "it refuses connections"}}), 2u);
+    EXPECT_EQ(at(3623, {Problem{ProblemKind::store, "it refuses connections"}.about("members")}), 3u);
 }
 
 TEST(ProblemHistory, AFloodPushesOutNeitherItsCauseNorItsBeginning) {
     ProblemHistory history;
     history.update({{ProblemKind::store, "the cause"}}, {});
     for (Nanos second = 1; second < 1000; ++second) {
-        history.update({{ProblemKind::lost, "type" + std::to_string(second) + std::string(5000, 'x')}},
+        history.update({Problem{ProblemKind::lost, std::string(5000, 'x')}.about(std::to_string(second))},
                        {second * kSecond, second * kSecond});
     }
     const std::vector<ProblemHistory::Episode> &kept = history.episodes();

@@ -58,12 +58,12 @@ TEST(ConsoleSnapshot, TheMostSeriousProblemOfTheClusterComesFirst) {
 TEST(ConsoleSnapshot, AFloodOfOneKindHidesNoOtherAndEqualProblemsAreOneLine) {
     std::vector<Problem> many;
     for (int i = 0; i < 30; ++i) {
-        many.push_back({ProblemKind::stuck, "key" + std::to_string(i) + " for 11 s"});
+        many.push_back({ProblemKind::stuck, "for 11 s", {"", "/user/a", "key" + std::to_string(i)}});
     }
     many.push_back({ProblemKind::asks, "they fail"});
     const nlohmann::json problems =
         snapshot_of({{.address = "a", .part = part_with(many)},
-                     {.address = "b", .part = part_with({{ProblemKind::stuck, "key1 for 12 s"}})},
+                     {.address = "b", .part = part_with({{ProblemKind::stuck, "for 12 s", {"", "/user/a", "key1"}}})},
                      {.address = "c", .status = "exiting", .is_reachable = false}})["problems"];
     ASSERT_EQ(problems.size(), 20u);
     EXPECT_EQ(problems[0]["nodes"].dump() + problems[1]["nodes"].dump(), R"(["a"]["a","b"])");

@@ -11,7 +11,7 @@
 #include "core/base/segment.h"
 #include "core/local/message/actor_ref.h"
 #include "core/local/message/large_arrays.h"
-#include "core/local/message/types.h"
+#include "core/local/message/message.h"
 #include "core/remote/lane/large_sender.h"
 
 namespace motet {

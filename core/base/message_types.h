@@ -4,8 +4,7 @@
 
 #include <string_view>
 
-#include "core/local/message/message.h"
-#include "core/local/message/type_group.h"
+#include "core/base/type_group.h"
 
 namespace motet {
 
@@ -191,8 +190,8 @@ constexpr EngineType kEngineTypes[] = {
     {types::add_routee, "motet.AddRoutee", TypeGroup::request, Rights::member, Sender::any},
     {types::remove_routee, "motet.RemoveRoutee", TypeGroup::request, Rights::member, Sender::any},
     {types::adjust_pool_size, "motet.AdjustPoolSize", TypeGroup::request, Rights::member, Sender::any},
-    {types::broadcast, "motet.Broadcast", TypeGroup::request, Rights::member, Sender::any},
-    {types::consistent_hashable_envelope, "motet.ConsistentHashableEnvelope", TypeGroup::request, Rights::member, Sender::any},
+    {types::broadcast, "motet.Broadcast", TypeGroup::request, Rights::member, Sender::any, Wrapper::plain},
+    {types::consistent_hashable_envelope, "motet.ConsistentHashableEnvelope", TypeGroup::request, Rights::member, Sender::any, Wrapper::plain},
     {types::partition_question, "motet.partition.Question", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::partition_answer, "motet.partition.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::handover_question, "motet.handover.Question", TypeGroup::protocol, Rights::member, Sender::peer},
@@ -208,7 +207,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
     {types::set_partition_share, "motet.SetPartitionShare", TypeGroup::request, Rights::member, Sender::any},
     {types::stream_end, "motet.StreamEnd", TypeGroup::signal, Rights::client, Sender::any},
-    {types::post, "motet.Post", TypeGroup::request, Rights::client, Sender::any},
+    {types::post, "motet.Post", TypeGroup::request, Rights::client, Sender::any, Wrapper::for_gate},
     {types::posted, "motet.Posted", TypeGroup::reply, Rights::client, Sender::any},
     {types::durable_wake, "motet.durable.Wake", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::durable_start, "motet.durable.Start", TypeGroup::protocol, Rights::self, Sender::any},
@@ -260,7 +259,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::span_finished, "motet.SpanFinished", TypeGroup::reply, Rights::member, Sender::any},
     {types::ticket_question, "motet.ticket.Question", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::ticket_answer, "motet.ticket.Answer", TypeGroup::protocol, Rights::client, Sender::peer},
-    {types::child_envelope, "motet.ChildEnvelope", TypeGroup::request, Rights::member, Sender::any},
+    {types::child_envelope, "motet.ChildEnvelope", TypeGroup::request, Rights::member, Sender::any, Wrapper::plain},
     {types::partition_share, "motet.PartitionShare", TypeGroup::reply, Rights::member, Sender::any},
     {types::durable_witness, "motet.durable.Witness", TypeGroup::protocol, Rights::member, Sender::peer},
 };

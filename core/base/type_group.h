@@ -1,12 +1,15 @@
 // What a message of the engine is, and which nodes may send it. core/local/message/signals.def describes the values.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
-#include "core/local/message/message.h"
-#include "core/local/message/rights.h"
+#include "core/base/rights.h"
 
 namespace motet {
+
+// The number of a message type; see TypeTable.
+using TypeId = int32_t;
 
 enum class TypeGroup : uint8_t { none, hook, signal, event, command, request, reply, protocol };
 
@@ -16,12 +19,15 @@ enum class Sender : uint8_t {
     peer,  // only an actor of that node
 };
 
+enum class Wrapper : uint8_t { none, plain, for_gate };
+
 struct EngineType {
     TypeId type = 0;
     const char *name = nullptr;
     TypeGroup group = TypeGroup::none;
     Rights needed = Rights::self;  // to send it to this node
     Sender sender = Sender::any;
+    Wrapper wrapper = Wrapper::none;
 };
 
 // Types with consecutive numbers.
