@@ -51,7 +51,7 @@ class MemberWay : public AskWay {
   protected:
     std::string run(const std::string &member, const std::string &line, int64_t timeout_ns) {
         try {
-            return call_member(control_.get(), member, line, timeout_ns);
+            return call_member(control_.get(), member, line, timeout_ns).text;
         } catch (NoAnswer &failure) {
             failure.code = failure.code == MOTET_E_NOT_FOUND ? MOTET_E_UNREACHABLE : failure.code;
             throw;

@@ -92,8 +92,14 @@ struct ControlOptions {
     bool json = false;
     mutable std::shared_ptr<motet_control_t> control;  // call_node() keeps its connections here
 };
-// Sends a command to a running node, and prints the reply.
+// Sends a command to a running node, and prints all pages of the reply.
 ExitCode control_node(const std::string &command, const ControlOptions &options);
+
+struct Reply {
+    std::string text;
+    std::string next;  // the argument for the next page; empty: there is none
+};
+Reply call_for_page(const std::string &command, const ControlOptions &options);
 
 // Return the result of a command in the format of the options, or as JSON in any case. They throw Refusal and NoAnswer.
 std::string call_node(const std::string &command, const ControlOptions &options);
@@ -101,8 +107,7 @@ std::string call_for_json(const std::string &command, const ControlOptions &opti
 
 // Return the addresses of the members, and send one command as call_node() does. member: empty for any.
 std::vector<std::string> members_of(motet_control_t *control);
-std::string call_member(motet_control_t *control, const std::string &member, const std::string &line,
-                        int64_t timeout_ns);
+Reply call_member(motet_control_t *control, const std::string &member, const std::string &line, int64_t timeout_ns);
 
 // Returns " NAME=VALUE" in the form of motet/control.h; nothing for an empty value.
 std::string command_argument(const char *name, const std::string &value);

@@ -22,9 +22,14 @@ std::string call_for_json(const std::string &command, const ControlOptions &opti
 }
 
 ExitCode control_node(const std::string &command, const ControlOptions &options) {
-    const std::string text = call_node(command, options);
-    std::cout << text << (text.empty() || text.ends_with('\n') ? "" : "\n");
-    return kDone;
+    ControlOptions own = options;
+    do {
+        const auto [text, next] = call_for_page(command, own);
+        std::cout << text << (text.empty() || text.ends_with('\n') ? "" : "\n");
+        own.argument = next;
+    } while (std::cout && !own.argument.empty());
+    options.control = own.control;
+    return std::cout ? kDone : kRefused;
 }
 
 // A node only begins its drain, so that its socket stays free for probes. So this repeats a query, and prints each new

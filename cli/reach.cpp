@@ -11,19 +11,20 @@
 namespace motet::cli {
 namespace {
 
-std::string take_reply(const std::string &line, const auto &call) {
+Reply take_reply(const std::string &line, const auto &call) {
     motet_control_reply_t *taken = nullptr;
     throw_if_unanswered(call(&taken));
     const Owned<motet_control_reply_t> reply(taken, motet_control_reply_free);
-    const std::string text = motet_control_reply_text(taken);
+    const char *next = nullptr;
+    const std::string text = motet_control_reply_page(taken, &next);
     if (const int32_t code = motet_control_reply_code(taken); code != MOTET_OK) {
         const auto json = nlohmann::json::parse(line.starts_with("json ") ? text : "", nullptr, false);
         throw Refusal(code, json.contains("error") ? json["error"].value("message", "") : text);
     }
-    return text;
+    return {text, next};
 }
 
-std::string call_store(const std::string &url, const std::string &line, int64_t timeout_ns) {
+Reply call_store(const std::string &url, const std::string &line, int64_t timeout_ns) {
     return take_reply(line,
                       [&](auto to) { return motet_control_call_store(url.c_str(), line.c_str(), timeout_ns, to); });
 }
@@ -65,8 +66,8 @@ std::string choose_member(const std::vector<std::string> &members, const std::st
     return matches.front();
 }
 
-std::string call_cluster(const motet_config_t *config, const std::string &command, std::string line,
-                         const ControlOptions &options) {
+Reply call_cluster(const motet_config_t *config, const std::string &command, std::string line,
+                   const ControlOptions &options) {
     constexpr int kLongestWaitForTable = 10;  // seconds
     if (!options.control) {
         motet_control_t *opened = nullptr;
@@ -100,15 +101,14 @@ std::vector<std::string> members_of(motet_control_t *control) {
     return members;
 }
 
-std::string call_member(motet_control_t *control, const std::string &member, const std::string &line,
-                        int64_t timeout_ns) {
+Reply call_member(motet_control_t *control, const std::string &member, const std::string &line, int64_t timeout_ns) {
     return take_reply(line, [&](auto to) {
         return motet_control_call_member(control, member.empty() ? nullptr : member.c_str(), line.c_str(), timeout_ns,
                                          to);
     });
 }
 
-static std::string call_once(const std::string &command, const ControlOptions &options) {
+static Reply call_once(const std::string &command, const ControlOptions &options) {
     const std::string line =
         (options.json ? "json " : "") + command + (options.argument.empty() ? "" : " ") + options.argument;
     const int64_t timeout_ns = options.timeout * MOTET_SECOND;
@@ -161,7 +161,7 @@ static std::string call_once(const std::string &command, const ControlOptions &o
 
 // All commits wait for a change of the store, which therefore gives up on a lock after at most a second. The pause lets
 // them go on for at least as long.
-std::string call_node(const std::string &command, const ControlOptions &options) {
+Reply call_for_page(const std::string &command, const ControlOptions &options) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::min(options.timeout, 5));
     for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
         try {
@@ -172,6 +172,10 @@ std::string call_node(const std::string &command, const ControlOptions &options)
             }
         }
     }
+}
+
+std::string call_node(const std::string &command, const ControlOptions &options) {
+    return call_for_page(command, options).text;
 }
 
 }  // namespace motet::cli

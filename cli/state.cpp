@@ -42,20 +42,6 @@ ExitCode run_when_unused(const std::string &command, const ControlOptions &optio
     }
 }
 
-// The first line of a page has the arguments that select the next one. fetch: call_node or call_for_json.
-ExitCode read_pages(const std::string &command, ControlOptions options, const auto &fetch, const auto &use) {
-    for (std::string page; std::cout && !(page = fetch(command, options)).empty();) {
-        const size_t end = page.find('\n');
-        options.argument = page.substr(0, end);
-        use(page.substr(end + 1));
-    }
-    return std::cout ? kDone : kRefused;
-}
-
-ExitCode print_pages(const std::string &command, const ControlOptions &options) {
-    return read_pages(command, options, call_node, [](const std::string &page) { std::cout << page; });
-}
-
 std::vector<nlohmann::json> entries_of(const std::string &json_lines) {
     std::vector<nlohmann::json> entries;
     for (std::istringstream in(json_lines); !(in >> std::ws).eof();) {
@@ -73,7 +59,7 @@ ExitCode show_kinds(const ControlOptions &options) {
 
 // An operator reads this list before `discard all`, which also deletes the parked tasks. So it must not hide them.
 ExitCode show_parked(const std::string &command, const ControlOptions &options) {
-    if (const ExitCode listed = print_pages(command, options); listed != kDone) {
+    if (const ExitCode listed = control_node(command, options); listed != kDone) {
         return listed;
     }
     int64_t parked = 0;
@@ -91,14 +77,18 @@ ExitCode show_parked(const std::string &command, const ControlOptions &options) 
 ExitCode change_tasks(const std::string &verb, const std::string &listing, const ControlOptions &options) {
     constexpr size_t kRound = 4000;  // bytes of serials, which fit into one command
     std::vector<std::string> rounds;
-    read_pages(listing, options, call_for_json, [&](const std::string &page) {
+    ControlOptions of_list = options;
+    of_list.json = true;
+    do {
+        const auto [page, next] = call_for_page(listing, of_list);
         for (const nlohmann::json &task : entries_of(page)) {
             if (rounds.empty() || rounds.back().size() >= kRound) {
                 rounds.emplace_back();
             }
             rounds.back() += task.at("serial").get<std::string>() + ",";
         }
-    });
+        of_list.argument = next;
+    } while (!of_list.argument.empty());
     if (rounds.empty()) {
         return report(Failure(MOTET_E_NOT_FOUND, "there is no such task; `motet tasks list` shows all"), options.json,
                       kRefused);
@@ -140,12 +130,7 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     if (verb == "fork" || verb == "copy") {
         return run_when_unused(command, options);
     }
-    if (verb == "parked") {
-        return show_parked(command, options);
-    }
-    const bool has_pages =
-        verb == "list" || verb == "export" || verb == "messages" || verb == "paths" || verb == "changes";
-    return has_pages ? print_pages(command, options) : control_node(command, options);
+    return verb == "parked" ? show_parked(command, options) : control_node(command, options);
 }
 
 // The settings usually have the login of the nodes. So an option replaces both URLs, unless the other one is given too.
@@ -180,7 +165,7 @@ ExitCode control_tasks(const std::string &verb, const TaskOptions &tasks, const 
                                 command_argument("key", entity.key.value_or("")) +
                                 command_argument("name", tasks.name) + command_argument("method", tasks.method) +
                                 (tasks.values ? " values=on" : "");
-    return verb == "list" ? print_pages(listing, options) : change_tasks(verb, listing, options);
+    return verb == "list" ? control_node(listing, options) : change_tasks(verb, listing, options);
 }
 
 }  // namespace motet::cli

@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <set>
-#include <sstream>
 
 #include "cli/generate/text.h"
 #include "commands.h"
@@ -105,17 +104,16 @@ ExitCode check_types(const CheckOptions &options, bool json) {
     for (size_t index = 0; index + 1 < options.files.size(); ++index) {
         const std::string &file = options.files[index];
         motet_bytes_t *found = nullptr;
-        if (motet_error_t *error = motet_schemas_compare(read_file(file).c_str(), newer.c_str(), &found)) {
+        if (motet_error_t *error = motet_schemas_compare_json(read_file(file).c_str(), newer.c_str(), &found)) {
             if (!json) {
                 std::cerr << "motet: cannot compare " << file << " with " << options.files.back() << '\n';
             }
             return report(error, json, kRefused);
         }
-        std::istringstream lines(reinterpret_cast<const char *>(motet_bytes_data(found)));
-        motet_bytes_free(found);
-        for (std::string verdict, text; std::getline(lines, verdict, '\t') && std::getline(lines, text);) {
+        for (const nlohmann::json &each : nlohmann::json::parse(take_bytes(found))) {
+            const std::string name = each.at("type"), text = each.at("description");
+            std::string verdict = each.at("verdict");
             if (verdict == "vanished") {
-                const std::string name = text.substr(0, text.find(": "));
                 vanished.insert(name);
                 if (std::ranges::count(options.removed, name) > 0) {
                     continue;

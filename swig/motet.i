@@ -56,6 +56,7 @@
 %ignore motet_utf8_valid;
 %ignore motet_json_for_people;
 %ignore motet_schemas_compare;
+%ignore motet_schemas_compare_json;
 %ignore motet_system_schemas_of;
 #ifndef SWIGPYTHON /* its decoder does not make all these checks */
 %ignore motet_msgpack_check;

@@ -2,11 +2,13 @@
 
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
+#include "core/base/text.h"
 #include "core/classes/declarations.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/mismatch.h"
 #include "core/features/contract/payload_check.h"
 #include "core/features/contract/schemas_of.h"
+#include "core/node/manage/command_output.h"
 
 using namespace motet::capi;
 using motet::Contracts;
@@ -101,18 +103,30 @@ motet_error_t *motet_system_schemas_of(motet_system_t *system, const char *addre
     });
 }
 
-motet_error_t *motet_schemas_compare(const char *older, const char *newer, motet_bytes_t **out) {
+static motet_error_t *compare_schemas(const char *older, const char *newer, bool as_json, motet_bytes_t **out) {
     return guard({cleared(out)}, [&]() -> Status {
-        Result<Catalog> before = to_catalog(older, "older");
-        Result<Catalog> after = to_catalog(newer, "newer");
+        const Result<Catalog> before = to_catalog(older, "older");
+        const Result<Catalog> after = to_catalog(newer, "newer");
         if (!before.ok() || !after.ok()) {
-            return std::move((before.ok() ? after : before).status());
+            return (before.ok() ? after : before).status();
         }
-        std::string lines;
+        const auto row_of = [](const motet::OrderedJson &each) {
+            return each["verdict"].get<std::string>() + '\t' + each["description"].get<std::string>() + '\n';
+        };
+        motet::OrderedJson all = motet::OrderedJson::array();
         for (const motet::contract::Mismatch &found : compare_releases(before.value(), after.value())) {
-            lines += std::string(found.label()) + '\t' + found.describe("old", "new") + '\n';
+            all.push_back(
+                {{"verdict", found.label()}, {"type", found.type}, {"description", found.describe("old", "new")}});
         }
-        *out = new motet_bytes{std::move(lines)};
+        *out = new motet_bytes{as_json ? motet::print_output({all}) : motet::joined(all, "", row_of)};
         return {};
     });
+}
+
+motet_error_t *motet_schemas_compare(const char *older, const char *newer, motet_bytes_t **out) {
+    return compare_schemas(older, newer, false, out);
+}
+
+motet_error_t *motet_schemas_compare_json(const char *older, const char *newer, motet_bytes_t **out) {
+    return compare_schemas(older, newer, true, out);
 }

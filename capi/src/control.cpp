@@ -22,11 +22,13 @@ struct motet_control {
 
 struct motet_control_reply {
     ControlReply reply;
+    std::string next;  // its first line, if it is a page
 };
 
-static Status hand_out_reply(Result<ControlReply> reply, motet_control_reply_t **out) {
+static Status hand_out_reply(const char *command, Result<ControlReply> reply, motet_control_reply_t **out) {
     if (reply.ok()) {
-        *out = new motet_control_reply{std::move(reply.value())};
+        std::string next = motet::ControlService::next_page(command, reply.value());
+        *out = new motet_control_reply{std::move(reply.value()), std::move(next)};
     }
     return std::move(reply.status());
 }
@@ -38,8 +40,8 @@ motet_error_t *motet_control_call(const char *socket, const char *command, int64
             return null_argument(socket == nullptr ? "socket" : command == nullptr ? "command" : "out");
         }
         *out = nullptr;
-        return hand_out_reply(motet::control_call(socket, command, std::max<motet::Nanos>(to_timeout(timeout_ns), 0)),
-                              out);
+        return hand_out_reply(
+            command, motet::control_call(socket, command, std::max<motet::Nanos>(to_timeout(timeout_ns), 0)), out);
     });
 }
 
@@ -54,7 +56,7 @@ motet_error_t *motet_control_call_remote(const char *address, const char *key_fi
             return null_argument(key_file == nullptr ? "key_file" : "node_key_file");
         }
         const motet::RemoteControl node{address, key_file, node_key_file};
-        return hand_out_reply(node.call(command, std::max<motet::Nanos>(to_timeout(timeout_ns), 0)), out);
+        return hand_out_reply(command, node.call(command, std::max<motet::Nanos>(to_timeout(timeout_ns), 0)), out);
     });
 }
 
@@ -98,10 +100,10 @@ motet_error_t *motet_control_call_member(motet_control_t *control, const char *m
         constexpr motet::Nanos kLongestCall = 365 * 24 * 3600 * motet::kSecond;
         const motet::Nanos timeout = std::clamp<motet::Nanos>(to_timeout(timeout_ns), 0, kLongestCall);
         if (control->socket) {
-            return member == nullptr ? hand_out_reply(control->socket->call(command, timeout), out)
+            return member == nullptr ? hand_out_reply(command, control->socket->call(command, timeout), out)
                                      : Status(Code::INVALID, "member: a socket leads only to its own node; pass NULL");
         }
-        return hand_out_reply(control->cluster->call(member == nullptr ? "" : member, command, timeout), out);
+        return hand_out_reply(command, control->cluster->call(member == nullptr ? "" : member, command, timeout), out);
     });
 }
 
@@ -116,7 +118,7 @@ motet_error_t *motet_control_call_store(const char *url, const char *command, in
         *out = nullptr;
         const motet::Nanos timeout = std::max(to_timeout(timeout_ns), motet::kMillisecond);
         const auto run = [&](const motet::StateCommand &state) { return state.run_at(url, timeout); };
-        return hand_out_reply(motet::ControlService::answer_at_store(command, run), out);
+        return hand_out_reply(command, motet::ControlService::answer_at_store(command, run), out);
     });
 }
 
@@ -126,6 +128,14 @@ int32_t motet_control_reply_code(const motet_control_reply_t *reply) {
 
 const char *motet_control_reply_text(const motet_control_reply_t *reply) {
     return reply == nullptr ? "" : reply->reply.text.c_str();
+}
+
+const char *motet_control_reply_page(const motet_control_reply_t *reply, const char **next) {
+    const bool is_page = reply != nullptr && !reply->next.empty();
+    if (next != nullptr) {
+        *next = is_page ? reply->next.c_str() : "";
+    }
+    return motet_control_reply_text(reply) + (is_page ? reply->next.size() + 1 : 0);
 }
 
 void motet_control_reply_free(motet_control_reply_t *reply) { delete reply; }

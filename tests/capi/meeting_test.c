@@ -250,6 +250,9 @@ static void releases_are_compared(void) {
                "old, in go)\n",
                (const char *)motet_bytes_data(lines));
     motet_bytes_free(lines);
+    CHECK_OK(motet_schemas_compare_json(older, older, &lines));
+    CHECK_TEXT("[]", (const char *)motet_bytes_data(lines));
+    motet_bytes_free(lines);
     CHECK_ERROR(MOTET_E_INVALID, "the newer file: an object with the list", motet_schemas_compare(older, "[]", &lines));
     CHECK_ERROR(MOTET_E_INVALID, "the older file: the schema", motet_schemas_compare("{\"types\":[1]}", older, &lines));
 }

@@ -79,6 +79,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas_of(mote
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schemas_compare(const char *older, const char *newer,
                                                                           MOTET_GIVES motet_bytes_t **out);
 
+/* Returns the same differences as a list in JSON: [{"verdict": WORD, "type": NAME, "description": TEXT}]. The type of a
+ * class that has vanished is its name. Free the result with motet_bytes_free(). Errors: INVALID. Since 0.2. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schemas_compare_json(const char *older, const char *newer,
+                                                                               MOTET_GIVES motet_bytes_t **out);
+
 #ifdef __cplusplus
 }
 #endif

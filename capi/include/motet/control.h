@@ -148,8 +148,8 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  *
  * In a value, % and two hexadecimal digits stand for a byte, such as a space. list, export, messages, parked, tasks,
  * changes and paths return one page. Append its first line to the command to get the next page, until the reply is
- * empty. fork and copy fail with ADDRESS_IN_USE while a node uses the store, and for up to 12 s after the end of that
- * node.
+ * empty; motet_control_reply_page() takes that line off. fork and copy fail with ADDRESS_IN_USE while a node uses the
+ * store, and for up to 12 s after the end of that node.
  *
  * erase does one round. Until its reply is erased or nothing, repeat it with that reply as a further argument. Then,
  * and after put, repeat finish until its reply is empty. Before that, it is rows while some remain, or host while the
@@ -171,6 +171,11 @@ MOTET_API int32_t motet_control_reply_code(const motet_control_reply_t *reply);
 /* Returns the result of the command, or the reason for a refusal. The text has lines with tabs between fields, or is
  * JSON. Valid until the reply is freed. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_control_reply_text(const motet_control_reply_t *reply);
+
+/* Returns the same without the line that selects the next page. next: gets that line, as arguments to append to the
+ * command. It is empty if the command has no pages, or no more. Both are valid until the reply is freed. Since 0.2. */
+MOTET_API MOTET_BORROWED const char *motet_control_reply_page(const motet_control_reply_t *reply,
+                                                              MOTET_BORROWED const char **next);
 
 /* Frees a reply. Since 0.1. */
 MOTET_API void motet_control_reply_free(MOTET_TAKES MOTET_NULLABLE motet_control_reply_t *reply);

@@ -15,7 +15,7 @@ namespace motet::contract {
 struct Mismatch : Difference {
     // What compare_releases() makes of it, in the order of its result.
     enum class Finding : uint8_t {
-        vanished,  // the newer release no longer stores a class. The text begins with its name and a colon
+        vanished,  // the newer release no longer stores the class that `type` names
         judged,    // the verdict says it all
         note,      // the newer release of a class understands the older one, but its author should know of this
         rollback,  // the older release of a class does not understand what the newer one can write

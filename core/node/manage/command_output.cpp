@@ -38,8 +38,7 @@ std::string print_output(const CommandOutput &output, bool as_json) {
     const auto print = [&](const OrderedJson &data) {
         return !as_json && output.rows_of ? output.rows_of(data) : json_text(data) + (output.is_list ? "\n" : "");
     };
-    return output.is_list ? output.next + (output.next.empty() ? "" : "\n") + joined(output.data, "", print)
-                          : print(output.data);
+    return output.is_list ? joined(output.data, "", print) : print(output.data);
 }
 
 }  // namespace motet

@@ -144,8 +144,11 @@ Result<CommandOutput> as_document(Result<std::string> text) {
 }
 
 ControlReply reply_to(std::string_view line, const Result<CommandOutput> &done) {
-    return done.ok() ? ControlReply{Code::OK, print_output(done.value(), wants_json(line))}
-                     : ControlService::refusal(line, done.status());
+    if (!done.ok()) {
+        return ControlService::refusal(line, done.status());
+    }
+    const std::string &next = done.value().next;  // see next_page()
+    return {Code::OK, next + (next.empty() ? "" : "\n") + print_output(done.value(), wants_json(line))};
 }
 
 }  // namespace
@@ -172,6 +175,13 @@ ControlReply ControlService::answer_at_store(std::string_view line,
                                              const std::function<Result<CommandOutput>(StateCommand &)> &run) {
     Result<StateCommand> command = state_command_of(line);
     return reply_to(line, command.ok() ? run(command.value()) : std::move(command.status()));
+}
+
+std::string ControlService::next_page(std::string_view line, const ControlReply &reply) {
+    const Result<StateCommand> command = state_command_of(line);
+    const size_t end = reply.text.find('\n');
+    const bool is_page = reply.code == Code::OK && command.ok() && command.value().has_pages();
+    return is_page && end != std::string::npos ? reply.text.substr(0, end) : "";
 }
 
 bool ControlService::needs_local_user(std::string_view line) {

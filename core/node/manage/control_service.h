@@ -54,6 +54,9 @@ class ControlService {
     static ControlReply answer_at_store(std::string_view line,
                                         const std::function<Result<CommandOutput>(StateCommand &)> &run);
 
+    // Returns the arguments that select the page after this reply, which are in front of its output; empty: none.
+    static std::string next_page(std::string_view line, const ControlReply &reply);
+
     // Returns whether no operator on another machine may run a line.
     static bool needs_local_user(std::string_view line);
 

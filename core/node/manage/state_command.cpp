@@ -29,7 +29,7 @@ namespace {
 
 // One for each StateCommand::Verb, in that order.
 struct VerbTraits {
-    enum Effect { looks, harmless, destructive };  // writing a file counts as destructive
+    enum Effect { lists, looks, harmless, destructive };  // a list has pages. Writing a file is destructive
 
     std::string_view name;
     Effect effect;
@@ -41,30 +41,30 @@ struct VerbTraits {
 constexpr auto kStateVerbs = [] {
     using enum VerbTraits::Effect;
     return std::to_array<VerbTraits>({
-        {"list", looks, "", "path|key|after-path|after-key"},
-        {"export", looks, "", "path|key|after-path|after-key"},
+        {"list", lists, "", "path|key|after-path|after-key"},
+        {"export", lists, "", "path|key|after-path|after-key"},
         {"show", looks, "path", "path|key|values"},
         {"put", destructive, "path", "path|key|type|value|version|schema", "put"},
         {"erase", destructive, "path", "path|key|after-key", "erase"},
         {"finish", destructive, "path", "path|key"},
-        {"messages", looks, "",
+        {"messages", lists, "",
          "path|key|method|status|values|after-path|after-partition|after-backlog|after-due|after-id"},
-        {"parked", looks, "", "path|key|method|values|after-path|after-partition|after-backlog|after-due|after-id"},
+        {"parked", lists, "", "path|key|method|values|after-path|after-partition|after-backlog|after-due|after-id"},
         {"retry", harmless, "id", "id", "state retry"},
         {"discard", destructive, "id", "id", "state discard"},
         {"backup", destructive, "file", "file"},
         {"migrate", destructive, "", "types|members|print"},
-        {"paths", looks, "", "after-path"},
+        {"paths", lists, "", "after-path"},
         {"purge", destructive, "path", "path", "state purge"},
         {"fork", destructive, "", "", "state fork"},
         {"copy", destructive, "to", "to"},
         {"kinds", looks, "", ""},
-        {"tasks", looks, "", "kind|status|group|path|key|name|method|values|after-id"},
+        {"tasks", lists, "", "kind|status|group|path|key|name|method|values|after-id"},
         {"retry-tasks", harmless, "serials", "serials", "tasks retry"},
         {"cancel-tasks", destructive, "serials", "serials", "tasks cancel"},
         {"pause", harmless, "kind", "kind", "tasks pause "},
         {"resume", harmless, "kind", "kind", "tasks resume "},
-        {"changes", looks, "", "path|key|after-due|after-id"},
+        {"changes", lists, "", "path|key|after-due|after-id"},
         {"ignore", destructive, "path", "path|fields", "state ignore "},
     });
 }();
@@ -722,7 +722,9 @@ bool StateCommand::needs_local_user() const {
     return with_values || kStateVerbs[std::to_underlying(verb)].effect == VerbTraits::destructive;
 }
 
-bool StateCommand::only_looks() const { return kStateVerbs[std::to_underlying(verb)].effect == VerbTraits::looks; }
+bool StateCommand::only_looks() const { return kStateVerbs[std::to_underlying(verb)].effect <= VerbTraits::looks; }
+
+bool StateCommand::has_pages() const { return kStateVerbs[std::to_underlying(verb)].effect == VerbTraits::lists; }
 
 store::Change StateCommand::change(store::Millis now) const {
     const std::string words = kStateVerbs[std::to_underlying(verb)].recorded;

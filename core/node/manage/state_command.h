@@ -73,6 +73,8 @@ struct StateCommand {
     // Returns whether it changes nothing, and writes no file.
     bool only_looks() const;
 
+    bool has_pages() const;
+
     // Returns its entry for the record of changes, which has the words of the command line and no payload.
     store::Change change(store::Millis now) const;
 
