@@ -1,6 +1,6 @@
-# The command `motet`. It uses the C interface, like every other program, and shares one source with the engine.
+# The command `motet`. It uses the C interface, like every other program, and shares some sources with the engine.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp generate/*.cpp)
-add_executable(motet-command ${sources} ${PROJECT_SOURCE_DIR}/core/features/contract/json_payload.cpp)
+add_executable(motet-command ${sources} ../core/base/json.cpp ../core/base/text.cpp ../core/features/contract/json_payload.cpp)
 motet_unity(motet-command)
 target_include_directories(motet-command PRIVATE ${PROJECT_SOURCE_DIR})
 target_include_directories(motet-command SYSTEM PRIVATE ${CLI11_INCLUDE_DIR})

@@ -16,6 +16,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/text.h"
+
 namespace motet::cli {
 
 enum ExitCode { kDone = 0, kRefused = 1, kUsage = 2, kNoNode = 3, kTooLate = 4, kDowned = 5, kNotAccepted = 6 };

@@ -47,7 +47,7 @@ void watch_cluster(const ControlOptions &options, nlohmann::json snapshot) {
         for (size_t rows = kRowsOfReport; rows >= 3 && (lines.empty() || lines.size() > terminal.height()); --rows) {
             lines = terminal.wrapped(overview_lines(snapshot, rows));
             if (!failure.empty()) {
-                lines.insert(lines.begin(), {"not current: " + harmless(failure), Tone::danger});
+                lines.insert(lines.begin(), {"not current: " + printable(failure), Tone::danger});
             }
         }
         terminal.show(lines);

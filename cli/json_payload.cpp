@@ -43,7 +43,7 @@ const Json *find_field(const Json &fields, const std::string &key) {
         generate::Texts accepted = field.value("was", generate::Texts());
         accepted.push_back(field["name"]);
         for (const std::string &name : accepted) {
-            if (generate::folded(name) == generate::folded(key)) {
+            if (folded(name) == folded(key)) {
                 return &field;
             }
         }
@@ -107,7 +107,7 @@ std::string json_from_arguments(const Json &schema, const generate::Texts &argum
         const bool is_text = (field && is_written_as_text((*field)["type"])) || !Json::accept(value);
         entries.push_back(json_text(name) + ':' + (is_text ? json_text(value) : value));
     }
-    return '{' + generate::joined(entries, ",") + '}';
+    return '{' + joined(entries, ",") + '}';
 }
 
 std::string payload_from_json(const std::string &type, const Json &schema, const std::string &json) {
@@ -190,7 +190,7 @@ std::optional<std::string> json_from_result(std::string_view payload) {
     };
     while (at < payload.size()) {
         const std::string key = next(), value = next();
-        if (generate::folded(key) == R"("value")") {
+        if (folded(key) == R"("value")") {
             return value;
         }
     }

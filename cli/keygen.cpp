@@ -7,7 +7,7 @@
 #include <cstring>
 #include <fstream>
 #include <iostream>
-#include <sstream>
+#include <ranges>
 #include <stdexcept>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -25,15 +25,6 @@ struct Owner {
     std::string addresses;  // each after a space
 };
 
-std::vector<std::string> split(const std::string &text, char separator) {
-    std::vector<std::string> parts;
-    std::istringstream in(text);
-    for (std::string part; std::getline(in, part, separator);) {
-        parts.push_back(part);
-    }
-    return parts;
-}
-
 std::string read_public_key(const std::string &secret_file) {
     const std::string text = read_file(secret_file + ".pub");
     return text.substr(0, text.find('\n'));
@@ -43,10 +34,8 @@ std::string read_public_key(const std::string &secret_file) {
 void check_address(const std::string &argument, const std::string &address) {
     const size_t colon = address.rfind(':');
     const bool has_port = colon != std::string::npos && address.find(':') == colon;
-    const std::string port = has_port ? address.substr(colon + 1) : "1";
-    const bool is_port = !port.empty() && port.size() <= 5 && port.find_first_not_of("0123456789") == std::string::npos;
-    if (address.empty() || colon == 0 || address.find_first_of("/@ \t\n#") != std::string::npos || !is_port ||
-        std::stoi(port) < 1 || std::stoi(port) > 65'535) {
+    const bool is_port = !has_port || whole_number<uint16_t>(address.substr(colon + 1)).value_or(0) > 0;
+    if (address.empty() || colon == 0 || address.find_first_of("/@ \t\n#") != std::string::npos || !is_port) {
         throw UsageError("\"" + argument + "\": \"" + address + "\" is not an address; expected host:port or host");
     }
 }
@@ -58,7 +47,7 @@ Owner parse_owner(const std::string &argument, bool client) {
     if (owner.name.empty() || owner.name[0] == '-' || (addresses.empty() && !(client && equals == std::string::npos))) {
         throw UsageError("\"" + argument + "\" is not a node; expected NAME=ADDRESS, such as node-1=10.0.0.1:2552");
     }
-    for (const std::string &address : split(addresses, ',')) {
+    for (const std::string &address : std::ranges::to<std::vector<std::string>>(split_at(addresses, ','))) {
         check_address(argument, address);
         owner.addresses += " " + address;
     }
@@ -121,7 +110,7 @@ void make_list(const KeygenOptions &options) {
     const std::string &path = options.authorized_keys;
     std::vector<std::string> list;
     if (access(path.c_str(), F_OK) == 0) {
-        list = split(read_file(path), '\n');
+        list = std::ranges::to<std::vector<std::string>>(split_lines(read_file(path)));
     }
     std::string lines;
     for (const Owner &owner : owners) {

@@ -7,7 +7,6 @@
 #include <iostream>
 
 #include "commands.h"
-#include "snapshot.h"
 
 namespace motet::cli {
 namespace {
@@ -420,7 +419,7 @@ int main(int argc, char **argv) {
         const bool is_late = none.code == MOTET_E_TIMEOUT || none.code == MOTET_E_OUTCOME_UNKNOWN;
         return report(none, control.json, is_late ? motet::cli::kTooLate : motet::cli::kNoNode);
     } catch (const motet::cli::Refusal &refusal) {  // a node has not escaped the message that it has sent as JSON
-        const std::string message = control.json ? refusal.what() : motet::cli::harmless(refusal.what());
+        const std::string message = control.json ? refusal.what() : motet::printable(refusal.what());
         return report({refusal.code, message}, control.json, motet::cli::kRefused);
     } catch (const motet::cli::Failure &failure) {
         return report(failure, control.json, motet::cli::kRefused);

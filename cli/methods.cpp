@@ -9,8 +9,6 @@ namespace {
 
 using generate::after_last_dot;
 using generate::before_last_dot;
-using generate::folded;
-using generate::joined;
 using generate::Json;
 using generate::Texts;
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <chrono>
 #include <nlohmann/json.hpp>
-#include <sstream>
+#include <ranges>
 #include <thread>
 
 #include "commands.h"
@@ -93,12 +93,7 @@ Owned<motet_config_t> read_config(const NodeOptions &options) {
 }
 
 std::vector<std::string> members_of(motet_control_t *control) {
-    std::vector<std::string> members;
-    std::istringstream lines(motet_control_members(control));
-    for (std::string address; std::getline(lines, address);) {
-        members.push_back(address);
-    }
-    return members;
+    return std::ranges::to<std::vector<std::string>>(split_lines(motet_control_members(control)));
 }
 
 Reply call_member(motet_control_t *control, const std::string &member, const std::string &line, int64_t timeout_ns) {

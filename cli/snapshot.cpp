@@ -3,12 +3,13 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <cstdio>
+#include <chrono>
 #include <ctime>
+#include <format>
 #include <map>
-#include <sstream>
 #include <tuple>
 
+#include "core/base/text.h"
 #include "json_payload.h"
 
 namespace motet::cli {
@@ -22,8 +23,8 @@ class Item {
     explicit Item(const json &value) : value_(&value) {}
 
     std::string raw(const char *name) const { return field(name).is_string() ? field(name).get<std::string>() : ""; }
-    std::string text(const char *name) const { return harmless(raw(name)); }
-    std::string text() const { return value_->is_string() ? harmless(value_->get<std::string>()) : ""; }
+    std::string text(const char *name) const { return printable(raw(name)); }
+    std::string text() const { return value_->is_string() ? printable(value_->get<std::string>()) : ""; }
     bool is(const char *name) const { return field(name) == true; }
     double number(const char *name) const {
         return field(name).is_number() ? std::clamp(field(name).get<double>(), 0.0, 1e15) : 0;
@@ -85,7 +86,7 @@ class Table {
         }
         lines.emplace_back();
         for (const Row &row : shown) {
-            lines.push_back({joined(row.cells, widths), row.tone});
+            lines.push_back({aligned(row.cells, widths), row.tone});
         }
         if (rows_.size() > most) {
             lines.push_back({"and " + std::to_string(rows_.size() - most) + " more"});
@@ -100,7 +101,7 @@ class Table {
         Tone tone;
     };
 
-    std::string joined(const std::vector<std::string> &cells, const std::vector<size_t> &widths) const {
+    std::string aligned(const std::vector<std::string> &cells, const std::vector<size_t> &widths) const {
         std::string text;
         for (size_t column = 0; column < cells.size(); ++column) {
             const std::string gap(widths[column] - std::min(widths[column], letters(cells[column])), ' ');
@@ -119,11 +120,7 @@ std::string counted(size_t count, const char *noun) {
     return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
 }
 
-std::string rate(double value) {
-    char text[32];
-    std::snprintf(text, sizeof text, value > 0 && value < 10 ? "%.1f" : "%.0f", value);
-    return text;
-}
+std::string rate(double value) { return std::format("{:.{}f}", value, value > 0 && value < 10 ? 1 : 0); }
 
 std::string duration(double seconds) {
     constexpr std::tuple<double, double, const char *> kUnits[] = {{172800, 86400, " d"}, {7200, 3600, " h"},
@@ -220,10 +217,8 @@ Table releases_of(const Item &snapshot, bool only_mixed) {
         if (only_mixed && std::ranges::count(all, group, [](const Item &each) { return each.text("group"); }) == 1) {
             continue;
         }
-        std::string hosts;
-        for (const Item &node : release.list("nodes")) {
-            hosts += (hosts.empty() ? "" : " ") + host(node.text());
-        }
+        const std::string hosts =
+            joined(release.list("nodes"), " ", [](const Item &node) { return host(node.text()); });
         table.add({}, {group.substr(group.rfind('/') + 1), whole(release.number("release")),
                        percent(release.number("partitions") / std::max(release.number("count"), 1.0)), hosts});
     }
@@ -443,9 +438,9 @@ void add_state(const Item &view, std::vector<Line> &lines) {
     }
     lines.push_back({"state      " + state.text("type") + ", version " + whole(state.number("version")) + ", " +
                      counted(static_cast<size_t>(state.number("size")), "byte")});
-    std::istringstream value(payload_of(state, 2));
-    for (std::string line; std::getline(value, line);) {
-        lines.push_back({"  " + harmless(line)});
+    const std::string value = payload_of(state, 2);
+    for (const std::string_view line : split_lines(value)) {
+        lines.push_back({"  " + printable(line)});
     }
 }
 
@@ -474,7 +469,7 @@ Table tasks_of(const Item &view) {
     for (const Item &task : view.list("tasks")) {
         table.add({},
                   {task.text("name"), task.text("type"), task.text("status"), moment(task.text("since")),
-                   harmless(payload_of(task)), attempts_of(task)},
+                   printable(payload_of(task)), attempts_of(task)},
                   task.number("attempts") > 0 ? Tone::warning : Tone::plain);
     }
     return table;
@@ -483,13 +478,9 @@ Table tasks_of(const Item &view) {
 Table changes_of(const Item &view) {
     Table table({"CHANGED", "BY", "COMMAND"});
     for (const Item &change : view.list("changes")) {
-        const auto seconds = static_cast<time_t>(change.number("time_ms") / 1000);
-        tm parts{};
-        char time[sizeof "2000-01-01T00:00:00Z"] = "";
-        if (gmtime_r(&seconds, &parts) == nullptr || std::strftime(time, sizeof time, "%FT%TZ", &parts) == 0) {
-            time[0] = '\0';
-        }
-        table.add({}, {time, change.text("who"), change.text("what")});
+        const std::chrono::sys_seconds time(
+            std::chrono::seconds(static_cast<int64_t>(change.number("time_ms") / 1000)));
+        table.add({}, {std::format("{:%FT%TZ}", time), change.text("who"), change.text("what")});
     }
     return table;
 }
@@ -505,7 +496,7 @@ Table messages_of(const Item &view, const char *list, const char *title) {
         table.add({},
                   {message.text(message.raw("reminder").empty() ? "id" : "reminder"),
                    is_sent ? to : moment(message.text("stored")), moment(message.text("due")) + schedule,
-                   message.text("type"), harmless(payload_of(message)), attempts_of(message)},
+                   message.text("type"), printable(payload_of(message)), attempts_of(message)},
                   message.number("attempts") > 0 ? Tone::warning : Tone::plain);
     }
     return table;
@@ -526,8 +517,8 @@ std::vector<Line> key_lines(const json &value, const std::string &name) {
     for (const Item &collection : view.list("rows")) {
         Table table({"LATEST ROWS OF " + collection.text("collection"), "VALUE"});
         for (const Item &row : collection.list("latest")) {
-            table.add({}, {row.field("id").is_string() ? row.text("id") : harmless(row.field("id").dump()),
-                           harmless(payload_of(row))});
+            table.add({}, {row.field("id").is_string() ? row.text("id") : printable(row.field("id").dump()),
+                           printable(payload_of(row))});
         }
         table.print(lines, SIZE_MAX);
         if (collection.is("locked")) {
@@ -536,12 +527,9 @@ std::vector<Line> key_lines(const json &value, const std::string &name) {
                                         " cannot be shown, because another session has locked their table"}});
         }
     }
-    std::string more;
-    for (const Item &list : view.list("more")) {
-        more += (more.empty() ? "the store has more: " : ", ") + list.text();
-    }
-    if (!more.empty()) {
-        lines.insert(lines.end(), {{}, {more}});
+    if (const std::string more = joined(view.list("more"), ", ", [](const Item &list) { return list.text(); });
+        !more.empty()) {
+        lines.insert(lines.end(), {{}, {"the store has more: " + more}});
     }
     return lines;
 }
@@ -596,10 +584,10 @@ std::vector<Line> problem_lines(const json &value) {
                 lines.push_back({"  " + name + std::string(7 - name.size(), ' ') + text});
             }
         }
-        std::istringstream stack(problem.raw("stack"));
-        for (std::string frame; std::getline(stack, frame);) {
-            std::replace(frame.begin(), frame.end(), '\t', ' ');
-            lines.push_back({"    " + harmless(frame)});
+        std::string stack = problem.raw("stack");
+        std::ranges::replace(stack, '\t', ' ');
+        for (const std::string_view frame : split_lines(stack)) {
+            lines.push_back({"    " + printable(frame)});
         }
         add_effects(problem.list("effects"), lines);
     }
@@ -607,28 +595,6 @@ std::vector<Line> problem_lines(const json &value) {
         lines.push_back({"no problems", Tone::good});
     }
     return lines;
-}
-
-std::string harmless(std::string_view text) {
-    std::string out;
-    for (size_t at = 0; at < text.size();) {
-        const auto first = static_cast<unsigned char>(text[at]);
-        const std::string_view letter = text.substr(at, first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4);
-        unsigned code = letter.size() == 1 ? first : first & (0x7fU >> letter.size());
-        for (const char byte : letter.substr(1)) {
-            code = code << 6 | (byte & 0x3f);
-        }
-        if (code < 0x20 || (code >= 0x7f && code < 0xa0) || code == 0x61c || code == 0x200e || code == 0x200f ||
-            (code >= 0x2028 && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069)) {
-            char escaped[16];
-            std::snprintf(escaped, sizeof escaped, "\\u%04x", code);
-            out += escaped;
-        } else {
-            out += letter;
-        }
-        at += letter.size();
-    }
-    return out;
 }
 
 }  // namespace motet::cli

@@ -6,7 +6,6 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace motet::cli {
@@ -28,10 +27,7 @@ std::vector<Line> release_lines(const nlohmann::json &snapshot);
 // The output of `motet stuck`.
 std::vector<Line> problem_lines(const nlohmann::json &snapshot);
 
-// The output of `motet show`. name: of the key, which must be harmless.
+// The output of `motet show`. name: of the key, which must be printable.
 std::vector<Line> key_lines(const nlohmann::json &view, const std::string &name);
-
-// Escapes control characters, and those that change the direction of a text. The text must be valid UTF-8.
-std::string harmless(std::string_view text);
 
 }  // namespace motet::cli

@@ -12,17 +12,6 @@
 namespace motet::cli {
 namespace {
 
-std::string key_of_digits(const std::string &digits) {
-    if (digits.size() % 2 != 0 || digits.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos) {
-        throw UsageError("--hex: expected a key with two hexadecimal digits for each byte");
-    }
-    std::string key;
-    for (size_t at = 0; at < digits.size(); at += 2) {
-        key += static_cast<char>(std::stoi(digits.substr(at, 2), nullptr, 16));
-    }
-    return key;
-}
-
 // The store takes a node for running until 12 s after its last heartbeat. An operator who has just stopped the nodes
 // should not have to know that, so a refusal counts only when it has lasted longer.
 ExitCode run_when_unused(const std::string &command, const ControlOptions &options) {
@@ -117,16 +106,16 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     if (target.key && verb == "ignore") {
         throw UsageError("state ignore is for all keys of a name, so leave out the key");
     }
-    std::string fields;
-    for (const std::string &field : state.fields) {
-        fields += field + ',';
+    const std::optional<std::string> given = state.hex ? bytes_of_hex(state.key) : state.key;
+    if (!given) {
+        throw UsageError("--hex: expected a key with two hexadecimal digits for each byte");
     }
-    const std::string key = target.key.value_or(state.hex ? key_of_digits(state.key) : state.key);
+    const std::string key = target.key.value_or(*given);
     const std::string command = "state " + verb + command_argument("path", target.path) + command_argument("key", key) +
                                 command_argument("id", state.id) + command_argument("file", file) +
                                 (state.values ? " values=on" : "") + command_argument("to", state.url) +
                                 command_argument("method", state.method) + command_argument("status", state.status) +
-                                command_argument("fields", fields);
+                                command_argument("fields", joined(state.fields, ","));
     if (verb == "fork" || verb == "copy") {
         return run_when_unused(command, options);
     }

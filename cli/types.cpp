@@ -40,16 +40,13 @@ std::vector<generate::Json> merged_schemas(const std::map<std::string, std::stri
 }
 
 void mark_tasks(generate::Model &model, const std::string &name) {
-    std::string names;
-    for (generate::Class &each : model.classes) {
-        if (each.hosted_as == name) {
-            each.serves_tasks = true;
-            return;
-        }
-        names += (names.empty() ? "" : ", ") + each.hosted_as;
+    const auto found = std::ranges::find(model.classes, name, &generate::Class::hosted_as);
+    if (found == model.classes.end()) {
+        const std::string names = joined(model.classes, ", ", std::mem_fn(&generate::Class::hosted_as));
+        throw UsageError("--tasks: no class has the name " + quote_argument(name) + "; the types have " +
+                         (names.empty() ? "none" : names));
     }
-    throw UsageError("--tasks: no class has the name " + quote_argument(name) + "; the types have " +
-                     (names.empty() ? "none" : names));
+    found->serves_tasks = true;
 }
 
 // A misspelled or outdated name must not pass, because it would hide a later loss of that class.
@@ -58,8 +55,7 @@ void check_removed(const std::vector<std::string> &removed, const std::set<std::
         if (!vanished.contains(name)) {
             throw UsageError(
                 "--removed: expected a class that an older release stores and the new one does not, and not " +
-                quote_argument(name) + "; the files have " +
-                (vanished.empty() ? "none" : generate::joined({vanished.begin(), vanished.end()})));
+                quote_argument(name) + "; the files have " + (vanished.empty() ? "none" : joined(vanished)));
         }
     }
 }

@@ -24,16 +24,9 @@ void print_frame(std::string_view frame) {
 }
 
 // Returns the bytes for pairs of hexadecimal digits, with any spaces between them. Returns nothing for other text.
-std::optional<std::string> from_hex(std::string hex) {
-    std::erase_if(hex, [](unsigned char letter) { return std::isspace(letter) != 0; });
-    if (hex.empty() || hex.size() % 2 != 0 || hex.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos) {
-        return std::nullopt;
-    }
-    std::string bytes;
-    for (size_t at = 0; at < hex.size(); at += 2) {
-        bytes += static_cast<char>(std::stoi(hex.substr(at, 2), nullptr, 16));
-    }
-    return bytes;
+std::optional<std::string> from_hex(std::string digits) {
+    std::erase_if(digits, [](unsigned char letter) { return std::isspace(letter) != 0; });
+    return digits.empty() ? std::nullopt : bytes_of_hex(digits);
 }
 
 std::string not_hex(const std::string &text) {

@@ -43,7 +43,7 @@ class PythonWriter {
             imports += "import " + module + '\n';
         }
         for (const auto &[module, names] : names_) {
-            imports += "from " + module + " import " + joined({names.begin(), names.end()}) + '\n';
+            imports += "from " + module + " import " + joined(names) + '\n';
         }
         return "# " + std::string(kNotice) + '\n' + comment(model_.left_out, "# ") +
                (model_.classes.empty() ? "" : "# mypy: disable-error-code=\"empty-body\"\n") + '\n' + imports +

@@ -17,7 +17,7 @@ Texts words_of(std::string_view name) {
     char before = '_';
     for (size_t at = 0; at < name.size(); before = name[at++]) {
         const char letter = name[at];
-        if (!is_upper(letter) && !is_lower(letter) && !is_digit(letter)) {
+        if (!is_letter_or_digit(letter)) {
             continue;
         }
         const bool ends_acronym = is_upper(letter) && at + 1 < name.size() && is_lower(name[at + 1]);
@@ -91,16 +91,6 @@ bool has_word(std::string_view words, std::string_view word) {
     return (' ' + std::string(words) + ' ').find(' ' + std::string(word) + ' ') != std::string::npos;
 }
 
-std::string folded(std::string_view name) {
-    std::string made;
-    for (const char letter : name) {
-        if (letter != '_' && letter != '-') {
-            made += to_lower(letter);
-        }
-    }
-    return made;
-}
-
 std::string before_last_dot(const std::string &name) { return name.substr(0, name.rfind('.')); }
 
 std::string after_last_dot(const std::string &name) { return name.substr(name.rfind('.') + 1); }
@@ -113,14 +103,6 @@ Texts literals(const Texts &texts, bool is_ascii) {
         made.push_back(literal(text, is_ascii));
     }
     return made;
-}
-
-std::string joined(const Texts &parts, std::string_view separator) {
-    std::string text;
-    for (const std::string &part : parts) {
-        text.append(&part == &parts[0] ? "" : separator) += part;
-    }
-    return text;
 }
 
 // The sentences contain names from a file. With a backslash, one of them could end or continue the comment.

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/text.h"
 #include "model.h"
 
 namespace motet::cli::generate {
@@ -30,9 +31,6 @@ Texts identifiers(const Class &of, Style style, std::string_view reserved);
 // Whether a list with spaces between its words has this one.
 bool has_word(std::string_view words, std::string_view word);
 
-// Returns a name as readers compare it: in lower case, without _ and -.
-std::string folded(std::string_view name);
-
 // Each returns the whole name if it has no dot.
 std::string before_last_dot(const std::string &name);
 std::string after_last_dot(const std::string &name);
@@ -41,8 +39,6 @@ std::string after_last_dot(const std::string &name);
 // the encoding of the locale. The others have no surrogate pairs.
 std::string literal(const std::string &text, bool is_ascii = false);
 Texts literals(const Texts &texts, bool is_ascii = false);
-
-std::string joined(const Texts &parts, std::string_view separator = ", ");
 
 // Returns a line for each sentence, with this prefix.
 std::string comment(const Texts &sentences, const std::string &prefix);

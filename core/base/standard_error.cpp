@@ -17,12 +17,12 @@
 #include <system_error>
 #include <utility>
 
+#include <nlohmann/json.hpp>
 #include <spdlog/async.h>
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/base_sink.h>
 
 #include "core/base/fork.h"
-#include "core/base/json.h"
 #include "core/base/lock_check.h"
 #include "core/base/log_queue.h"
 #include "core/base/thread.h"
@@ -50,11 +50,9 @@ std::string format_log_line(const LogLine &line) {
     if (log_format.load(std::memory_order_relaxed) == LogFormat::text) {
         return time + " " + level + " " + line.system + " " + line.category + ": " + line.text + "\n";
     }
-    std::string json = R"({"time":")" + time + R"(","level":")" + level + R"(","system":)";
-    put_json_text(json, line.system);
-    put_json_text(json.append(R"(,"category":)"), line.category);
-    put_json_text(json.append(R"(,"message":)"), line.text);
-    return json + "}\n";
+    const nlohmann::ordered_json json = {
+        {"time", time}, {"level", level}, {"system", line.system}, {"category", line.category}, {"message", line.text}};
+    return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n";
 }
 
 namespace {

@@ -1,48 +1,38 @@
 #include "core/base/status.h"
 
+#include <algorithm>
+
 namespace motet {
 
-const char *code_name(Code code) {
-    switch (code) {
-#define MOTET_CODE(name, number, retriable, text)                                                                      \
-    case Code::name:                                                                                                   \
-        return #name;
+namespace {
+
+struct CodeRow {
+    Code code;
+    const char *name;
+    bool is_retriable;
+    const char *text;
+};
+
+constexpr CodeRow kCodeRows[] = {
+#define MOTET_CODE(name, number, retriable, text) {Code::name, #name, (retriable) != 0, text},
 #include "core/base/codes.def"
 #undef MOTET_CODE
-    }
-    return "INTERNAL";
+};
+
+CodeRow row_of_code(Code code) {
+    const auto *found = std::ranges::find(kCodeRows, code, &CodeRow::code);
+    return found != std::end(kCodeRows) ? *found : CodeRow{code, "INTERNAL", false, "not a code of this library"};
 }
+
+}  // namespace
+
+const char *code_name(Code code) { return row_of_code(code).name; }
+const char *code_text(Code code) { return row_of_code(code).text; }
+bool code_retriable(Code code) { return row_of_code(code).is_retriable; }
 
 std::optional<Code> code_named(std::string_view name) {
-#define MOTET_CODE(code, number, retriable, text)                                                                      \
-    if (name == #code) {                                                                                               \
-        return Code::code;                                                                                             \
-    }
-#include "core/base/codes.def"
-#undef MOTET_CODE
-    return std::nullopt;
-}
-
-const char *code_text(Code code) {
-    switch (code) {
-#define MOTET_CODE(name, number, retriable, text)                                                                      \
-    case Code::name:                                                                                                   \
-        return text;
-#include "core/base/codes.def"
-#undef MOTET_CODE
-    }
-    return "not a code of this library";
-}
-
-bool code_retriable(Code code) {
-    switch (code) {
-#define MOTET_CODE(name, number, retriable, text)                                                                      \
-    case Code::name:                                                                                                   \
-        return retriable != 0;
-#include "core/base/codes.def"
-#undef MOTET_CODE
-    }
-    return false;
+    const auto *found = std::ranges::find_if(kCodeRows, [name](const CodeRow &row) { return row.name == name; });
+    return found != std::end(kCodeRows) ? std::optional(found->code) : std::nullopt;
 }
 
 const std::string &Status::message() const {

@@ -1,7 +1,10 @@
 #include "core/base/text.h"
 
+#include <sodium.h>
+
 #include <algorithm>
 #include <cstdint>
+#include <ranges>
 
 #include "core/base/json.h"
 
@@ -25,8 +28,9 @@ uint32_t character_of(std::string_view bytes) {
 
 // Returns false for control codes, line breaks, and marks that change the direction of the surrounding text.
 bool is_printable(uint32_t character) {
-    return character >= 0x20 && (character < 0x7f || character > 0x9f) && character != 0x200e && character != 0x200f &&
-           !(character >= 0x2028 && character <= 0x202e) && !(character >= 0x2066 && character <= 0x2069);
+    return character >= 0x20 && (character < 0x7f || character > 0x9f) && character != 0x61c && character != 0x200e &&
+           character != 0x200f && !(character >= 0x2028 && character <= 0x202e) &&
+           !(character >= 0x2066 && character <= 0x2069);
 }
 
 void escape(std::string &out, uint32_t character) {
@@ -90,13 +94,34 @@ std::string hex(uint64_t number, size_t digits) {
     return text;
 }
 
-std::string excerpt(std::string_view text) {
-    constexpr size_t kLongestExcerpt = 60;
-    size_t size = std::min(text.size(), kLongestExcerpt);
+std::optional<std::string> bytes_of_hex(std::string_view digits) {
+    std::string bytes(digits.size() / 2, '\0');
+    const bool is_valid =
+        digits.empty() || sodium_hex2bin(reinterpret_cast<uint8_t *>(bytes.data()), bytes.size(), digits.data(),
+                                         digits.size(), nullptr, nullptr, nullptr) == 0;
+    return is_valid ? std::optional(std::move(bytes)) : std::nullopt;
+}
+
+std::vector<std::string_view> split_at(std::string_view text, char separator) {
+    const auto view_of = [](const auto &part) { return std::string_view(part); };
+    return std::views::split(text, separator) | std::views::transform(view_of) | std::ranges::to<std::vector>();
+}
+
+std::vector<std::string_view> split_lines(std::string_view text) {
+    return split_at(text.substr(0, text.size() - (text.ends_with('\n') ? 1 : 0)), '\n');
+}
+
+std::string_view beginning(std::string_view text, size_t most) {
+    size_t size = std::min(text.size(), most);
     while (size > 0 && size < text.size() && (static_cast<uint8_t>(text[size]) & 0xc0) == 0x80) {  // inside a character
         --size;
     }
-    return '"' + printable(text.substr(0, size)) + (size < text.size() ? "...\"" : "\"");
+    return text.substr(0, size);
+}
+
+std::string excerpt(std::string_view text) {
+    constexpr size_t kLongestExcerpt = 60;
+    return '"' + printable(beginning(text, kLongestExcerpt)) + (text.size() > kLongestExcerpt ? "...\"" : "\"");
 }
 
 static bool is_separator(char character) { return character == '_' || character == '-'; }

@@ -3,7 +3,7 @@
 #include <msgpack.hpp>
 
 #include <algorithm>
-#include <cstdio>
+#include <format>
 
 #include "core/base/text.h"
 #include "core/base/thread.h"
@@ -106,9 +106,7 @@ void Durables::add_own_limits(std::vector<Problem> &problems) {
     for (Problem &problem : problems) {
         if (const auto own = served_.find(problem.type); own != served_.end() && problem.kind == ProblemKind::backlog) {
             const auto add = [&problem](const std::string &name, double value) {
-                char digits[32];
-                std::snprintf(digits, sizeof digits, "%g", value);
-                problem.text += value > 0 ? "; this node sets " + name + "=" + digits + " for the cluster" : "";
+                problem.text += value > 0 ? std::format("; this node sets {}={:g} for the cluster", name, value) : "";
             };
             add("rate", own->second.rate);
             add("cluster_limit", own->second.cluster_limit);

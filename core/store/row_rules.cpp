@@ -1,7 +1,6 @@
 #include "core/store/row_rules.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <tuple>
 #include <utility>
@@ -34,16 +33,9 @@ std::string sql_key(std::string_view key) {
 }
 
 std::optional<std::string> raw_key(std::string_view text) {
-    std::string key(text);
-    if (text.starts_with(kEscapedKey)) {
-        key.clear();
-        for (size_t at = kEscapedKey.size(); at + 2 <= text.size(); at += 2) {
-            uint8_t byte = 0;
-            std::from_chars(text.data() + at, text.data() + at + 2, byte, 16);
-            key += static_cast<char>(byte);
-        }
-    }
-    return sql_key(key) == text ? std::optional(std::move(key)) : std::nullopt;
+    const std::optional<std::string> key =
+        text.starts_with(kEscapedKey) ? bytes_of_hex(text.substr(kEscapedKey.size())) : std::string(text);
+    return key && sql_key(*key) == text ? key : std::nullopt;
 }
 
 std::string_view name_of(Table::Kind kind) {
@@ -60,12 +52,7 @@ std::string sql_id(const RowId &id) {
 }
 
 RowId raw_id(std::string text, Table::Kind kind) {
-    if (kind == Table::Kind::map) {
-        return text;
-    }
-    int64_t number = 0;
-    std::from_chars(text.data(), text.data() + text.size(), number);
-    return number;
+    return kind == Table::Kind::map ? RowId(std::move(text)) : RowId(whole_number<int64_t>(text).value_or(0));
 }
 
 std::string spared_json(const Clear &clear) {

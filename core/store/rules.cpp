@@ -1,9 +1,6 @@
 #include "core/store/rules.h"
 
 #include <algorithm>
-#include <charconv>
-#include <cinttypes>
-#include <cstdio>
 
 #include "core/base/text.h"
 
@@ -15,24 +12,17 @@ int64_t purge_limit(const Batch &batch) {
     return 2 * added + 100;
 }
 
-std::string store_id_of(uint64_t random) {
-    char digits[17];
-    std::snprintf(digits, sizeof digits, "%016" PRIx64, random);
-    return digits;
-}
+std::string store_id_of(uint64_t random) { return hex(random, 16); }
 
 std::string public_id(const Message &message) {
     return std::to_string(message.id) + "-" + store_id_of(static_cast<uint64_t>(message.nonce));
 }
 
 std::optional<std::pair<int64_t, int64_t>> parse_public_id(std::string_view text) {
-    const char *const end = text.data() + text.size();
+    const size_t dash = text.rfind('-');
     Message message;
-    uint64_t nonce = 0;
-    if (const char *dash = std::from_chars(text.data(), end, message.id).ptr; dash != end) {
-        std::from_chars(dash + 1, end, nonce, 16);
-    }
-    message.nonce = static_cast<int64_t>(nonce);
+    message.id = whole_number<int64_t>(text.substr(0, dash)).value_or(0);
+    message.nonce = static_cast<int64_t>(whole_number<uint64_t>(text.substr(dash + 1), 16).value_or(0));
     return public_id(message) == text ? std::optional(std::pair(message.id, message.nonce)) : std::nullopt;
 }
 

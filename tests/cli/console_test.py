@@ -120,7 +120,7 @@ class MadeUp(Scratch):
         for command in ["top"], ["stuck"], ["top", "--json"], ["stuck", "--json"]:
             text = self.run_command(*command)[1]
             self.assertTrue(text.replace("\n", "").isprintable(), text)
-            self.assertIn("\\u009b2J\\u007f\\u202e", text)
+            self.assertIn("\\u009b2J\\u007f\\u202e" if "--json" in command else "\\x9b2J\\x7f\\u202e", text)
         self.assertEqual(self.ask("node", "top"), self.snapshot)
 
     def test_values_of_wrong_types_count_as_empty(self):

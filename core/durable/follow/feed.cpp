@@ -1,6 +1,5 @@
 #include "core/durable/follow/feed.h"
 
-#include <charconv>
 #include <msgpack.hpp>
 
 #include "core/base/assertion.h"
@@ -17,11 +16,7 @@ namespace {
 
 constexpr size_t kMarkDigits = 8, kWriterDigits = 16;
 
-uint64_t from_hex(std::string_view digits) {
-    uint64_t number = 0;
-    std::from_chars(digits.data(), digits.data() + digits.size(), number, 16);
-    return number;
-}
+uint64_t from_hex(std::string_view digits) { return whole_number<uint64_t>(digits, 16).value_or(0); }
 
 int64_t size_in_memory(const std::string &item) { return std::ssize(item) + int64_t{sizeof item}; }
 

@@ -1,4 +1,5 @@
 #include "core/features/contract/catalog.h"
+#include "core/base/text.h"
 
 namespace motet::contract {
 
@@ -57,13 +58,10 @@ std::string Catalog::json() const {
 std::string Catalog::table() const {
     std::string lines;
     for (const auto &[name, schema] : by_name_) {
-        std::string content = describe(*schema, schema->type);
-        if (schema->type.kind == Kind::record) {
-            content.clear();
-            for (const Field &field : schema->records[schema->type.record].fields) {
-                content += (content.empty() ? "" : "; ") + field.name + ": " + describe(*schema, field.type);
-            }
-        }
+        const auto of_field = [&](const Field &field) { return field.name + ": " + describe(*schema, field.type); };
+        const std::string content = schema->type.kind == Kind::record
+                                        ? joined(schema->records[schema->type.record].fields, "; ", of_field)
+                                        : describe(*schema, schema->type);
         lines += schema->name + '\t' + schema->fingerprint() + '\t' + (schema->reply.empty() ? "-" : schema->reply) +
                  '\t' + (content.empty() ? "-" : content) + '\n';
     }

@@ -1,8 +1,6 @@
 #include "core/features/contract/schema.h"
 
 #include <algorithm>
-#include <cinttypes>
-#include <cstdio>
 #include <map>
 
 #include <nlohmann/json.hpp>
@@ -227,11 +225,7 @@ std::string Schema::name_in_class(std::string_view place) const {
     return member + (name.ends_with(".reply") ? "()" : "") + inner;
 }
 
-std::string Schema::fingerprint() const {
-    char digits[17];
-    std::snprintf(digits, sizeof digits, "%016" PRIx64, stable_hash(canonical));
-    return digits;
-}
+std::string Schema::fingerprint() const { return hex(stable_hash(canonical), 16); }
 
 std::optional<Range> range_of(Kind kind) {
     static constexpr Range kRanges[] = {{INT8_MIN, INT8_MAX},   {INT16_MIN, INT16_MAX}, {INT32_MIN, INT32_MAX},

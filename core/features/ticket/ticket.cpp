@@ -1,7 +1,5 @@
 #include "core/features/ticket/ticket.h"
 
-#include <charconv>
-
 #include "core/base/text.h"
 #include "core/local/actor/path.h"
 
@@ -20,9 +18,9 @@ std::string_view take_ticket_word(std::string_view &text) {
 }
 
 template <typename Number> bool take_ticket_number(std::string_view &text, Number &number) {
-    const std::string_view word = take_ticket_word(text);
-    const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
-    return error == std::errc() && end == word.data() + word.size();
+    const std::optional<Number> read = whole_number<Number>(take_ticket_word(text));
+    number = read.value_or(0);
+    return read.has_value();
 }
 
 bool is_ticket_actor(std::string_view text) {

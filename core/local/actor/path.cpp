@@ -1,20 +1,18 @@
 #include "core/local/actor/path.h"
 
 #include <algorithm>
-#include <cctype>
-#include <charconv>
 
 #include "core/base/json.h"
 #include "core/base/percent.h"
 #include "core/base/secret_numbers.h"
+#include "core/base/text.h"
 #include "core/local/actor/name.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
 
 static bool name_character(char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view("-_.*$+:@&=,!~';%").find(c) != std::string_view::npos;
+    return is_letter_or_digit(c) || std::string_view("-_.*$+:@&=,!~';%").find(c) != std::string_view::npos;
 }
 
 static Status bad_name(std::string_view name, const char *problem) {
@@ -35,8 +33,7 @@ Status check_actor_name(std::string_view name) {
         return bad_name(name, "a name consists of letters, digits and -_.$+:@&=,!~';%");
     }
     for (size_t at = name.find('%'); at != std::string_view::npos; at = name.find('%', at + 1)) {
-        if (name.size() < at + 3 || std::isxdigit(static_cast<unsigned char>(name[at + 1])) == 0 ||
-            std::isxdigit(static_cast<unsigned char>(name[at + 2])) == 0) {
+        if (name.size() < at + 3 || !whole_number<uint8_t>(name.substr(at + 1, 2), 16)) {
             return bad_name(name, "two hexadecimal digits follow '%'");
         }
     }
@@ -142,11 +139,11 @@ Result<ActorPath> ActorPath::parse(std::string_view text) {
     }
     size_t hash = rest.rfind('#');
     if (hash != std::string_view::npos) {
-        std::string_view digits = rest.substr(hash + 1);
-        auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), path.incarnation);
-        if (digits.empty() || error != std::errc() || end != digits.data() + digits.size()) {
+        const std::optional<uint64_t> incarnation = whole_number<uint64_t>(rest.substr(hash + 1));
+        if (!incarnation) {
             return bad_path(text, "what follows '#' is the incarnation, a number");
         }
+        path.incarnation = *incarnation;
         rest = rest.substr(0, hash);
     }
     path.elements.reserve(4);

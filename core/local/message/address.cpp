@@ -1,7 +1,6 @@
 #include "core/local/message/address.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "core/base/host.h"
 #include "core/base/text.h"
@@ -106,8 +105,8 @@ Result<Address> Address::parse(std::string_view text) {
         return bad(text, "expected a port after the host");
     }
     rest.remove_prefix(1);
-    const auto [end, error] = std::from_chars(rest.data(), rest.data() + rest.size(), address.port);
-    if (error != std::errc() || end != rest.data() + rest.size() || address.port == 0) {
+    address.port = whole_number<uint16_t>(rest).value_or(0);
+    if (address.port == 0) {
         return bad(text, "port \"" + std::string(rest) + "\" is not a number from 1 to 65535");
     }
     return address;

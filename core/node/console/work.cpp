@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "core/base/percent.h"
 #include "core/durable/durables.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
@@ -69,11 +70,11 @@ Result<std::string> list_work(System &system, const WorkQuery &query) {
     for (const std::string verb : {"messages", "tasks"}) {
         const bool is_of_tasks = verb == "tasks";
         const std::string words =
-            verb + (is_of_tasks ? " kind=" + escape_argument(query.kind) : " path=" + escape_argument(path)) +
-            " method=" + escape_argument(query.method) + " status=";
+            verb + (is_of_tasks ? " kind=" + percent_encoded(query.kind) : " path=" + percent_encoded(path)) +
+            " method=" + percent_encoded(query.method) + " status=";
         OrderedJson &list = work[verb] = OrderedJson::array();
         for (size_t i = 0; i < statuses.size() && (is_of_tasks ? query.name : query.kind).empty(); ++i) {
-            Result<bool> listed = append_listed(system, words + escape_argument(statuses[i]), query.with_values, list);
+            Result<bool> listed = append_listed(system, words + percent_encoded(statuses[i]), query.with_values, list);
             if (!listed.ok()) {
                 return std::move(listed.status());
             }
@@ -92,8 +93,8 @@ Result<std::string> change_work(System &system, const WorkChange &change) {
     }
     const std::string words =
         change.id.empty()
-            ? (change.cancels ? "cancel-tasks serials=" : "retry-tasks serials=") + escape_argument(change.serials)
-            : (change.cancels ? "discard id=" : "retry id=") + escape_argument(change.id);
+            ? (change.cancels ? "cancel-tasks serials=" : "retry-tasks serials=") + percent_encoded(change.serials)
+            : (change.cancels ? "discard id=" : "retry id=") + percent_encoded(change.id);
     Result<StateCommand> command = StateCommand::parse(words);
     if (!command.ok()) {
         return std::move(command.status());

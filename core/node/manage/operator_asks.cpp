@@ -1,6 +1,7 @@
 #include "core/node/manage/operator_asks.h"
 
 #include "core/base/config/value.h"
+#include "core/base/percent.h"
 #include "core/base/text.h"
 #include "core/call/post.h"
 #include "core/features/contract/schemas_of.h"
@@ -121,7 +122,7 @@ Result<std::string> OperatorAsks::ask(std::string_view words, const std::string 
     // Nothing tells whether a method changes its entity, and a call can run although it fails. So each is recorded
     // first.
     const auto post = type.value() == types::post ? decode<PostFields>(payload) : std::nullopt;
-    recorder_.add(who, "ask " + escape_argument(post ? post->type.substr(0, kMaxNameSize) : values["type"]),
+    recorder_.add(who, "ask " + percent_encoded(post ? post->type.substr(0, kMaxNameSize) : values["type"]),
                   actor_at(values["target"]));
     AskOptions options(timeout.value());
     if (values["stream"] != "on") {
@@ -160,8 +161,8 @@ Result<std::string> OperatorAsks::await(Result<Ptr<Future>> begun) {
         return std::string();
     }
     const char *name = system_.types().name(reply->type());
-    return escape_argument(name ? name : "") + " " +
-           escape_argument({reinterpret_cast<const char *>(reply->payload().data()), reply->payload().size()});
+    return percent_encoded(name ? name : "") + " " +
+           percent_encoded({reinterpret_cast<const char *>(reply->payload().data()), reply->payload().size()});
 }
 
 void OperatorAsks::end_stream() {

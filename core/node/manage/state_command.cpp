@@ -210,9 +210,7 @@ Result<std::vector<store::Change>> with_spelling(store::Store &store, Result<std
     std::vector<std::vector<std::string>> texts(found.value().size());
     std::vector<std::string *> types;
     for (size_t i = 0; i < texts.size(); ++i) {
-        for (std::string_view rest = found.value()[i].what; !rest.empty();) {
-            texts[i].emplace_back(take_command_word(rest));
-        }
+        texts[i] = std::ranges::to<std::vector<std::string>>(split_at(found.value()[i].what, ' '));
         for (std::string &word : texts[i]) {
             if (word.find('.') != std::string::npos && is_utf8(word)) {
                 types.push_back(&word);
@@ -356,7 +354,7 @@ CommandOutput page_of(const StateCommand &command, const std::vector<store::Stor
     });
     for (const auto &[actor, state] : rows) {
         page.data.push_back(with_payload(entry_of(actor, state), command, state, 0));
-        page.next = "after-path=" + escape_argument(actor.path) + " after-key=" + escape_argument(actor.key);
+        page.next = "after-path=" + percent_encoded(actor.path) + " after-key=" + percent_encoded(actor.key);
     }
     return page;
 }
@@ -373,7 +371,7 @@ CommandOutput page_of(const StateCommand &command, const std::vector<store::Stor
             page.data.push_back(entry_of(command, message, std::ssize(message.data)));
         }
         page.next = std::format("after-path={} after-partition={} after-backlog={} after-due={} after-id={}",
-                                escape_argument(row.path), row.partition, row.backlog, row.due, row.id);
+                                percent_encoded(row.path), row.partition, row.backlog, row.due, row.id);
     }
     return page;
 }
@@ -384,7 +382,7 @@ CommandOutput page_of(const StateCommand &command, const std::vector<store::Stor
     });
     for (const auto &[path, host] : rows) {
         page.data.push_back({{"path", path}, {"host", host}});
-        page.next = "after-path=" + escape_argument(path);
+        page.next = "after-path=" + percent_encoded(path);
     }
     return page;
 }
@@ -480,7 +478,7 @@ CommandAnswer erase_key(const StateCommand &command, store::Store &store, store:
         command.change(now));
     return described(std::move(erased), [&](const store::Erased &round) -> CommandOutput {
         const bool had_nothing = !command.continues && round.count == 0 && is_empty(before.value());
-        return {verbatim(round.has_more ? "after-key=" + escape_argument(round.after)
+        return {verbatim(round.has_more ? "after-key=" + percent_encoded(round.after)
                          : had_nothing  ? "nothing"
                                         : "erased")};
     });
@@ -502,16 +500,6 @@ Result<CommandOutput> outcome_of_copy(const store::Copied &copied) {
     };
     const OrderedJson::object_t rows(copied.rows.begin(), copied.rows.end());
     return CommandOutput{{{"rows", rows}, {"not_copied", copied.left_out}}, rows_of};
-}
-
-std::vector<std::string> split_at_commas(std::string_view rest) {
-    std::vector<std::string> names;
-    while (!rest.empty()) {
-        names.emplace_back(rest.substr(0, rest.find(',')));
-        rest.remove_prefix(std::min(names.back().size() + 1, rest.size()));
-    }
-    std::erase(names, "");
-    return names;
 }
 
 Result<CommandOutput> outcome_of_migration(const StateCommand &command, const std::string &url, Nanos timeout) {
@@ -579,12 +567,12 @@ Result<StateCommand> with_tasks(StateCommand command, CommandArguments &argument
         return Status(Code::INVALID, std::string("the status of a ") + (is_of_tasks ? "task" : "message") + " is " +
                                          describe_choices(statuses) + ", and not " + excerpt(status));
     }
-    for (const std::string &text : split_at_commas(arguments["serials"])) {
-        const std::optional<int64_t> serial = parse_integer(text);
-        if (!serial) {
+    for (const std::string_view text : split_at(arguments["serials"], ',')) {
+        if (const std::optional<int64_t> serial = parse_integer(text)) {
+            command.serials.push_back(*serial);
+        } else if (!text.empty()) {
             return Status(Code::INVALID, "the serial of a task is a number, and not " + excerpt(text));
         }
-        command.serials.push_back(*serial);
     }
     return command;
 }
@@ -636,9 +624,8 @@ OrderedJson describe_kind(const store::TasksOfKind &kind, store::Millis now) {
             {"parked", kind.parked},   {"wait", kind.wait(now) / 1000}, {"error", kind.error}};
 }
 
-std::string escape_argument(std::string_view bytes) { return percent_encoded(bytes); }
-
-std::optional<std::string> unescape_argument(std::string_view text) {
+// In the value of an argument, % and two hexadecimal digits stand for a byte. Returns nothing if it is malformed.
+static std::optional<std::string> unescape_argument(std::string_view text) {
     std::string bytes = percent_decoded(text);
     const bool has_only_escapes = std::ssize(text) - std::ssize(bytes) == 2 * std::ranges::count(text, '%');
     return has_only_escapes ? std::optional(std::move(bytes)) : std::nullopt;
@@ -707,7 +694,8 @@ Result<StateCommand> StateCommand::parse(std::string_view words) {
     if (command.verb == Verb::put && (command.state.type.empty() || version < -1 || version > 1'000'000)) {
         return invalid("a type, and a version from 0 to 1000000 if there is one");
     }
-    command.fields = split_at_commas(values["fields"]);
+    command.fields = std::ranges::to<std::vector<std::string>>(split_at(values["fields"], ','));
+    std::erase(command.fields, "");
     const auto is_name = [](const std::string &name) { return name.size() <= 200 && printable(name) == name; };
     if (command.verb == Verb::ignore && (command.fields.empty() || !std::ranges::all_of(command.fields, is_name))) {
         return invalid("the names of fields, such as frozen or members.banned");

@@ -25,10 +25,6 @@ using CommandAnswer = Result<Result<CommandOutput>>;
 // Takes the next word of a command, up to a space.
 std::string_view take_command_word(std::string_view &words);
 
-// Decodes the value of an argument, in which % and two hexadecimal digits stand for a byte; nothing if it is malformed.
-std::optional<std::string> unescape_argument(std::string_view text);
-std::string escape_argument(std::string_view bytes);
-
 // Reads words of the form NAME=VALUE. command: for the error. accepted: the names, as in "path|key". Errors: INVALID.
 using CommandArguments = std::map<std::string_view, std::string>;
 Result<CommandArguments> parse_arguments(const std::string &command, std::string_view words, std::string_view accepted);

@@ -8,6 +8,8 @@
 
 #include "core/base/assertion.h"
 
+#include "core/base/text.h"
+
 namespace motet {
 
 Status Command::resolve() {
@@ -25,14 +27,12 @@ Status Command::resolve() {
     const bool is_path = program.find('/') != std::string::npos;
     const auto variable = environment.find("PATH");
     const std::string folders = is_path ? "" : variable != environment.end() ? variable->second : "/usr/bin:/bin";
-    for (size_t begin = 0; begin <= folders.size();) {
-        const size_t end = std::min(folders.find(':', begin), folders.size());
-        const fs::path candidate = base / folders.substr(begin, end - begin) / program;
+    for (const std::string_view folder : folders.empty() ? std::vector<std::string_view>(1) : split_at(folders, ':')) {
+        const fs::path candidate = base / folder / program;
         if (fs::is_regular_file(candidate, ignored) && access(candidate.c_str(), X_OK) == 0) {
             file = candidate.string();
             return {};
         }
-        begin = end + 1;
     }
     return {Code::NOT_FOUND, is_path ? "\"" + (base / program).string() + "\" is not an executable file"
                                      : "the program \"" + program + "\" was not found in PATH, which is " + folders};

@@ -1,9 +1,9 @@
 #include "core/remote/keys/peer_keys.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "core/base/host.h"
+#include "core/base/text.h"
 
 namespace motet {
 
@@ -19,16 +19,14 @@ std::optional<std::string> parse_place(std::string_view text) {
         return "*";
     }
     std::string_view host = text;
-    std::string_view port;
+    uint16_t port = 0;
     const size_t colon = text.rfind(':');
     const bool bracketed = text.front() == '[';
     const bool bare_v6 = !bracketed && text.find(':') != colon;
     if (colon != std::string_view::npos && !bare_v6 && !(bracketed && text.back() == ']')) {
         host = text.substr(0, colon);
-        port = text.substr(colon + 1);
-        uint16_t number = 0;
-        const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), number);
-        if (error != std::errc() || end != port.data() + port.size() || number == 0) {
+        port = whole_number<uint16_t>(text.substr(colon + 1)).value_or(0);
+        if (port == 0) {
             return std::nullopt;
         }
     }
@@ -39,7 +37,7 @@ std::optional<std::string> parse_place(std::string_view text) {
     if (!is_ipv6(std::string(host)) && (bracketed || !name)) {
         return std::nullopt;
     }
-    return place_of(std::string(host), port.empty() ? 0 : static_cast<uint16_t>(std::stoi(std::string(port))));
+    return place_of(std::string(host), port);
 }
 
 std::vector<std::string_view> words_of(std::string_view line) {
@@ -59,10 +57,8 @@ std::vector<std::string_view> words_of(std::string_view line) {
 Result<PeerKeys> PeerKeys::parse(std::string_view text) {
     PeerKeys keys;
     int number = 0;
-    while (!text.empty()) {
+    for (const std::string_view line : split_at(text, '\n')) {
         ++number;
-        const std::string_view line = text.substr(0, text.find('\n'));
-        text.remove_prefix(std::min(line.size() + 1, text.size()));
         std::vector<std::string_view> words = words_of(line);
         if (words.empty() || words[0].front() == '#') {
             continue;

@@ -5,6 +5,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/base/text.h"
 #include "core/base/trace/wire_context.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
@@ -48,17 +49,6 @@ struct NoticeFields {
     static constexpr size_t kRequired = 0;
     auto fields(auto use) { return use(at, delay, number, is_awaited); }
 };
-
-// Returns the beginning of a text in UTF-8, without a part of a character.
-std::string_view beginning(std::string_view text, size_t most) {
-    constexpr uint8_t kFirstBits = 0xc0;
-    constexpr uint8_t kFurther = 0x80;
-    size_t size = std::min(text.size(), most);
-    while (size > 0 && size < text.size() && (static_cast<uint8_t>(text[size]) & kFirstBits) == kFurther) {
-        --size;
-    }
-    return text.substr(0, size);
-}
 
 Nanos as_pause(Nanos time) { return std::clamp<Nanos>(time, 0, kMaxPause); }
 

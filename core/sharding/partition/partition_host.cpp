@@ -1,9 +1,9 @@
 #include "core/sharding/partition/partition_host.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 
+#include "core/base/text.h"
 #include "core/durable/durables.h"
 #include "core/durable/properties.h"
 #include "core/local/actor/path.h"
@@ -413,10 +413,7 @@ std::string PartitionHost::explain_partition(const std::string &path, size_t num
 
 // The name of the proxy of a partition ends with its number.
 static size_t number_of_proxy(std::string_view path) {
-    const std::string_view digits = path.substr(path.find_last_not_of("0123456789") + 1);
-    size_t number = 0;
-    (void)std::from_chars(digits.data(), digits.data() + digits.size(), number);
-    return number;
+    return whole_number<size_t>(path.substr(path.find_last_not_of("0123456789") + 1)).value_or(0);
 }
 
 std::string PartitionHost::explain_wait(const std::string &path, bool in_detail) {

@@ -2,6 +2,7 @@
 
 #include "core/base/assertion.h"
 #include "core/base/hash.h"
+#include "core/base/text.h"
 #include "core/local/actor/system.h"
 #include "core/sharding/placement/families.h"
 
@@ -379,10 +380,7 @@ std::string Allocator::describe_missing_owner() {
     if (!role_.empty() && !cluster_->inspect(has_role)) {
         return "no member that is up has the role \"" + role_ + "\" in cluster.roles, which " + path_ + " needs";
     }
-    std::string paths = family_.empty() ? path_ : "";
-    for (const std::string &path : family_) {
-        paths += (paths.empty() ? "" : " and ") + path;
-    }
+    const std::string paths = family_.empty() ? path_ : joined(family_, " and ");
     return "no member that is up" + (role_.empty() ? "" : " and has the role \"" + role_ + "\"") + " has spawned " +
            paths + " with a handler";
 }

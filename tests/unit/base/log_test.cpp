@@ -56,7 +56,7 @@ TEST(Log, LinesHaveUtcAsTextAndAsJson) {
     const std::string json = format_log_line({line.level, line.time, "S", "actor", "a \"b\"\n"});
     set_log_format(LogFormat::text);
     EXPECT_EQ(json, R"({"time":"1970-01-02T00:00:00.005Z","level":"warning","system":"S","category":"actor",)"
-                    R"("message":"a \"b\"\u000a"})"
+                    R"("message":"a \"b\"\n"})"
                     "\n");
 }
 

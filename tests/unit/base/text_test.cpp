@@ -29,5 +29,21 @@ TEST(Text, LeavesOutTheSecretsOfUrls) {
     }
 }
 
+TEST(Text, IsTakenApart) {
+    EXPECT_EQ(joined(split_at(",a,,b,", ','), "|"), "|a||b|");
+    EXPECT_EQ(joined(split_lines("a\n\nb\n"), "|"), "a||b");
+    EXPECT_TRUE(split_at("", ',').empty());
+    EXPECT_EQ(beginning("a\xc3\xbc", 2), "a");
+    EXPECT_EQ(whole_number<uint8_t>("fF", 16), 255);
+    EXPECT_EQ(bytes_of_hex("00Ff"), std::string("\0\xff", 2));
+    EXPECT_EQ(bytes_of_hex(""), "");
+    for (const char *wrong : {"0", "0g", "123", "+1", " 1"}) {
+        EXPECT_FALSE(bytes_of_hex(wrong)) << wrong;
+    }
+    for (const char *wrong : {"", "256", "-1", "+1", "1 "}) {
+        EXPECT_FALSE(whole_number<uint8_t>(wrong)) << wrong;
+    }
+}
+
 }  // namespace
 }  // namespace motet

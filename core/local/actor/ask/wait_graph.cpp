@@ -26,15 +26,8 @@ constexpr Nanos kCycleIsFresh = 3 * kSecond;
 
 // Returns one printable line of at most this size. Keys and names of types can have any bytes.
 std::string line_of(std::string_view text, size_t most) {
-    std::string line = printable(text);
-    if (line.size() > most) {
-        size_t size = most - 3;
-        while ((static_cast<uint8_t>(line[size]) & 0xc0) == 0x80) {  // inside a character
-            --size;
-        }
-        line.replace(size, std::string::npos, "...");
-    }
-    return line;
+    const std::string line = printable(text);
+    return line.size() > most ? std::string(beginning(line, most - 3)) + "..." : line;
 }
 
 std::string name_with_node(const Cell &actor) {

@@ -1,8 +1,10 @@
 #include "core/local/actor/spawn/deployment.h"
 
 #include <algorithm>
+#include <ranges>
 #include <string_view>
 
+#include "core/base/text.h"
 #include "core/local/actor/path.h"
 
 namespace motet {
@@ -20,11 +22,6 @@ PatternKind kind_of(std::string_view pattern) {
     return pattern == "*" ? PatternKind::any : pattern.ends_with('*') ? PatternKind::prefix : PatternKind::exact;
 }
 
-bool matches_name(std::string_view pattern, std::string_view name) {
-    PatternKind kind = kind_of(pattern);
-    return kind == PatternKind::exact ? pattern == name : name.starts_with(pattern.substr(0, pattern.find('*')));
-}
-
 bool has_rest(const std::vector<std::string> &pattern) { return pattern.back() == kRest; }
 
 bool matches_path(const std::vector<std::string> &pattern, const std::vector<std::string> &names) {
@@ -32,7 +29,8 @@ bool matches_path(const std::vector<std::string> &pattern, const std::vector<std
     if (has_rest(pattern) ? names.size() <= fixed : names.size() != fixed) {
         return false;
     }
-    return std::equal(pattern.begin(), pattern.begin() + static_cast<ptrdiff_t>(fixed), names.begin(), matches_name);
+    return std::equal(pattern.begin(), pattern.begin() + static_cast<ptrdiff_t>(fixed), names.begin(),
+                      [](std::string_view part, std::string_view name) { return motet::matches(part, name); });
 }
 
 // Returns whether left takes precedence over right.
@@ -56,19 +54,15 @@ Result<std::vector<std::string>> parse(const std::string &path) {
     if (!path.starts_with('/') || path.size() < 2) {
         return bad("a path begins with '/' and has a name, such as \"/service/worker\" or \"/service/*\"");
     }
-    std::vector<std::string> pattern;
-    for (size_t begin = 1; begin <= path.size();) {
-        size_t end = std::min(path.find('/', begin), path.size());
-        std::string part = path.substr(begin, end - begin);
-        if (part == kRest ? end != path.size() : part.find('*') < part.size() - 1) {
+    const auto pattern = std::ranges::to<std::vector<std::string>>(split_at(std::string_view(path).substr(1), '/'));
+    for (const std::string &part : pattern) {
+        if (part == kRest ? &part != &pattern.back() : part.find('*') < part.size() - 1) {
             return bad("\"*\" may stand for a whole name or at its end, \"**\" only for the last of the path");
         }
         const std::string_view name = std::string_view(part).substr(0, part.find('*'));
         if (part != kRest && part != "*" && !check_actor_name(name).ok()) {
             return bad(("\"" + part + "\" is not a name of an actor").c_str());
         }
-        pattern.push_back(std::move(part));
-        begin = end + 1;
     }
     return pattern;
 }
