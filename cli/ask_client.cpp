@@ -26,7 +26,7 @@ void configure_client(const AskOptions &options, motet_config_t *config) {
     for (const auto &[key, value] : kOwn) {
         set(key, value);
     }
-    throw_if(set_all(options.node.settings, config));
+    set_all(options.node.settings, config);
     if (!options.cluster.empty()) {
         const bool is_address = !address_in(options.cluster).empty();
         set(is_address ? "cluster.client.initial-contacts" : "cluster.url", options.cluster);

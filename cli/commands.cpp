@@ -18,10 +18,6 @@ template <typename Error = Failure> static Error take_error(motet_error_t *error
     return failure;
 }
 
-ExitCode report(motet_error_t *error, bool json, ExitCode exit_code) {
-    return report(take_error(error, ""), json, exit_code);
-}
-
 ExitCode report(const Failure &failure, bool json, ExitCode exit_code) {
     if (json) {
         const nlohmann::ordered_json error = {

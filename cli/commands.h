@@ -57,7 +57,7 @@ struct NodeOptions {
 ExitCode run_node(const NodeOptions &options);
 
 // Applies the values of --set.
-motet_error_t *set_all(const std::vector<std::string> &settings, motet_config_t *config);
+void set_all(const std::vector<std::string> &settings, motet_config_t *config);
 
 template <class Handle> using Owned = std::unique_ptr<Handle, void (*)(Handle *)>;
 
@@ -202,8 +202,7 @@ struct WireOptions {
 };
 ExitCode print_frames(const WireOptions &options);
 
-// Prints an error and frees it. Returns exit_code.
-ExitCode report(motet_error_t *error, bool json, ExitCode exit_code);
+// Prints an error. Returns exit_code.
 ExitCode report(const Failure &failure, bool json, ExitCode exit_code);
 
 // Throws an error as a Failure, with a text before its message, and frees it. Does nothing for nullptr.

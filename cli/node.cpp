@@ -11,21 +11,17 @@
 namespace motet::cli {
 namespace {
 
-motet_error_t *read_settings(const NodeOptions &options, motet_config_t *config) {
-    motet_error_t *error = motet_config_set(config, "shutdown.on-sigterm", "on");
-    if (error == nullptr && !options.config.empty()) {
-        error = motet_config_load_file(config, options.config.c_str());
-    }
-    if (error == nullptr) {
-        error = motet_config_load_environment(config);
-    }
-    if (error == nullptr) {
-        error = set_all(options.settings, config);
-    }
-    if (error == nullptr && !options.socket.empty()) {
-        error = motet_config_set(config, "control.socket", options.socket.c_str());
-    }
-    return error;
+Owned<motet_system_t> start_node(const NodeOptions &options) {
+    const Owned<motet_config_t> config(motet_config_new(), motet_config_free);
+    throw_if(motet_config_set(config.get(), "shutdown.on-sigterm", "on"));
+    throw_if(options.config.empty() ? nullptr : motet_config_load_file(config.get(), options.config.c_str()));
+    throw_if(motet_config_load_environment(config.get()));
+    set_all(options.settings, config.get());
+    throw_if(options.socket.empty() ? nullptr
+                                    : motet_config_set(config.get(), "control.socket", options.socket.c_str()));
+    motet_system_t *system = nullptr;
+    throw_if(motet_system_start(config.get(), &system));
+    return {system, motet_system_free};
 }
 
 void print_start(const NodeOptions &options, motet_system_t *system) {
@@ -56,16 +52,13 @@ int32_t print_event(motet_context_t *context, const motet_message_t *message, vo
     return MOTET_OK;
 }
 
-motet_error_t *print_events(const NodeOptions &options, motet_system_t *system) {
-    motet_props_t *props = motet_props_new(print_event, const_cast<NodeOptions *>(&options));
-    motet_ref_t *printer = nullptr;
-    motet_error_t *error = motet_system_spawn(system, props, "events", nullptr, 0, &printer);
-    motet_props_free(props);
-    if (error == nullptr) {
-        error = motet_system_subscribe(system, printer, "cluster");
-    }
-    motet_ref_free(printer);
-    return error;
+void print_events(const NodeOptions &options, motet_system_t *system) {
+    const Owned<motet_props_t> props(motet_props_new(print_event, const_cast<NodeOptions *>(&options)),
+                                     motet_props_free);
+    motet_ref_t *spawned = nullptr;
+    throw_if(motet_system_spawn(system, props.get(), "events", nullptr, 0, &spawned));
+    const Owned<motet_ref_t> printer(spawned, motet_ref_free);
+    throw_if(motet_system_subscribe(system, spawned, "cluster"));
 }
 
 ExitCode exit_code_of(int32_t error) {
@@ -76,41 +69,31 @@ ExitCode exit_code_of(int32_t error) {
 
 }  // namespace
 
-motet_error_t *set_all(const std::vector<std::string> &settings, motet_config_t *config) {
+void set_all(const std::vector<std::string> &settings, motet_config_t *config) {
     for (const std::string &setting : settings) {
         const size_t equals = setting.find('=');
         if (equals == 0 || equals == std::string::npos) {
             throw UsageError("--set: expected KEY=VALUE and not " + quote_argument(setting));
         }
-        if (motet_error_t *error =
-                motet_config_set(config, setting.substr(0, equals).c_str(), setting.c_str() + equals + 1)) {
-            return error;
-        }
+        throw_if(motet_config_set(config, setting.substr(0, equals).c_str(), setting.c_str() + equals + 1));
     }
-    return nullptr;
 }
 
 ExitCode run_node(const NodeOptions &options) {
-    motet_config_t *config = motet_config_new();
-    motet_system_t *system = nullptr;
-    motet_error_t *error = read_settings(options, config);
-    if (error == nullptr) {
-        error = motet_system_start(config, &system);
+    bool has_started = false;
+    try {
+        const Owned<motet_system_t> system = start_node(options);
+        has_started = true;
+        std::signal(SIGINT, [](int) { std::raise(SIGTERM); });  // Ctrl-C has the same effect as SIGTERM
+        print_start(options, system.get());
+        if (options.events) {
+            print_events(options, system.get());
+        }
+        throw_if(motet_system_wait(system.get(), -1));
+        return kDone;
+    } catch (const Failure &failure) {
+        return report(failure, options.json, has_started ? exit_code_of(failure.code) : kRefused);
     }
-    motet_config_free(config);
-    if (error != nullptr) {
-        return report(error, options.json, kRefused);
-    }
-    std::signal(SIGINT, [](int) { std::raise(SIGTERM); });  // Ctrl-C has the same effect as SIGTERM
-    print_start(options, system);
-    if (options.events) {
-        error = print_events(options, system);
-    }
-    if (error == nullptr) {
-        error = motet_system_wait(system, -1);
-    }
-    motet_system_free(system);
-    return error != nullptr ? report(error, options.json, exit_code_of(motet_error_code(error))) : kDone;
 }
 
 }  // namespace motet::cli

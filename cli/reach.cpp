@@ -88,7 +88,7 @@ Reply call_cluster(const motet_config_t *config, const std::string &command, std
 Owned<motet_config_t> read_config(const NodeOptions &options) {
     Owned<motet_config_t> config(motet_config_new(), motet_config_free);
     throw_if(options.config.empty() ? nullptr : motet_config_load_file(config.get(), options.config.c_str()));
-    throw_if(set_all(options.settings, config.get()));
+    set_all(options.settings, config.get());
     return config;
 }
 

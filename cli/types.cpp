@@ -104,7 +104,7 @@ ExitCode check_types(const CheckOptions &options, bool json) {
             if (!json) {
                 std::cerr << "motet: cannot compare " << file << " with " << options.files.back() << '\n';
             }
-            return report(error, json, kRefused);
+            throw_if(error);
         }
         for (const nlohmann::json &each : nlohmann::json::parse(take_bytes(found))) {
             const std::string name = each.at("type"), text = each.at("description");

@@ -73,65 +73,50 @@ Takeover::Line line_in(const auto &row, size_t claim) {
     return {claim, row.bytes("key"), row.number("line"), row.number("count"), row.flag("is_failing")};
 }
 
-// Leaves out the data.
-Task task_in(const auto &row) {
-    return {.path = row.bytes("path"),
-            .key = row.bytes("key"),
-            .count = row.small("count"),
+// Reads the columns that all statements about a task have.
+Task head_of_task_in(const auto &row, ActorId actor) {
+    return {.path = std::move(actor.path),
+            .key = std::move(actor.key),
             .name = row.bytes("name"),
             .kind = row.bytes("kind"),
             .serial = row.number("serial"),
             .started = row.number("started"),
             .due = row.number("due"),
             .type = row.bytes("type"),
-            .trace = row.bytes("trace"),
-            .terms = row.bytes("terms"),
-            .deadline = row.number("deadline"),
-            .on_failure = row.bytes("on_failure"),
             .node = row.bytes("node"),
-            .run = row.number("run"),
-            .runs = row.small("runs"),
             .attempts = row.small("attempts"),
-            .crashes = row.small("crashes"),
-            .failures = row.small("failures"),
-            .error = row.bytes("error"),
-            .group_id = row.number("group_id")};
+            .error = row.bytes("error")};
+}
+
+// Leaves out the data.
+Task task_in(const auto &row) {
+    Task task = head_of_task_in(row, {row.bytes("path"), row.bytes("key")});
+    task.count = row.small("count");
+    task.trace = row.bytes("trace");
+    task.terms = row.bytes("terms");
+    task.deadline = row.number("deadline");
+    task.on_failure = row.bytes("on_failure");
+    task.run = row.number("run");
+    task.runs = row.small("runs");
+    task.crashes = row.small("crashes");
+    task.failures = row.small("failures");
+    task.group_id = row.number("group_id");
+    return task;
 }
 
 KeyView::Task viewed_task_in(const auto &row, const ActorId &actor) {
-    return {{.path = actor.path,
-             .key = actor.key,
-             .name = row.bytes("name"),
-             .kind = row.bytes("kind"),
-             .serial = row.number("serial"),
-             .started = row.number("started"),
-             .due = row.number("due"),
-             .type = row.bytes("type"),
-             .data = row.bytes("data"),
-             .terms = row.bytes("terms"),
-             .node = row.bytes("node"),
-             .attempts = row.small("attempts"),
-             .error = row.bytes("error")},
-            row.bytes("state") == "parked",
-            row.number("data_size")};
+    Task task = head_of_task_in(row, actor);
+    task.data = row.bytes("data");
+    task.terms = row.bytes("terms");
+    return {std::move(task), row.bytes("state") == "parked", row.number("data_size")};
 }
 
 ListedTask listed_task_in(const auto &row) {
-    return {{.path = row.bytes("path"),
-             .key = row.bytes("key"),
-             .name = row.bytes("name"),
-             .kind = row.bytes("kind"),
-             .serial = row.number("serial"),
-             .started = row.number("started"),
-             .due = row.number("due"),
-             .type = row.bytes("type"),
-             .data = row.bytes("data"),
-             .group = row.bytes("group_name"),
-             .node = row.bytes("node"),
-             .attempts = row.small("attempts"),
-             .crashes = row.small("crashes"),
-             .error = row.bytes("error")},
-            row.bytes("status")};
+    Task task = head_of_task_in(row, {row.bytes("path"), row.bytes("key")});
+    task.data = row.bytes("data");
+    task.group = row.bytes("group_name");
+    task.crashes = row.small("crashes");
+    return {std::move(task), row.bytes("status")};
 }
 
 TaskHost task_host_in(const auto &row) {

@@ -10,12 +10,12 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 
 #include "core/base/clock.h"
 #include "core/base/descriptor.h"
 #include "core/base/fork.h"
+#include "core/base/text.h"
 #include "core/base/thread.h"
 
 namespace motet {
@@ -29,25 +29,25 @@ constexpr size_t kMaxReply = 64 * 1024 * 1024;
 constexpr size_t kMaxHead = 32;  // "CODE LENGTH\n"
 constexpr char kSessionCommand[] = "session";
 
-int64_t now_ms() {
-    timespec now{};
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return static_cast<int64_t>(now.tv_sec) * 1000 + now.tv_nsec / 1'000'000;
+int64_t now_ms() { return SystemClock().mono() / kMillisecond; }
+
+Status error_at(const std::string &path, Code code, const std::string &text) {
+    return {code, "control socket \"" + path + "\": " + text};
 }
 
 Result<sockaddr_un> place_of(const std::string &path) {
     sockaddr_un place{};
     place.sun_family = AF_UNIX;
     if (path.empty() || path.size() >= sizeof place.sun_path || path.find('\0') != std::string::npos) {
-        return Status(Code::BAD_VALUE, "control socket \"" + path + "\": expected a path of 1 to " +
-                                           std::to_string(sizeof place.sun_path - 1) + " bytes");
+        return error_at(path, Code::BAD_VALUE,
+                        "expected a path of 1 to " + std::to_string(sizeof place.sun_path - 1) + " bytes");
     }
     std::memcpy(place.sun_path, path.data(), path.size());
     return place;
 }
 
-Status failed(const std::string &path, const char *what, int error) {
-    return {Code::IO, "control socket \"" + path + "\": " + what + ": " + std::strerror(error)};
+Status failed(const std::string &path, const char *what, int error, Code code = Code::IO) {
+    return error_at(path, code, std::string(what) + ": " + std::strerror(error));
 }
 
 const sockaddr *as_address(const sockaddr_un &place) { return reinterpret_cast<const sockaddr *>(&place); }
@@ -61,12 +61,12 @@ Status free_socket_path(const std::string &path, const sockaddr_un &place) {
         return errno == ENOENT ? Status() : failed(path, "cannot be looked at", errno);
     }
     if (!S_ISSOCK(found.st_mode)) {
-        return {Code::IO, "control socket \"" + path + "\": the file there is not a socket"};
+        return error_at(path, Code::IO, "the file there is not a socket");
     }
     const Descriptor probe(new_socket());
     const bool refused = connect(probe.get(), as_address(place), sizeof place) != 0 && errno == ECONNREFUSED;
     if (!refused) {
-        return {Code::ADDRESS_IN_USE, "control socket \"" + path + "\": another process listens there"};
+        return error_at(path, Code::ADDRESS_IN_USE, "another process listens there");
     }
     return unlink(path.c_str()) == 0 ? Status() : failed(path, "cannot be replaced", errno);
 }
@@ -93,22 +93,14 @@ bool receive_some(int descriptor, std::string &text) {
 
 // Parses a complete reply, "CODE LENGTH\nTEXT".
 Result<ControlReply> read_reply(const std::string &raw, const std::string &path) {
-    const Status strange(Code::IO, "control socket \"" + path + "\": the program there is not a node of this kind");
     if (raw.empty()) {
-        return Status(strange.code(), "control socket \"" + path +
-                                          "\": there was no answer; a node answers its own user and root alone");
+        return error_at(path, Code::IO, "there was no answer; a node answers its own user and root alone");
     }
     const size_t line = raw.find('\n');
-    int32_t code = 0;
-    size_t length = 0;
-    const char *end = raw.data() + std::min(line, raw.size());
-    const auto [after_code, bad_code] = std::from_chars(raw.data(), end, code);
-    if (line == std::string::npos || bad_code != std::errc() || after_code == end || *after_code != ' ') {
-        return strange;
-    }
-    const auto [after_length, bad_length] = std::from_chars(after_code + 1, end, length);
-    if (bad_length != std::errc() || after_length != end || code > 0 || raw.size() - line - 1 != length) {
-        return strange;
+    const std::vector<std::string_view> head = split_at(std::string_view(raw).substr(0, std::min(line, kMaxHead)), ' ');
+    const int32_t code = head.size() == 2 ? whole_number<int32_t>(head[0]).value_or(1) : 1;
+    if (line > kMaxHead || code > 0 || whole_number<size_t>(head[1]) != raw.size() - line - 1) {
+        return error_at(path, Code::IO, "the program there is not a node of this kind");
     }
     return ControlReply{static_cast<Code>(code), raw.substr(line + 1)};
 }
@@ -141,9 +133,9 @@ Status ControlSocket::listen() {
     if (Status freed = free_socket_path(path_, place.value()); !freed.ok()) {
         return freed;
     }
-    stop_ = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    stop_ = Descriptor(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
     Descriptor listener(new_socket());
-    if (stop_ < 0 || listener.get() < 0) {
+    if (stop_.get() < 0 || listener.get() < 0) {
         return failed(path_, "cannot be made", errno);
     }
     close_in_child(listener.get());
@@ -156,32 +148,28 @@ Status ControlSocket::listen() {
         unlink(path_.c_str());
         return failed(path_, "cannot be opened for connections", error);
     }
-    listener_ = listener.release();
+    listener_ = std::move(listener);
     return {};
 }
 
 ControlSocket::~ControlSocket() {
     if (thread_.joinable()) {
         const uint64_t one = 1;
-        (void)!write(stop_, &one, sizeof one);
+        (void)!write(stop_.get(), &one, sizeof one);
         thread_.join();
     }
     for (Session &session : running_) {
         session.thread.join();
     }
-    if (listener_ >= 0) {
+    if (listener_.get() >= 0) {
         unlink(path_.c_str());
-        close(listener_);
-    }
-    if (stop_ >= 0) {
-        close(stop_);
     }
 }
 
 // Waits until a descriptor is ready. Returns false after the deadline (negative: none), or when this object ends.
 bool ControlSocket::wait_for(int descriptor, short events, int64_t deadline_ms) const {
     while (true) {
-        pollfd waiting[2] = {{descriptor, events, 0}, {stop_, POLLIN, 0}};
+        pollfd waiting[2] = {{descriptor, events, 0}, {stop_.get(), POLLIN, 0}};
         const int64_t left = deadline_ms < 0 ? -1 : std::max<int64_t>(deadline_ms - now_ms(), 0);
         const int ready = poll(waiting, 2, static_cast<int>(left));
         if (ready < 0 && errno == EINTR) {
@@ -192,10 +180,10 @@ bool ControlSocket::wait_for(int descriptor, short events, int64_t deadline_ms) 
 }
 
 void ControlSocket::serve() {
-    while (wait_for(listener_, POLLIN, -1)) {
-        Descriptor client(accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
+    while (wait_for(listener_.get(), POLLIN, -1)) {
+        Descriptor client(accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
         if (client.get() < 0) {  // for example, the process has no free descriptor: the client waits
-            (void)wait_for(stop_, POLLIN, now_ms() + kPauseMs);
+            (void)wait_for(stop_.get(), POLLIN, now_ms() + kPauseMs);
         } else if (const std::optional<uid_t> user = welcome_user(client.get())) {
             converse(std::move(client), "user " + name_of_user(*user));
         }
@@ -264,7 +252,7 @@ Status ControlSocket::begin_session(Descriptor &client, const std::string &who) 
 // An operator waits for each reply, so a command ends with the last byte that has arrived.
 void ControlSocket::serve_session(int client, const std::string &who) {
     const Answer answer = sessions_.begin([this, client] {
-        pollfd ends[2] = {{client, POLLRDHUP, 0}, {stop_, POLLIN, 0}};
+        pollfd ends[2] = {{client, POLLRDHUP, 0}, {stop_.get(), POLLIN, 0}};
         return poll(ends, 2, 0) <= 0;
     });
     for (ControlReply reply; send_reply(client, reply);) {
@@ -292,8 +280,7 @@ bool ControlSocket::send_reply(int client, const ControlReply &reply) {
 }
 
 static Status no_answer(const std::string &path, Nanos timeout) {
-    return {Code::TIMEOUT,
-            "control socket \"" + path + "\": no answer within " + std::to_string(timeout / kMillisecond) + " ms"};
+    return error_at(path, Code::TIMEOUT, "no answer within " + std::to_string(timeout / kMillisecond) + " ms");
 }
 
 static Result<Descriptor> connect_to_socket(const std::string &path, Nanos timeout) {
@@ -310,8 +297,8 @@ static Result<Descriptor> connect_to_socket(const std::string &path, Nanos timeo
             return no_answer(path, timeout);
         }
         const bool nobody = errno == ENOENT || errno == ECONNREFUSED;
-        const Status why = failed(path, nobody ? "no node listens there" : "cannot be used", errno);
-        return Status(nobody ? Code::NOT_FOUND : Code::IO, why.message());
+        return nobody ? failed(path, "no node listens there", errno, Code::NOT_FOUND)
+                      : failed(path, "cannot be used", errno);
     }
     return node;
 }
@@ -356,7 +343,7 @@ Result<std::unique_ptr<SocketSession>> SocketSession::open(const std::string &pa
         return std::move(reply.status());
     }
     if (reply.value().code != Code::OK) {
-        return Status(reply.value().code, "control socket \"" + path + "\": " + reply.value().text);
+        return error_at(path, reply.value().code, reply.value().text);
     }
     auto session = std::make_unique<SocketSession>();
     session->path_ = path;

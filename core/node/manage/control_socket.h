@@ -61,8 +61,8 @@ class ControlSocket {
     Logger &log_;
     const Sessions sessions_;
     std::list<Session> running_;  // only for thread_
-    int listener_ = -1;
-    int stop_ = -1;  // an eventfd, readable when this object ends
+    Descriptor listener_;
+    Descriptor stop_;  // an eventfd, readable when this object ends
     std::thread thread_;
 };
 

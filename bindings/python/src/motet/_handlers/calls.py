@@ -12,7 +12,7 @@ from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._base.codes import RETRIABLE, Code
+from motet._base.codes import Code
 from motet._base.errors import Error, code_of, describe, make_error, refusal_in, sayable
 from motet._messages.messages import Message, is_registered
 from motet._refs.invocations import Reference
@@ -53,12 +53,6 @@ def _reports_giving_up(error: BaseException | None, depth: int) -> bool:
 def _is_task_canceled() -> bool:
     task = asyncio.current_task()
     return task is not None and task.cancelling() > 0
-
-
-def failure_of(error: BaseException) -> Failure:
-    """Returns the reply for an error that a handler has raised. The handler has begun, so a retry is not safe."""
-    code = code_of(error)
-    return Failure(Code.FAILED if code in RETRIABLE else code, describe(error))
 
 
 def reply_with_result(context: Context, result: Any) -> None:
