@@ -16,10 +16,6 @@
 
 using motet::ActorRef;
 using motet::Cell;
-using motet::Code;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 namespace {

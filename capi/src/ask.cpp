@@ -10,12 +10,8 @@
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/wait_graph.h"
 
-using motet::Code;
 using motet::Envelope;
 using motet::Future;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 namespace {
@@ -152,15 +148,11 @@ motet_error_t *motet_ref_writable(const motet_ref_t *target, motet_type_t type, 
 }
 
 motet_error_t *motet_system_resolve(motet_system_t *system, const char *path, int64_t timeout_ns, motet_ref_t **out) {
-    return guard({cleared(out), {"path", path}}, [&]() -> Status {
+    return on_node(system, {cleared(out), {"path", path}}, [&](Node &node) -> Status {
         if (Status valid = check_timeout(timeout_ns); !valid.ok()) {
             return valid;
         }
-        Result<Ptr<motet::Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        Result<motet::Ref> named = node.value()->system().resolve(path);
+        Result<motet::Ref> named = node.system().resolve(path);
         if (!named.ok()) {
             return std::move(named.status());
         }

@@ -9,8 +9,6 @@
 #include "core/local/actor/ask/stream.h"
 
 using motet::Call;
-using motet::Code;
-using motet::Status;
 using namespace motet::capi;
 
 static_assert(MOTET_STREAM_MAX_WINDOW == motet::StreamWindow::kMaxItems &&

@@ -17,13 +17,8 @@
 using motet::Address;
 using motet::Cluster;
 using motet::ClusterSnapshot;
-using motet::Code;
 using motet::Member;
 using motet::Milestone;
-using motet::Node;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 // The texts are created once, so that the returned pointers are valid as long as the state.

@@ -5,12 +5,8 @@
 using namespace motet::capi;
 
 int64_t motet_console_snapshot(motet_system_t *system, const char *key, char *buffer, size_t capacity) {
-    return guard_number([&]() -> int64_t {
-        motet::Result<motet::Ptr<motet::Node>> node = find_node(system);
-        if (!node.ok()) {
-            return to_number(node.status().code());
-        }
-        const motet::Result<std::string> snapshot = node.value()->console().snapshot(key == nullptr ? "" : key);
+    return number_on_node(system, [&](Node &node) -> int64_t {
+        const Result<std::string> snapshot = node.console().snapshot(key == nullptr ? "" : key);
         return snapshot.ok() ? copy_text(snapshot.value(), buffer, capacity) : to_number(snapshot.status().code());
     });
 }

@@ -12,10 +12,6 @@
 
 using namespace motet::capi;
 using motet::Contracts;
-using motet::Node;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using motet::contract::Catalog;
 using motet::contract::Schema;
 

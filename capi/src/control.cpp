@@ -2,16 +2,14 @@
 
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
+#include "core/base/text.h"
 #include "core/node/manage/cluster_control.h"
 #include "core/node/manage/command_output.h"
 #include "core/node/manage/control_socket.h"
 #include "core/node/manage/remote_control.h"
 #include "core/node/manage/state_command.h"
 
-using motet::Code;
 using motet::ControlReply;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 struct motet_control {
@@ -35,11 +33,7 @@ static Status hand_out_reply(const char *command, Result<ControlReply> reply, mo
 
 motet_error_t *motet_control_call(const char *socket, const char *command, int64_t timeout_ns,
                                   motet_control_reply_t **out) {
-    return guard([&]() -> Status {
-        if (socket == nullptr || command == nullptr || out == nullptr) {
-            return null_argument(socket == nullptr ? "socket" : command == nullptr ? "command" : "out");
-        }
-        *out = nullptr;
+    return guard({cleared(out), {"socket", socket}, {"command", command}}, [&]() -> Status {
         return hand_out_reply(
             command, motet::control_call(socket, command, std::max<motet::Nanos>(to_timeout(timeout_ns), 0)), out);
     });
@@ -47,14 +41,12 @@ motet_error_t *motet_control_call(const char *socket, const char *command, int64
 
 motet_error_t *motet_control_call_remote(const char *address, const char *key_file, const char *node_key_file,
                                          const char *command, int64_t timeout_ns, motet_control_reply_t **out) {
-    return guard([&]() -> Status {
-        if (address == nullptr || command == nullptr || out == nullptr) {
-            return null_argument(address == nullptr ? "address" : command == nullptr ? "command" : "out");
-        }
-        *out = nullptr;
-        if (key_file == nullptr || node_key_file == nullptr) {
-            return null_argument(key_file == nullptr ? "key_file" : "node_key_file");
-        }
+    const Arguments required = {cleared(out),
+                                {"address", address},
+                                {"command", command},
+                                {"key_file", key_file},
+                                {"node_key_file", node_key_file}};
+    return guard(required, [&]() -> Status {
         const motet::RemoteControl node{address, key_file, node_key_file};
         return hand_out_reply(command, node.call(command, std::max<motet::Nanos>(to_timeout(timeout_ns), 0)), out);
     });
@@ -86,10 +78,8 @@ const char *motet_control_members(motet_control_t *control) {
         if (control == nullptr || !control->cluster) {
             return "";
         }
-        control->lent.clear();
-        for (const std::string &member : control->cluster->members()) {
-            control->lent += member + "\n";
-        }
+        control->lent =
+            motet::joined(control->cluster->members(), "", [](const std::string &each) { return each + "\n"; });
         return control->lent.c_str();
     });
 }
@@ -111,11 +101,7 @@ void motet_control_free(motet_control_t *control) { delete control; }
 
 motet_error_t *motet_control_call_store(const char *url, const char *command, int64_t timeout_ns,
                                         motet_control_reply_t **out) {
-    return guard([&]() -> Status {
-        if (url == nullptr || command == nullptr || out == nullptr) {
-            return null_argument(url == nullptr ? "url" : command == nullptr ? "command" : "out");
-        }
-        *out = nullptr;
+    return guard({cleared(out), {"url", url}, {"command", command}}, [&]() -> Status {
         const motet::Nanos timeout = std::max(to_timeout(timeout_ns), motet::kMillisecond);
         const auto run = [&](const motet::StateCommand &state) { return state.run_at(url, timeout); };
         return hand_out_reply(command, motet::ControlService::answer_at_store(command, run), out);

@@ -4,9 +4,6 @@
 
 #include "capi/src/objects.h"
 
-using motet::Code;
-using motet::Node;
-using motet::Status;
 using namespace motet::capi;
 
 struct motet_dead_letters {

@@ -11,7 +11,6 @@
 #include "core/local/actor/proxy.h"
 #include "core/local/actor/system.h"
 
-using motet::Code;
 using motet::DirectState;
 using Access = motet::PolledActor::Access;
 using namespace motet::capi;

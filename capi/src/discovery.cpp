@@ -8,12 +8,8 @@
 
 using motet::Address;
 using motet::Cluster;
-using motet::Code;
 using motet::Discovery;
 using motet::PolledDispatcher;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 struct motet_discovery_request {

@@ -8,12 +8,8 @@
 #include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"
 
-using motet::Code;
 using motet::Delivery;
 using motet::PolledDispatcher;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 static_assert(sizeof(motet_delivery_t) == sizeof(Delivery) &&

@@ -4,9 +4,6 @@
 #include "core/local/dispatch/event_loop.h"
 
 using motet::Node;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 motet_error_t *motet_event_loop_add(motet_system_t *system, const char *name, int32_t *fd) {

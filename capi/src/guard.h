@@ -17,6 +17,9 @@
 
 namespace motet::capi {
 
+// The functions of the interface are outside of all namespaces, and use this one.
+using motet::Code, motet::Ptr, motet::Result, motet::Status;
+
 // Creates an error. If there is no memory for it, returns a static one that reports this.
 motet_error_t *make_error(Code code, std::string_view message) noexcept;
 

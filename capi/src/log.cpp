@@ -9,8 +9,6 @@
 #include "core/local/actor/lifecycle/failure_log.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 struct motet_log : OfProcess {

@@ -11,10 +11,6 @@
 #include "core/durable/step/rows_ref.h"
 #include "core/node/modules.h"
 
-using motet::Code;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using motet::classes::Class;
 using motet::classes::Declarations;
 using motet::classes::MethodRun;

@@ -59,6 +59,7 @@ struct motet_props {
 
 namespace motet::capi {
 
+using motet::Node;
 using SystemTable = HandleTable<Node, motet_system_t>;
 SystemTable &systems();
 
@@ -92,6 +93,14 @@ template <typename Body> motet_error_t *on_cluster(const motet_system_t *system,
 template <typename Body>
 motet_error_t *on_dispatcher(const motet_dispatcher_t *handle, Arguments required, Body &&body) {
     return guard(required, [&] { return use_found(find_dispatcher(handle), body); });
+}
+
+// The same for a guard_number().
+template <typename Body> int64_t number_on_node(const motet_system_t *system, Body &&body) {
+    return guard_number([&]() -> int64_t {
+        const Result<Ptr<Node>> node = find_node(system);
+        return node.ok() ? body(*node.value()) : static_cast<int64_t>(node.status().code());
+    });
 }
 
 // A motet_ref_t is an actor ref.

@@ -4,9 +4,6 @@
 #include "capi/src/value.h"
 
 using motet::Bytes;
-using motet::Code;
-using motet::Result;
-using motet::Status;
 using motet::classes::PlainMessage;
 using namespace motet::capi;
 

@@ -7,8 +7,6 @@
 #include "core/node/testkit/process_kit.h"
 
 using motet::ProcessKit;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 struct motet_process_kit : OfProcess {

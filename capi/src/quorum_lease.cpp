@@ -5,9 +5,6 @@
 
 using motet::Cluster;
 using motet::Nanos;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 // The cluster exists longer than its system.

@@ -15,7 +15,6 @@
 #include "core/local/message/signals.h"
 
 using motet::ActorRef;
-using motet::Code;
 using namespace motet::capi;
 
 motet_ref_t *motet_ref_retain(const motet_ref_t *ref) {

@@ -6,9 +6,6 @@
 #include "core/remote/peer/remoting.h"
 
 using motet::Association;
-using motet::Node;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 motet_error_t *motet_system_peers(motet_system_t *system, motet_bytes_t **out) {

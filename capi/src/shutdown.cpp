@@ -8,13 +8,8 @@
 #include "capi/src/objects.h"
 #include "core/base/text.h"
 
-using motet::Code;
-using motet::Node;
 using motet::PolledDispatcher;
-using motet::Ptr;
-using motet::Result;
 using motet::ShutdownReason;
-using motet::Status;
 using motet::TaskNumber;
 using namespace motet::capi;
 
@@ -37,9 +32,6 @@ void run_task(const Callback<motet_shutdown_fn> &c_task, Node &node, motet_syste
 }
 
 Status add(Node &node, const char *phase, const char *name, motet::CoordinatedShutdown::Begin begin, uint64_t *out) {
-    if (phase == nullptr || name == nullptr) {
-        return null_argument(phase == nullptr ? "phase" : "name");
-    }
     Result<TaskNumber> task = node.shutdown().add(phase, name, std::move(begin), name[0] != '$');
     if (!task.ok()) {
         return std::move(task.status());
@@ -104,23 +96,20 @@ motet_error_t *motet_shutdown_add(motet_system_t *system, const char *name, mote
 
 motet_error_t *motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const char *phase, const char *name,
                                          uint64_t *task) {
-    return guard({{"task", task}}, [&]() -> Status {
-        Result<Ptr<PolledDispatcher>> found = find_dispatcher(dispatcher);
-        if (!found.ok()) {
-            return std::move(found.status());
-        }
-        Result<Ptr<Node>> node = find_node(static_cast<motet_system_t *>(found.value()->system().handle()));
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        const auto begin = [owner = node.value().get(), asked = found.value()](TaskNumber number) {
-            asked->replies().request(motet::DeliveryKind::shutdown_task, number,
-                                     [node = Ptr<Node>(owner), number](const Result<std::string> &answer) {
-                                         node->shutdown().complete(number, answer.status());
-                                     });
-        };
-        return add(*node.value(), phase, name, begin, task);
-    });
+    return on_dispatcher(
+        dispatcher, {{"task", task}, {"phase", phase}, {"name", name}}, [&](PolledDispatcher &found) -> Status {
+            Result<Ptr<Node>> node = find_node(static_cast<motet_system_t *>(found.system().handle()));
+            if (!node.ok()) {
+                return std::move(node.status());
+            }
+            const auto begin = [owner = node.value().get(), asked = Ptr<PolledDispatcher>(&found)](TaskNumber number) {
+                asked->replies().request(motet::DeliveryKind::shutdown_task, number,
+                                         [node = Ptr<Node>(owner), number](const Result<std::string> &answer) {
+                                             node->shutdown().complete(number, answer.status());
+                                         });
+            };
+            return add(*node.value(), phase, name, begin, task);
+        });
 }
 
 int32_t motet_shutdown_complete(motet_system_t *system, uint64_t task, int32_t code, const char *message) {

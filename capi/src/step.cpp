@@ -6,8 +6,6 @@
 #include "core/durable/step/stored_message.h"
 #include "core/sharding/instance/kept_fields.h"
 
-using motet::Code;
-using motet::Status;
 using motet::durable::RowsRef;
 using namespace motet::capi;
 

@@ -15,11 +15,6 @@
 #include "core/local/dispatch/event_loop.h"
 #include "core/remote/peer/aliases.h"
 
-using motet::Code;
-using motet::Node;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 namespace {
@@ -258,15 +253,8 @@ const char *motet_system_type_name(const motet_system_t *system, motet_type_t ty
 }
 
 int64_t motet_system_stall_time(motet_system_t *system, const char *dispatcher) {
-    return guard_number([&]() -> int64_t {
-        if (dispatcher == nullptr) {
-            return MOTET_E_INVALID;
-        }
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return to_number(node.status().code());
-        }
-        motet::System &its_system = node.value()->system();
+    return dispatcher == nullptr ? MOTET_E_INVALID : number_on_node(system, [&](Node &node) -> int64_t {
+        motet::System &its_system = node.system();
         const std::map<std::string, motet::Nanos> ages =
             its_system.dispatchers().stall_times(its_system.clock().now().mono);
         const auto age = ages.find(dispatcher);
@@ -275,12 +263,8 @@ int64_t motet_system_stall_time(motet_system_t *system, const char *dispatcher) 
 }
 
 int64_t motet_system_metrics(motet_system_t *system, char *buffer, size_t capacity) {
-    return guard_number([&]() -> int64_t {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return to_number(node.status().code());
-        }
-        const Result<std::string> metrics = node.value()->metrics();
+    return number_on_node(system, [&](Node &node) -> int64_t {
+        const Result<std::string> metrics = node.metrics();
         return metrics.ok() ? copy_text(metrics.value(), buffer, capacity) : to_number(metrics.status().code());
     });
 }

@@ -15,12 +15,7 @@
 #include "core/node/testkit/probe.h"
 #include "core/store/memory/memory_store.h"
 
-using motet::Code;
 using motet::DeadLetterWatch;
-using motet::Node;
-using motet::Ptr;
-using motet::Result;
-using motet::Status;
 using namespace motet::capi;
 
 struct motet_testkit : OfProcess {

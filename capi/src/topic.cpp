@@ -3,7 +3,6 @@
 #include "capi/src/objects.h"
 #include "core/features/topic/topic_path.h"
 
-using motet::Node;
 using namespace motet::capi;
 
 motet_error_t *motet_system_topic(motet_system_t *system, const char *name, int32_t required, motet_ref_t **out) {

@@ -66,15 +66,11 @@ struct motet_span : OfProcess {
 
 motet_error_t *motet_span_start(motet_system_t *system, const char *name, const uint8_t *trace, size_t trace_size,
                                 motet_span_t **out) {
-    return guard({cleared(out), {"name", name}}, [&]() -> motet::Status {
+    return on_node(system, {cleared(out), {"name", name}}, [&](Node &node) -> Status {
         if (!is_trace(trace, trace_size)) {
             return bad_trace(trace_size);
         }
-        motet::Result<motet::Ptr<motet::Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        motet::System &owner = node.value()->system();
+        motet::System &owner = node.system();
         TraceContext parent = to_trace(trace, trace_size);
         auto span = std::make_unique<motet_span>();
         span->system = motet::Ptr<motet::System>(&owner);

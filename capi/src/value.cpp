@@ -2,7 +2,6 @@
 
 #include "capi/src/guard.h"
 
-using motet::Code;
 using motet::classes::Value;
 using namespace motet::capi;
 

@@ -1,7 +1,6 @@
 #include "capi/plugins/http/answers.h"
 
 #include <motet/cluster.h>
-#include <motet/console.h>
 
 #include "capi/plugins/http/page.h"
 #include "capi/src/objects.h"
@@ -18,7 +17,6 @@ constexpr int kForbidden = 403;
 constexpr int kNotFound = 404;
 constexpr int kWrongMethod = 405;
 constexpr int kUnavailable = 503;
-constexpr size_t kFirstCapacity = 1 << 17;  // most texts are then made only once
 
 constexpr std::string_view kConsole = "/console/";
 constexpr const char *kPaths = "/                  the console: a page that shows the whole cluster\n"
@@ -58,20 +56,6 @@ Answer ready(motet_system_t *system, const Access &access, const Request &reques
     return answer;
 }
 
-// Returns the text of a function that writes to a buffer, and returns the full length or an error.
-template <typename Write> Answer written(const char *type, Write write) {
-    std::string text(kFirstCapacity, '\0');
-    int64_t size = 0;
-    while ((size = write(text.data(), text.size())) >= static_cast<int64_t>(text.size())) {
-        text.resize(static_cast<size_t>(size + size / 8));  // it can grow meanwhile
-    }
-    if (size < 0) {
-        return {kUnavailable, std::string(motet_code_text(static_cast<int32_t>(size))) + "\n"};
-    }
-    text.resize(static_cast<size_t>(size));
-    return {200, std::move(text), type};
-}
-
 // They have no key and no error, so a scraper needs no token, with which it could also read states.
 Answer metrics(motet_system_t *system) {
     Result<Ptr<Node>> node = capi::find_node(system);
@@ -92,17 +76,6 @@ Answer members(motet_system_t *system, const Rights &, const Request &) {
     return answer;
 }
 
-// A snapshot waits for other nodes, and must not delay a probe.
-Answer snapshot(motet_system_t *system, const Rights &, const Request &request) {
-    Answer later;
-    later.slow = [system, key = request.argument("key")] {
-        return written("application/json", [&](char *buffer, size_t capacity) {
-            return motet_console_snapshot(system, key.c_str(), buffer, capacity);
-        });
-    };
-    return later;
-}
-
 // Returns a slow answer with the JSON that a function gets from the node.
 Answer json_later(motet_system_t *system, bool needs_store, std::function<Result<std::string>(Node &)> make) {
     Answer later;
@@ -119,6 +92,12 @@ Answer json_later(motet_system_t *system, bool needs_store, std::function<Result
         return {json.status().code() == Code::INVALID ? kBadRequest : kUnavailable, json.status().message() + "\n"};
     };
     return later;
+}
+
+// A snapshot waits for other nodes, and must not delay a probe.
+Answer snapshot(motet_system_t *system, const Rights &, const Request &request) {
+    return json_later(system, false,
+                      [key = request.argument("key")](Node &node) { return node.console().snapshot(key); });
 }
 
 // The key is "orders/4711", in which %XX stands for a byte, or the path of an actor without a key.
