@@ -12,8 +12,8 @@
 namespace motet::cli {
 namespace {
 
-// The store takes a node for running until 12 s after its last heartbeat. An operator who has just stopped the nodes
-// should not have to know that, so a refusal counts only when it has lasted longer.
+// The store takes a killed node for running until 12 s after its last heartbeat. An operator who has just ended the
+// nodes should not have to know that, so a refusal counts only when it has lasted longer.
 ExitCode run_when_unused(const std::string &command, const ControlOptions &options) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::min(options.timeout, 13));
     for (bool is_first = true;; is_first = false) {

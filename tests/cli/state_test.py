@@ -294,6 +294,7 @@ class OfEachStore:
         system = await self.start()
         await add(counters_of(system)("a"))
         await system.close()
+        self.assertEqual(await self.output("state", "paths", at=("--store", self.url)), "/user/counters\tunhosted\n")
         await add(counters_of(await self.start(), "totals")("a"))
         await self.expect("/user/counters\tunhosted\n/user/totals\tmotet.tcp:", lambda: self.output("state", "paths"))
         await self.output("erase", "counters/a")

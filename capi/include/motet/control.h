@@ -149,7 +149,7 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  * In a value, % and two hexadecimal digits stand for a byte, such as a space. list, export, messages, parked, tasks,
  * changes and paths return one page. Append its first line to the command to get the next page, until the reply is
  * empty; motet_control_reply_page() takes that line off. fork and copy fail with ADDRESS_IN_USE while a node uses the
- * store, and for up to 12 s after the end of that node.
+ * store, and for up to 12 s after a crash of that node.
  *
  * erase does one round. Until its reply is erased or nothing, repeat it with that reply as a further argument. Then,
  * and after put, repeat finish until its reply is empty. Before that, it is rows while some remain, or host while the

@@ -177,7 +177,7 @@ def test_state_commands_use_the_clock_of_the_kit_and_meet_no_fault(kit):
             await asyncio.sleep(5)
             kit.store_away()
             before = int(control(kit, "requests"))
-            assert "/user/kit-diaries" in control(kit, "state paths")
+            assert "/user/kit-diaries\tmotet" in control(kit, "state paths")
             assert int(control(kit, "requests")) == before > 0
             kit.store_away(False)
         await asyncio.sleep(20)  # the heartbeat of the host has ended, but only by the clock of the kit

@@ -216,13 +216,13 @@ def test_rows_in_memory_count_toward_the_size_of_the_cache(reads, staying):
 
 
 async def test_the_next_cluster_need_not_wait_for_a_node_that_has_closed(tmp_path):
-    """A heartbeat lasts 12 s. While it is younger than 2.5 s, other clusters leave its partitions alone."""
+    """While its heartbeat is fresh, other clusters leave its partitions alone."""
     async with motet.System({"store.url": f"sqlite:{tmp_path}/store.db", "log.level": "off"}) as system:
         system.host(Counter)
         assert await patiently(system.entity(Counter, "a").add(1)) == 1
     with contextlib.closing(sqlite3.connect(tmp_path / "store.db")) as file:
         [(expires,)] = file.execute("SELECT expires FROM nodes")
-    assert expires / 1000 - time.time() <= 12 - 2.5
+    assert expires / 1000 <= time.time()
 
 
 def test_a_malformed_url_is_blamed_on_the_setting_that_was_made():

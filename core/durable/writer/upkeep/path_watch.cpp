@@ -32,9 +32,9 @@ void PathWatch::heartbeat(Jobs &jobs, const std::string &node) {
 }
 
 void PathWatch::withdraw(Jobs &jobs, const std::string &node) {
-    if (is_in_cluster_) {
-        jobs.add(Lane::in_turn, store::Heartbeat{node, wall_time(system_), kHeartbeatLasts - kFreshHeartbeat},
-                 &store::StoreQueries::heartbeat, [](const store::Heartbeat &, Status written) { return written; });
+    if (in_turn_at_ != 0) {  // it has sent a heartbeat
+        jobs.add(Lane::in_turn, store::Heartbeat{node, wall_time(system_), 0}, &store::StoreQueries::heartbeat,
+                 [](const store::Heartbeat &, Status written) { return written; });
     }
 }
 

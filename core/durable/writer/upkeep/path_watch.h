@@ -30,7 +30,8 @@ class PathWatch {
     // Adds its job only if that is due. Call it before a claim.
     void heartbeat(Jobs &jobs, const std::string &node);
 
-    // This node has made its last commit, so a cluster that starts now need not wait to see whether it still runs.
+    // This node has made its last commit, so it ends its heartbeat. Then no operator or next cluster takes it for a
+    // host.
     void withdraw(Jobs &jobs, const std::string &node);
 
     // Returns whether this node may claim partitions of a path, which it may not while another cluster runs it.
