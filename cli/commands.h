@@ -129,8 +129,9 @@ struct StateOptions {
     std::string method;
     std::string status;
     std::vector<std::string> fields;
-    bool hex = false;     // the key is in hexadecimal digits
-    bool values = false;  // of stored messages
+    bool hex = false;        // the key is in hexadecimal digits
+    bool values = false;     // of stored messages
+    bool unchecked = false;  // the fields need not be in a recorded schema
 };
 // Runs `motet state VERB`, and prints all pages of its result.
 ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options);

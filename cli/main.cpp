@@ -183,9 +183,10 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
         add_option(command, "ID", "", state.id, "the id of one, or the word all")->required();
     }
     with_path(add("purge", "delete all posts and reminders of a path without a key"), true);
-    with_path(add("ignore", "after a rollback, let the hosts of a class run keys with fields that they lack"), true)
-        ->add_option("FIELD", state.fields, "such as frozen or members.banned")
-        ->required();
+    CLI::App *ignore = with_path(
+        add("ignore", "after a rollback, let the hosts of a class run keys with fields that they lack"), true);
+    ignore->add_option("FIELD", state.fields, "such as frozen or members.banned")->required();
+    ignore->add_flag("--unchecked", state.unchecked, "also accept a field that no recorded release has had");
     with_key(with_path(
         add("changes", "what operators have changed, the latest first: time, operator, command, path, key"), false));
     add("paths", "the paths with states or stored calls, and a node that hosts each");

@@ -115,7 +115,8 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
                                 command_argument("id", state.id) + command_argument("file", file) +
                                 (state.values ? " values=on" : "") + command_argument("to", state.url) +
                                 command_argument("method", state.method) + command_argument("status", state.status) +
-                                command_argument("fields", joined(state.fields, ","));
+                                command_argument("fields", joined(state.fields, ",")) +
+                                (state.unchecked ? " unchecked=on" : "");
     if (verb == "fork" || verb == "copy") {
         return run_when_unused(command, options);
     }

@@ -229,10 +229,12 @@ class OfEachStore:
 
     async def test_ignore_says_what_it_has_recorded(self):
         await add(counters_of(await self.start())("a"))
-        said = await self.output("state", "ignore", "counters", "frozen", "owner.banned")
+        refused = await self.output("state", "ignore", "counters", "amount", "amuont", code=1)
+        self.assertIn("no release of counters has had amuont;", refused)
+        said = await self.output("state", "ignore", "counters", "frozen", "owner.banned", "--unchecked")
         self.assertEqual(said, "the hosts of /user/counters may now ignore frozen, owner.banned\n")
-        [data] = await self.rows("ignore", "counters", "frozen", "--json")
-        self.assertEqual(data, {"ok": True, "path": "/user/counters", "fields": ["frozen"]})
+        [data] = await self.rows("ignore", "counters", "amount", "--json")
+        self.assertEqual(data, {"ok": True, "path": "/user/counters", "fields": ["amount"]})
 
     async def test_an_export_has_all_pages_also_without_a_node(self):
         system = await self.start()

@@ -42,7 +42,7 @@ def write_and_fork(build: pathlib.Path, database: Database) -> None:
         database.wait_for(node, {"messages WHERE is_of_task": 1, "tasks": 2})
         node.stdin.close()
         assert node.wait(PATIENCE) == 0, "shop.py begin has failed"
-    database.operate(build, "state", "ignore", "orders", "frozen")
+    database.operate(build, "state", "ignore", "orders", "frozen", "--unchecked")
     database.operate(build, "state", "fork")
     database.operate(build, "tasks", "retry", "engravers")
     # The next node moves a writer into past_writers if it has been gone for a day.

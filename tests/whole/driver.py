@@ -159,7 +159,7 @@ class Driver:
         elif kind == "drop":
             command.item = await self.drop_a_post()
         elif kind == "ignore":  # which reloads all partitions of the class
-            await self.insist("ignore path=/user/left fields=mark")
+            await self.insist("ignore path=/user/left fields=mark unchecked=on")
             self.history.faults.append(Fault("ignore", command.begin, self.now()))
         else:
             await self.insist(f"{kind} id=all")

@@ -131,7 +131,7 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  *   state put path=PATH [key=KEY] type=TYPE value=PAYLOAD [schema=JSON] [version=NUMBER]
  *   state erase|finish path=PATH [key=KEY]
  *   state purge path=PATH
- *   state ignore path=PATH fields=NAME,...
+ *   state ignore path=PATH fields=NAME,... [unchecked=on]
  *   state messages [path=PATH] [key=KEY] [method=METHOD] [status=failing|parked] [values=on]
  *   state parked [path=PATH] [key=KEY] [method=METHOD] [values=on]
  *   state retry|discard id=ID|all

@@ -72,12 +72,19 @@ std::string describe_unknown(const std::vector<std::string> &names, const Layout
            "` lets this release go on";
 }
 
-bool knows_field(const contract::Catalog &own, const Layout &layout, const std::string &name) {
+bool stores_field(const contract::Schema &schema, const std::string &name) {
     const size_t dot = std::min(name.find('.'), name.size());
-    const contract::Schema *state = own.find(layout.of_class);
-    const contract::Schema *row = own.find(layout.of_class + '.' + folded(name.substr(0, dot)) + ".row");
-    return layout.can_run && (row ? contract::has_field_at(*row, "value" + name.substr(dot))
-                                  : state && contract::has_field_at(*state, name));
+    const std::string of_class(schema.class_name());
+    return schema.name == of_class ? contract::has_field_at(schema, name)
+                                   : schema.name == of_class + '.' + folded(name.substr(0, dot)) + ".row" &&
+                                         contract::has_field_at(schema, "value" + name.substr(dot));
+}
+
+bool knows_field(const contract::Catalog &own, const Layout &layout, const std::string &name) {
+    return layout.can_run && std::ranges::any_of(own.schemas(), [&](const auto &schema) {
+               return schema->class_name() == layout.of_class && !own.is_replaced(*schema) &&
+                      stores_field(*schema, name);
+           });
 }
 
 Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schema *reader, const store::State &stored,

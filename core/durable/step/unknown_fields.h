@@ -37,7 +37,9 @@ std::string describe_unknown_values(const contract::Schema &reader, Bytes payloa
 // Returns that clause for these fields.
 std::string describe_unknown(const std::vector<std::string> &names, const Layout &layout);
 
-// Returns whether the class at a path has a field, which is named as in the option retired.
+// Return whether the schema of a state or row, or the class at a path, has a field. It is named as in the option
+// retired.
+bool stores_field(const contract::Schema &schema, const std::string &name);
 bool knows_field(const contract::Catalog &own, const Layout &layout, const std::string &name);
 
 // Returns the fields that a save would erase, and the ways to keep or retire them, for an error; an empty text if there

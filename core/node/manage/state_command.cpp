@@ -15,6 +15,7 @@
 #include "core/durable/step/progress.h"
 #include "core/durable/step/step_rows.h"
 #include "core/durable/step/step_tasks.h"
+#include "core/durable/step/unknown_fields.h"
 #include "core/features/contract/schema.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
@@ -65,7 +66,7 @@ constexpr auto kStateVerbs = [] {
         {"pause", harmless, "kind", "kind", "tasks pause "},
         {"resume", harmless, "kind", "kind", "tasks resume "},
         {"changes", lists, "", "path|key|after-due|after-id"},
-        {"ignore", destructive, "path", "path|fields", "state ignore "},
+        {"ignore", destructive, "path", "path|fields|unchecked", "state ignore "},
     });
 }();
 
@@ -554,6 +555,32 @@ Result<CommandOutput> describe_ignored(const StateCommand &command, bool is_know
     return CommandOutput{{{"ok", true}, {"path", command.path}, {"fields", command.fields}}, rows_of};
 }
 
+// The store has the schemas of all releases. Only the state of a singleton names its class, and its path need not.
+CommandAnswer ignore_fields(const StateCommand &command, store::Store &store, store::Millis now) {
+    const auto states = store.queries().list_states({.path = command.path, .most = 1});
+    if (!states.ok()) {
+        return states.status();
+    }
+    const std::string of_class =
+        states.value().empty() ? command.path.substr(command.path.rfind('/') + 1) : states.value()[0].state.type;
+    const auto recorded = store.queries().exchange_schemas({{}, {of_class}});
+    if (!recorded.ok()) {
+        return recorded.status();
+    }
+    std::vector<std::string> unknown = command.fields;
+    for (const store::RecordedSchema &each : recorded.value()) {
+        const Result<contract::Schema> schema = contract::Schema::parse(each.json);
+        std::erase_if(unknown, [&](auto &name) { return schema.ok() && durable::stores_field(schema.value(), name); });
+    }
+    if (!unknown.empty() && !recorded.value().empty() && !command.is_unchecked) {
+        return Result<CommandOutput>(
+            Status(Code::NOT_FOUND, "no release of " + printable(of_class) + " has had " + joined(unknown) +
+                                        "; copy the names from the error of a key that waits, or add --unchecked"));
+    }
+    return described(store.admin().ignore(command.path, command.fields, command.change(now)),
+                     [&](bool is_known) { return describe_ignored(command, is_known); });
+}
+
 // ---- Tasks
 
 Result<StateCommand> with_tasks(StateCommand command, CommandArguments &arguments) {
@@ -682,6 +709,7 @@ Result<StateCommand> StateCommand::parse(std::string_view words) {
     command.id = store::parse_public_id(values["id"]);
     command.name = values["file"];
     command.migration = {std::move(values["types"]), values["members"]};
+    command.is_unchecked = values["unchecked"] == "on";
     command.only_prints = values["print"] == "on";
     const auto number = [&values](std::string_view argument) { return parse_integer(values[argument]).value_or(0); };
     command.after = {values["after-path"], static_cast<int32_t>(number("after-partition")), number("after-backlog"),
@@ -780,8 +808,7 @@ CommandAnswer StateCommand::request(store::Store &store) const {
     case Verb::fork:
         return described(store.admin().fork(now, change(now)), describe_fork);
     case Verb::ignore:
-        return described(store.admin().ignore(path, fields, change(now)),
-                         [this](bool is_known) { return describe_ignored(*this, is_known); });
+        return ignore_fields(*this, store, now);
     case Verb::kinds:
         return described(store.queries().survey({}, now),
                          [&](auto &found) { return list_of_kinds(*this, found, now); });

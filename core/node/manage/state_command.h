@@ -102,6 +102,7 @@ struct StateCommand {
     bool cuts_values = false;         // a list leaves out large payloads, as the view of a key does
     std::vector<int64_t> serials;     // of tasks
     std::vector<std::string> fields;  // that old code may ignore
+    bool is_unchecked = false;        // they need not be in a recorded schema
     const Clock *clock = nullptr;     // nullptr: that of the operating system
     int64_t nonce = static_cast<int64_t>(random_number());  // for the ids of the outcomes that it stores
 

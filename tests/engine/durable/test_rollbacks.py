@@ -173,6 +173,8 @@ def test_the_command_ends_for_a_singleton_with_another_name_than_its_class():
         async with hall_of(New) as hall:
             await hall.use("frozen")
         async with hall_of(Old) as hall:
+            with pytest.raises(motet.Error, match="has had frozn;"):
+                operate(kit, "ignore path=/user/hall fields=frozn")
             operate(kit, "ignore path=/user/hall fields=frozen")
             await asyncio.sleep(30)
             assert await hall.visit() == 1
@@ -193,6 +195,9 @@ def test_the_command_names_its_mistakes():
             operate(kit, "ignore path=/user/room fields=frozen")
         with pytest.raises(motet.Error, match="the names of fields"):
             operate(kit, "ignore path=/user/rooms")
+        for name in "frozn", "owner.bannd", "members.bannd", "rule":
+            with pytest.raises(motet.Error, match=f"no release of rooms has had {name};"):
+                operate(kit, f"ignore path=/user/rooms fields=frozen,{name}")
         assert not operate(kit, "changes")
 
     kit = TestKit(1)
