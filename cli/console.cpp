@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "commands.h"
+#include "core/base/percent.h"
 #include "snapshot.h"
 #include "terminal.h"
 
@@ -86,9 +87,9 @@ ExitCode show_key(const std::string &entity, ControlOptions options) {
         } catch (const Failure &) {  // the error of the member stays
         }
     }
-    const std::string path = command_argument("", target.path).substr(2);
+    const std::string path = percent_encoded(target.path);
     const std::string name =
-        key.empty() ? path : path.substr(path.rfind('/') + 1) + "/" + key.substr(key.find('=') + 1);
+        target.key ? path.substr(path.rfind('/') + 1) + "/" + percent_encoded_key(*target.key) : path;
     options.json ? print_json(view) : print_lines(key_lines(view, name));
     return view.contains("store_error") ? kRefused : kDone;
 }

@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "commands.h"
+#include "core/base/percent.h"
 
 namespace motet::cli {
 namespace {
@@ -238,7 +239,8 @@ void add_edits(CLI::App &program, PutOptions &put, ControlOptions &options) {
 }
 
 void add_top(CLI::App &command, ControlOptions &options, bool &once) {
-    add_option(&command, "KEY", "", options.argument, "also show the partition and the node of this key");
+    add_option(&command, "KEY", "", options.argument, "also show the partition and the node of this key")
+        ->transform([](const std::string &key) { return percent_encoded_key(percent_decoded(key)); });
     command.add_flag("--once", once, "print the screen once; so does --json, and output that is not a terminal");
 }
 

@@ -9,6 +9,7 @@
 #include <map>
 #include <tuple>
 
+#include "core/base/percent.h"
 #include "core/base/text.h"
 #include "json_payload.h"
 
@@ -147,6 +148,13 @@ std::string time_of_day(double ms) {
 // Returns "10.0.0.1:2552" for "motet.tcp://shop@10.0.0.1:2552".
 std::string host(const std::string &address) { return address.substr(address.find('@') + 1); }
 
+// Returns the key of an item as all commands read it. If that is not text, only entity or key_hex has all its bytes.
+std::string key_of(const Item &item) {
+    const std::string entity = item.text("entity");
+    return !entity.empty() ? entity.substr(entity.find('/') + 1)
+                           : percent_encoded_key(item.raw("key") + bytes_of_hex(item.raw("key_hex")).value_or(""));
+}
+
 Tone tone_of(const Item &problem) { return problem.raw("severity") == "warning" ? Tone::warning : Tone::danger; }
 
 Table problems_of(const Item &snapshot) {
@@ -177,8 +185,8 @@ Table places_of(const Item &snapshot) {
     Table table({"KEY", "GROUP", ">PARTITION", "NODE"});
     for (const Item &place : snapshot.list("places")) {
         const std::string node = host(place.text("node"));
-        table.add({}, {place.text("key"), place.text("group"), whole(place.number("partition")),
-                       node.empty() ? "none" : node});
+        table.add({},
+                  {key_of(place), place.text("group"), whole(place.number("partition")), node.empty() ? "none" : node});
     }
     return table;
 }
@@ -328,7 +336,7 @@ Table actors_of(const std::vector<Item> &nodes) {
             const double age = handler.number("age");
             const std::string group = actor.text("group");
             table.add({age, actor.number("waiting"), actor.number("busy")},
-                      {actor.raw("key").empty() ? path : group.substr(group.rfind('/') + 1) + "/" + actor.text("key"),
+                      {actor.raw("key").empty() ? path : group.substr(group.rfind('/') + 1) + "/" + key_of(actor),
                        host(node.text("address")), rate(actor.number("rate")),
                        percent(age > 0 ? 1 : actor.number("busy")), whole(actor.number("waiting")),
                        age > 0 ? handler.text("type") + " for " + duration(age) : ""});
@@ -490,7 +498,7 @@ Table messages_of(const Item &view, const char *list, const char *title) {
     const bool is_sent = std::string_view(list) == "sent";
     Table table({title, is_sent ? "TO" : "STORED", "DUE", "TYPE", "VALUE", "FAILURES"});
     for (const Item &message : view.list(list)) {
-        const std::string path = message.text("path"), key = message.text("key") + message.text("key_hex");
+        const std::string path = message.text("path"), key = key_of(message);
         const std::string to = key.empty() ? path : path.substr(path.rfind('/') + 1) + "/" + key;
         const std::string schedule = message.raw("schedule").empty() ? "" : " (" + message.text("schedule") + ")";
         table.add({},

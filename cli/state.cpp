@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "commands.h"
+#include "core/base/percent.h"
 
 namespace motet::cli {
 namespace {
@@ -106,7 +107,7 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     if (target.key && verb == "ignore") {
         throw UsageError("state ignore is for all keys of a name, so leave out the key");
     }
-    const std::optional<std::string> given = state.hex ? bytes_of_hex(state.key) : state.key;
+    const std::optional<std::string> given = state.hex ? bytes_of_hex(state.key) : percent_decoded(state.key);
     if (!given) {
         throw UsageError("--hex: expected a key with two hexadecimal digits for each byte");
     }

@@ -273,15 +273,37 @@ class Page(Browser):
         self.click("#actors summary")
         self.see("#actors", "MAILBOX_FULL")
 
-    def test_the_key_of_a_problem_is_a_link_however_its_text_names_it(self):
+    def test_the_key_of_a_problem_is_a_link_also_if_its_text_lacks_it(self):
         self.open()
         about = {"kind": "post", "group": "/user/faxes", "key": "a b", "entity": "faxes/a%20b"}
-        texts = "for faxes/a b, and accounts/c1.", "faxes/a%20b2 and faxes/a%20b: 1/2", "1 task waits"
+        texts = "for faxes/a%20b, and accounts/c1.", "faxes/a%20b2 and faxes/a%20b: 1/2", "1 task waits"
         self.show({**SNAPSHOT, "problems": [{**about, "text": text} for text in texts]})
-        self.see("#problems", r"1 task waits \(faxes/a b\)")
+        self.see("#problems", r"1 task waits \(faxes/a%20b\)")
         self.assertEqual(
             self.value("[...document.querySelectorAll('#problems a.key')].map(each => each.hash)"),
             ["#/faxes/a%20b", "#/accounts/c1", "#/faxes/a%20b2", "#/faxes/a%20b", "#/faxes/a%20b"],
+        )
+
+    def test_a_link_has_the_spelling_of_the_log_for_each_key(self):
+        self.open()
+        keys = {
+            "a%25": "a%2525",
+            "a ": "a%20",
+            "Müller": "M%C3%BCller",
+            "a\x1b": "a%1B",
+            ".a.": "%2Ea.",
+            "it's": "it%27s",
+        }
+        rows = [
+            {**WORK["messages"][0], "id": str(at), "path": "/user/faxes", "key": key} for at, key in enumerate(keys)
+        ]
+        rows.append({**rows[0], "id": "x", "key": "", "key_hex": "61ff"})
+        self.show(SNAPSHOT, VIEW, {**WORK, "messages": rows, "tasks": []})
+        self.value("location.hash = '#work?'")
+        self.see("#work", "faxes/a%FF")
+        self.assertEqual(
+            self.value("[...document.querySelectorAll('#work a.key')].map(each => [each.hash, each.textContent])"),
+            [[f"#/faxes/{key}", f"faxes/{key}"] for key in [*keys.values(), "a%FF"]],
         )
 
     def test_the_keyboard_reaches_all(self):
@@ -419,7 +441,9 @@ class Shop(Browser):
         self.place_order(self.open(False), "orders/a%2Fb%20%23%25%3F")
         self.see("#classes", "orders")
         self.press("/", "orders/a/b #%?", Keys.ENTER)
-        self.see("#one-key", r"^orders/a/b #%\? running .*set http.token-file")
+        self.see(
+            "#one-key", "^orders/a%2Fb%20%23%25%3F running .*set http.token-file.* motet show orders/a%2Fb%20%23%25%3F "
+        )
         self.see("#calls tbody tr", "orders.add ask refused")
         self.assertNotRegex(self.browser.page_source, "ada@|teapot|unicorn|tax rate")
         self.value("location.hash = '#/orders'")

@@ -138,7 +138,7 @@ class Reach(Scratch):
         self.assertIn("motet_actor_messages_total", self.output("metrics"))
         self.assertIn("accounts.deposit\t", self.output("types"))
         who = "login motet" if server else f"user {getpass.getuser()}"
-        self.assertIn(f"Z\t{who}\task accounts.deposit\t/user/accounts\ta b/c\n", self.output("state", "changes"))
+        self.assertIn(f"Z\t{who}\task accounts.deposit\t/user/accounts\ta%20b%2Fc\n", self.output("state", "changes"))
         self.output("ready")
         self.assertFalse(bank.peers())
 

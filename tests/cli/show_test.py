@@ -215,7 +215,7 @@ class Incidents(Shops):
         (stuck,) = [each for each in history if each["kind"] == "stuck"]
         self.assertEqual((stuck["entity"], stuck["nodes"]), ("carts/a%20b", [shop.address]))
         self.assertGreater(stuck["last_ms"] - stuck["first_ms"], 1000)
-        self.assertRegex(self.run_motet("top", "--socket", "shop").stdout, r"EARLIER.*\n(.*\n)*stuck .*carts/a b")
+        self.assertRegex(self.run_motet("top", "--socket", "shop").stdout, r"EARLIER.*\n(.*\n)*stuck .*carts/a%20b")
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ import getpass
 import json
 import logging
 import pathlib
+import re
 import sqlite3
 import sys
 import time
@@ -222,10 +223,24 @@ class OfEachStore:
         await add(counters("c"), 7)
         system.host(Vault)
         await motet.call(system.entity(Vault, b"\xff\x00").keep(b"\xfe"), timeout=PATIENCE)
-        self.assertIn("/user/counters\ta b%41=\\tü\tcounters\t0\t9\n", await self.output("state", "list"))
+        self.assertIn("/user/counters\ta%20b%2541%3D%09%C3%BC\tcounters\t0\t9\n", await self.output("state", "list"))
         self.assertEqual(await self.output("state", "list", "/user/other"), "")
         blob = (await self.rows("export"))[-1]
         self.assertEqual((blob["key_hex"], base64.b64decode(blob["base64"])), ("ff00", b"\x81\xa6secret\xc4\x01\xfe"))
+
+    async def test_a_key_that_one_command_prints_is_the_same_key_for_all_others(self):
+        counters = counters_of(await self.start())
+        for key in "docs%20old", "docs old ", "Müller/a":
+            await add(counters(key), 5)
+            listed = (await self.output("state", "list", "counters")).split("\t")[1]
+            shown = await self.output("show", f"counters/{listed}")
+            self.assertRegex(shown, rf'(?s)^counters/{listed}\n.*"amount": 5')
+            partition = re.search(r"partition (\d+)", shown)[1]
+            await self.expect(listed, lambda listed=listed: self.output("top", listed))
+            self.assertRegex(await self.output("top", listed), rf"\n{listed} +/user/counters +{partition} ")
+            await self.output("erase", f"counters/{listed}")
+            self.assertEqual(await self.output("state", "list", "counters"), "")
+            self.assertIn(f"\t{listed}\n", await self.output("state", "changes", "/user/counters", listed))
 
     async def test_ignore_says_what_it_has_recorded(self):
         await add(counters_of(await self.start())("a"))

@@ -35,7 +35,7 @@ typedef struct motet_control_reply motet_control_reply_t;
  *                                         motet_system_check_ready() do
  *   metrics                               returns the text of motet_system_metrics()
  *   types                                 returns the message types that the node has declared
- *   snapshot [KEY]                        returns the JSON of motet_console_snapshot()
+ *   snapshot [KEY]                        returns the JSON of motet_console_snapshot(). In KEY, %XX stands for a byte
  *   show path=PATH [key=KEY] [values=on]  returns the JSON of one key: its host, its last calls, and what the store has
  *   join ADDRESS[,ADDRESS...]             the node joins a cluster through these seed nodes
  *   leave [ADDRESS]                       a member leaves the cluster; without an address, this node

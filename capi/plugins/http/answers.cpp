@@ -96,8 +96,9 @@ Answer json_later(motet_system_t *system, bool needs_store, std::function<Result
 
 // A snapshot waits for other nodes, and must not delay a probe.
 Answer snapshot(motet_system_t *system, const Rights &, const Request &request) {
-    return json_later(system, false,
-                      [key = request.argument("key")](Node &node) { return node.console().snapshot(key); });
+    return json_later(system, false, [key = unescape_name(request.argument("key"))](Node &node) {
+        return node.console().snapshot(key);
+    });
 }
 
 // The key is "orders/4711", in which %XX stands for a byte, or the path of an actor without a key.

@@ -49,7 +49,7 @@ void WaitingMessages::write_to(StoreReport &report) const {
         report.waiting.size += path.size;
         if (path.age > report.waiting.age) {
             report.waiting.age = path.age;
-            report.waiting.oldest = {name, name, printable(path.key)};
+            report.waiting.oldest = oldest;
         }
         if (path.age >= kOldMessage) {
             std::string text =

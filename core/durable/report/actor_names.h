@@ -11,7 +11,7 @@ namespace motet::durable {
 
 // Returns "accounts/ada" for an entity, and the path of another actor.
 inline std::string name_in_text(const store::ActorId &actor) {
-    return actor.key.empty() ? actor.path : actor.path.substr(actor.path.rfind('/') + 1) + '/' + name_of_key(actor.key);
+    return ActorId{actor.path, actor.path, actor.key}.text();
 }
 
 inline ActorId id_in_console(const store::ActorId &actor) { return {name_in_text(actor), actor.path, actor.key}; }

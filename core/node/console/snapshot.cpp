@@ -205,7 +205,7 @@ double in_seconds(Nanos time) { return static_cast<double>(time / kMicrosecond) 
 
 // JSON has only text, so the field "entity" is the one that names every key exactly.
 Json about(const ActorId &id, Json fields) {
-    const std::string entity = id.key.empty() ? "" : ActorId{{}, id.group, name_of_key(id.key)}.text();
+    const std::string entity = id.key.empty() ? "" : id.text();
     fields.update({{"actor", id.path}, {"group", id.group}, {"key", id.key}, {"entity", entity}});
     return fields;
 }
@@ -325,8 +325,9 @@ void add_places(const Json &part, const MemberPart &member, std::string_view key
         const uint64_t number = stable_hash(key) % each["count"].get<uint64_t>();
         const bool is_here = std::count(each["here"].begin(), each["here"].end(), Json(number)) > 0;
         if (Json &place = places[each["group"]]; place.is_null() || (is_here && member.silence == 0)) {
-            place = {
-                {"group", each["group"]}, {"key", key}, {"partition", number}, {"node", is_here ? member.address : ""}};
+            place = about({{}, each["group"], std::string(key)},
+                          {{"partition", number}, {"node", is_here ? member.address : ""}});
+            place.erase("actor");
         }
     }
 }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/base/config/value.h"
+#include "core/base/percent.h"
 #include "core/base/text.h"
 #include "core/cluster/state/snapshot_json.h"
 #include "core/local/actor/system.h"
@@ -220,7 +221,7 @@ Result<CommandOutput> ControlService::carry_out(std::string_view command, const 
         return as_document(json ? sources_.types().json() : sources_.types().table());
     }
     if (command == "snapshot") {
-        return as_document(sources_.snapshot(argument));
+        return as_document(sources_.snapshot(percent_decoded(argument)));
     }
     if (command == "show" || command == "state") {
         Result<StateCommand> state = StateCommand::parse((command == "show" ? "show " : "") + argument);

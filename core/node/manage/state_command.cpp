@@ -347,11 +347,14 @@ CommandOutput empty_list(const StateCommand &command, CommandOutput::RowsOf row_
     return {OrderedJson::array(), command.with_values ? nullptr : row_of, true};
 }
 
+// A table spells a key as the log does, and as all commands read it.
+std::string key_cell(const OrderedJson &entry) { return percent_encoded_key(entry["key"].get<std::string>()); }
+
 CommandOutput line_of_json(const OrderedJson &entry) { return {OrderedJson::array({entry}), nullptr, true}; }
 
 CommandOutput page_of(const StateCommand &command, const std::vector<store::StoredState> &rows) {
     CommandOutput page = empty_list(command, [](const OrderedJson &each) {
-        return table_row({each["path"], each["key"], each["type"], each["version"], each["size"]});
+        return table_row({each["path"], key_cell(each), each["type"], each["version"], each["size"]});
     });
     for (const auto &[actor, state] : rows) {
         page.data.push_back(with_payload(entry_of(actor, state), command, state, 0));
@@ -363,7 +366,7 @@ CommandOutput page_of(const StateCommand &command, const std::vector<store::Stor
 CommandOutput page_of(const StateCommand &command, const std::vector<store::StoredMessage> &rows) {
     CommandOutput page = empty_list(command, [](const OrderedJson &each) {
         const std::string task = each["task"], reminder = each["reminder"];
-        return table_row({each["id"], each["path"], each["key"], each["type"], each["due"],
+        return table_row({each["id"], each["path"], key_cell(each), each["type"], each["due"],
                           task.empty() ? reminder : "task " + task, each["attempts"], each["error"]});
     });
     for (const auto &[row, message] : rows) {
@@ -390,7 +393,7 @@ CommandOutput page_of(const StateCommand &command, const std::vector<store::Stor
 
 CommandOutput page_of(const StateCommand &command, const std::vector<store::Change> &rows) {
     CommandOutput page = empty_list(command, [](const OrderedJson &each) {
-        return table_row({time_text(each["time_ms"]), each["who"], each["what"], each["path"], each["key"]});
+        return table_row({time_text(each["time_ms"]), each["who"], each["what"], each["path"], key_cell(each)});
     });
     for (const store::Change &row : rows) {
         page.data.emplace_back(entry_of(row)).update({{"path", row.actor.path}, {"key", row.actor.key}});
@@ -402,9 +405,10 @@ CommandOutput page_of(const StateCommand &command, const std::vector<store::Chan
 // ---- Changes
 
 Status no_such_state(const store::ActorId &actor) {
-    return {Code::NOT_FOUND, "the store has no state of " + excerpt(actor.path) +
-                                 (actor.key.empty() ? " without a key" : " with the key " + excerpt(actor.key)) +
-                                 "; `motet state list` shows the paths and keys"};
+    return {Code::NOT_FOUND,
+            "the store has no state of " + excerpt(actor.path) +
+                (actor.key.empty() ? " without a key" : " with the key " + percent_encoded_key(actor.key)) +
+                "; `motet state list` shows the paths and keys"};
 }
 
 // Returns the error of a request to the store, or else what describe() makes of its result.
@@ -617,7 +621,7 @@ CommandOutput list_of_kinds(const StateCommand &command, const store::Survey &su
 
 CommandOutput page_of(const StateCommand &command, const std::vector<store::ListedTask> &rows) {
     CommandOutput page = empty_list(command, [](const OrderedJson &each) {
-        return table_row({each["serial"], each["path"], each["key"], each["name"], each["type"], each["group"],
+        return table_row({each["serial"], each["path"], key_cell(each), each["name"], each["type"], each["group"],
                           each["status"], each["due"].is_null() ? OrderedJson(time_text(0)) : each["due"],
                           each["attempts"], each["crashes"], each["error"]});
     });

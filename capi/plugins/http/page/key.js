@@ -1,13 +1,13 @@
 // The view of one key: what its host and the store have of it.
 import { counted, duration, latency, number } from "./format.js";
-import { checked, visible } from "./model.js";
-import { exactly, html, NodeName, Section, Table, Time, Value } from "./parts.js";
+import { checked, SPELLED, visible } from "./model.js";
+import { entityOf, exactly, forShell, html, NodeName, Section, Table, Time, Value } from "./parts.js";
 import { Problem } from "./views.js";
-import { bytesOf, Hidden, MESSAGE, Notice, ofMessage, ofTask, PAYLOAD, TASK, WorkTable } from "./work.js";
+import { Hidden, MESSAGE, Notice, ofMessage, ofTask, PAYLOAD, TASK, WorkTable } from "./work.js";
 
 const optional = (shape) => (value) => (value === null || value === undefined ? null : checked(value, shape));
 const VIEW = {
-  path: "", key: "", key_hex: "", values: false, host: "", partition: optional(0), running: false, durable: optional(false),
+  path: "", ...SPELLED, values: false, host: "", partition: optional(0), running: false, durable: optional(false),
   mailbox: 0, followers: 0, hindrance: "", handler: optional({ type: "", age: 0, trace: "", stack: "" }), unanswered: [""],
   calls: [{ time: "", kind: "", type: "", duration: optional(0), outcome: "", error: "", trace: "", node: "" }],
   store_error: "", last_step: "", more: [""],
@@ -18,9 +18,10 @@ const VIEW = {
 };
 
 export const readView = (text) => checked(exactly(text), VIEW);
+const nameOf = ({ path, key, key_hex }) => (key || key_hex ? entityOf({ group: path, key: key || key_hex }) : path);
 
 function Title({ view, entity }) {
-  const key = view?.key || bytesOf(view?.key_hex ?? "");
+  const key = view?.key || view?.key_hex;
   const [tone, status] = !view ? [] : view.handler ? ["warning", "busy"] : view.running ? ["good", "running"]
     : view.host ? ["", "not running"] : ["warning", view.unanswered.length > 0 ? "host unknown" : "no host"];
   return html`
@@ -43,9 +44,9 @@ function Facts({ view, cluster, now }) {
 }
 
 // What is wrong with this key, or with the view.
-function Troubles({ view, entity, cluster }) {
+function Troubles({ view, cluster }) {
   const { handler, hindrance, store_error, unanswered } = view;
-  const isOwn = (problem) => problem.group === view.path && (problem.entity === entity || problem.key === view.key);
+  const isOwn = (problem) => problem.group === view.path && (problem.key ? entityOf(problem) : problem.group) === nameOf(view);
   const own = (cluster?.problems ?? [])
     .map((problem) => ({ ...problem, effects: problem.effects.filter(isOwn) }))
     .filter((problem) => isOwn(problem) || problem.effects.length > 0);
@@ -130,9 +131,9 @@ export function Key({ entity, view, cluster, desk }) {
     <section id="one-key" class="sections" aria-labelledby="key-title">
       <${Title} view=${view} entity=${entity} />
       ${view && html`
-        <${Troubles} view=${view} entity=${entity} cluster=${cluster} />
+        <${Troubles} view=${view} cluster=${cluster} />
         <${Facts} view=${view} cluster=${cluster} now=${now} />
-        ${!view.values && html`<${Hidden} what="States, rows, arguments and errors" command="motet show ${visible(entity)}" />`}
+        ${!view.values && html`<${Hidden} what="States, rows, arguments and errors" command="motet show ${forShell(nameOf(view))}" />`}
         <div class="pair reversed"><${State} view=${view} /><${Calls} view=${view} now=${now} /></div>
         ${view.durable !== false && !view.store_error && html`<${Work} view=${view} desk=${desk} now=${now} />`}
         ${view.rows.map((rows) => html`<${Rows} rows=${rows} hasMore=${view.more.includes("rows")} />`)}

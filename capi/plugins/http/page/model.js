@@ -4,7 +4,17 @@
 export const COLORS = 8; // --color-0 to --color-7 in style.css
 export const HISTORY_SECONDS = 300;
 
-const KEY = { group: "", key: "", entity: "" };
+// The page has each key as the log spells it, and as all commands read it. Most bytes are % and two hexadecimal digits.
+const spelling = (byte, at) => {
+  const letter = String.fromCharCode(byte);
+  return /[\w@-]/.test(letter) || (letter === "." && at > 0) ? letter : `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
+};
+export const SPELLED = {
+  key: (text) => Array.from(new TextEncoder().encode(typeof text === "string" ? text : ""), spelling).join(""),
+  key_hex: (digits) => (checked(digits, "").match(/[\da-f]{2}/g) ?? []).map((pair, at) => spelling(parseInt(pair, 16), at)).join(""),
+};
+
+const KEY = { group: "", key: SPELLED.key, entity: "" };
 const ACTOR = { ...KEY, actor: "", waiting: 0 };
 const BUCKETS = [{ time: 0, rate: 0 }];
 const OUTCOMES = ["ok", "refused", "failed", "timed_out", "put_off"];
@@ -13,7 +23,7 @@ const SNAPSHOT = {
   system: "", node: "", time_ms: 0,
   problems: [{ ...PROBLEM, effects: [PROBLEM] }],
   history: [{ nodes: [""], kind: "", severity: "", text: "", ...KEY, first_ms: 0, last_ms: 0, lasts: false }],
-  places: [{ group: "", key: "", partition: 0, node: "" }],
+  places: [{ ...KEY, partition: 0, node: "" }],
   releases: [{ group: "", release: 0, nodes: [""], partitions: 0, count: 0 }],
   nodes: [{
     address: "", status: "", reachable: false, leader: false, silent: false, roles: [""],

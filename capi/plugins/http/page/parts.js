@@ -20,36 +20,31 @@ export const NodeName = ({ node, address = node.address }) => html`
     <${Dot} node=${node} />${node?.language && html`<b>${language(node.language)}</b>`}<span>${host(address) || "this node"}</span>
   </span>`;
 
-// An entity is named as in the log, "orders/4711". In its key, % and two hexadecimal digits stand for a byte.
-export const entityOf = ({ group, key, entity }) => entity || `${group.split("/").pop()}/${encodeURIComponent(key.toWellFormed?.() ?? key)}`;
+// An entity is named as in the log, "orders/4711". If its key is not text, only the field entity has all its bytes.
+export const entityOf = ({ group, key, entity }) => entity || `${group.split("/").pop()}/${key}`;
+export const keyOf = (actor) => entityOf(actor).replace(/^[^/]*\//, "");
 export const linkTo = (entity) => `#/${entity}`;
 export const linkToWork = (query) => `#work?${new URLSearchParams(query)}`;
 
 export const ActorName = ({ actor }) =>
   actor.key
-    ? html`<a class="key" href=${linkTo(entityOf(actor))}><code>${actor.group.split("/").pop()}/<mark>${actor.key}</mark></code></a>`
+    ? html`<a class="key" href=${linkTo(entityOf(actor))}><code>${actor.group.split("/").pop()}/<mark>${keyOf(actor)}</mark></code></a>`
     : html`<code>${actor.actor}</code>`;
 
-// Returns where a text has a name that is not a part of a longer one, or -1.
-function placeOf(name, text) {
-  let at = text.indexOf(name);
-  while (at >= 0 && (/[\w/.@-]/.test(text[at - 1] ?? "") || /^\.*[\w@%-]/.test(text.slice(at + name.length)))) at = text.indexOf(name, at + 1);
-  return at;
+// A text in which each entity is a link. names: those that have entities. about: the actor of the text. If the text does
+// not name it, its link follows.
+export function Linked({ text, names, about }) {
+  const link = (entity) => html`<a class="key" href=${linkTo(entity)}>${entity}</a>`;
+  const own = about?.key ? entityOf(about) : "";
+  const words = text.split(/((?<![\w/.@-])[\w-]+\/[\w@%.-]*[\w@%-])/);
+  // A dot at the end of a name ends the sentence, unless it belongs to the key of the text.
+  const isEntity = (word) => word === own || (names.has(word.split("/")[0]) && word !== own.replace(/\.+$/, ""));
+  const linked = words.map((word, at) => (at % 2 && isEntity(word) ? link(word) : word));
+  return own && !words.includes(own) ? [linked, " (", link(own), ")"] : linked;
 }
 
-// A text in which each entity is a link. names: those that have entities. about: the actor of the text. Its key can be
-// written as it is, with any letters. If the text does not name it, its link follows.
-export function Linked({ text, names, about }) {
-  const link = (entity, label) => html`<a class="key" href=${linkTo(entity)}>${label}</a>`;
-  const linked = (part) =>
-    part.split(/((?<![\w/.@-])[\w-]+\/[\w@%.-]*[\w@%-])/).map((word, at) => (at % 2 && names.has(word.split("/")[0]) ? link(word, word) : word));
-  if (!about?.key) return linked(text);
-  const [entity, plain] = [entityOf(about), `${about.group.split("/").pop()}/${about.key}`];
-  const own = [entity, plain].find((name) => placeOf(name, text) >= 0);
-  if (!own) return [linked(text), " (", link(entity, plain), ")"];
-  const at = placeOf(own, text);
-  return [linked(text.slice(0, at)), link(entity, own), linked(text.slice(at + own.length))];
-}
+// Returns a word of a command as a shell reads it.
+export const forShell = (word) => (/^[\w@%./:=,+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 // Parses JSON. An integer of 64 bits keeps all its digits, if the browser can do that.
 export const exactly = (text) =>

@@ -3,7 +3,7 @@ import { Chart } from "./chart.js";
 import { bytes, clock, counted, duration, latency, number, percent } from "./format.js";
 import { Component } from "./libraries/preact/preact.mjs";
 import { sum } from "./model.js";
-import { ActorName, Bar, Dot, entityOf, html, Limited, Linked, linkTo, linkToWork, NodeName, Section, Sparkline, Table, Unusual } from "./parts.js";
+import { ActorName, Bar, Dot, entityOf, html, keyOf, Limited, Linked, linkTo, linkToWork, NodeName, Section, Sparkline, Table, Unusual } from "./parts.js";
 
 const HOUR_MS = 3_600_000;
 const MOST_NODES = 3; // of one problem
@@ -278,9 +278,9 @@ export function Search({ cluster, onKey }) {
     if (/^[\w-]*\/./.test(entered)) location.hash = linkTo(entered);
     else onKey(entered);
   };
-  const place = ({ group, key, partition, node }) => html`
+  const place = ({ partition, node, ...actor }) => html`
     <li>
-      <a class="key" href=${linkTo(entityOf({ group, key }))}><code>${group} <mark>${key}</mark></code></a> is in partition ${partition}${node ? ", on " : ", which has no node now"}
+      <a class="key" href=${linkTo(entityOf(actor))}><code>${actor.group} <mark>${keyOf(actor)}</mark></code></a> is in partition ${partition}${node ? ", on " : ", which has no node now"}
       ${node && html`<${NodeName} node=${cluster.byAddress.get(node)} address=${node} />`}
     </li>`;
   return html`

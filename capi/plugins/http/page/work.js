@@ -1,15 +1,14 @@
 // Stored work: posts, reminders, tasks and their outcomes, with the buttons that retry or cancel them.
 import { clock, counted, number } from "./format.js";
-import { checked } from "./model.js";
-import { ActorName, exactly, html, Section, Table, Time, Value } from "./parts.js";
+import { checked, SPELLED } from "./model.js";
+import { ActorName, exactly, forShell, html, Section, Table, Time, Value } from "./parts.js";
 
 export const PAYLOAD = { value: (value) => value, base64: "", cut: false };
-const CALL = { path: "", key: "", key_hex: "", type: "", due: "", attempts: 0, error: "", ...PAYLOAD };
+const CALL = { path: "", ...SPELLED, type: "", due: "", attempts: 0, error: "", ...PAYLOAD };
 export const MESSAGE = { ...CALL, id: "", stored: "", reminder: "", task: "", schedule: "" };
 export const TASK = { ...CALL, serial: "", name: "", status: "", since: "" };
 
 export const readWork = (text) => checked(exactly(text), { values: false, messages: [MESSAGE], tasks: [TASK], more: [""] });
-export const bytesOf = (hex) => hex.replace(/../g, "%$&");
 
 // These two give messages and tasks the same fields. A post that fails is repeated within a minute, so it has no retry.
 export function ofMessage(message) {
@@ -23,9 +22,7 @@ export function ofTask(task) {
   return { ...task, what: "task", id: task.serial, retries: task.status === "parked" || task.error !== "" || task.attempts > 0 };
 }
 
-const ownerOf = ({ path, key, key_hex }) => ({
-  actor: path, group: path, key: key || bytesOf(key_hex), entity: key_hex && `${path.split("/").pop()}/${bytesOf(key_hex)}`,
-});
+const ownerOf = ({ path, key, key_hex }) => ({ actor: path, group: path, key: key || key_hex });
 
 // Says what is lost, because a cancel cannot be undone.
 function mayCancel(rows) {
@@ -81,7 +78,7 @@ export function Work({ query, listed, desk, onRefresh }) {
   const { list, error, time } = listed ?? {};
   const rows = list ? [...list.messages.map(ofMessage), ...list.tasks.map(ofTask)] : [];
   const subject = [name || kind, method].filter(Boolean).join(".");
-  const commandOf = (its) => [its === "tasks" ? "motet tasks list" : "motet state messages", name || kind, method && `--method ${method}`].filter(Boolean).join(" ");
+  const commandOf = (its) => [its === "tasks" ? "motet tasks list" : "motet state messages", (name || kind) && forShell(name || kind), method && `--method ${forShell(method)}`].filter(Boolean).join(" ");
   return html`
     <header class="title">
       <h2>${subject || "All work"}</h2>

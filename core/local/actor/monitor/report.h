@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/base/percent.h"
 #include "core/base/problem_kind.h"
 #include "core/base/status.h"
 
@@ -91,8 +92,10 @@ struct ActorId {
     std::string group;  // the name of its group
     std::string key;    // of an entity; else empty
 
-    // Returns "accounts/c17" for an entity, and the path for others.
-    std::string text() const { return key.empty() ? path : group.substr(group.rfind('/') + 1) + '/' + key; }
+    // Returns "accounts/c17" for an entity, with the one spelling of its key, and the path for others.
+    std::string text() const {
+        return key.empty() ? path : group.substr(group.rfind('/') + 1) + '/' + percent_encoded_key(key);
+    }
 };
 
 // An actor that is among the busiest, or has a backlog.

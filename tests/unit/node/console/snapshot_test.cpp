@@ -114,8 +114,11 @@ TEST(ConsoleSnapshot, AKeyIsWhereItsPartitionRuns) {
          {.address = "b", .part = part_with({}, {{"/user/accounts", 50, {number}}, {"/user/one", 0, {0}}})}},
         "c17")["places"];
     ASSERT_EQ(places.size(), 2u);
-    EXPECT_EQ(places[0],
-              (nlohmann::json{{"group", "/user/accounts"}, {"key", "c17"}, {"partition", number}, {"node", "b"}}));
+    EXPECT_EQ(places[0], (nlohmann::json{{"group", "/user/accounts"},
+                                         {"key", "c17"},
+                                         {"entity", "accounts/c17"},
+                                         {"partition", number},
+                                         {"node", "b"}}));
     EXPECT_EQ(places[1]["node"], "");
 }
 
