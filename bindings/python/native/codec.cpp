@@ -72,13 +72,16 @@ std::string_view bytes_of(PyObject *bytes) {
 // of lists and maps around a value.
 class Writer {
   public:
-    explicit Writer(PyObject *extension) : extension_(extension) { output_.bytes.reserve(256); }
+    Writer(PyObject *extension, bool is_stored) : extension_(extension), is_stored_(is_stored) {
+        output_.bytes.reserve(256);
+    }
 
     const std::string &bytes() const { return output_.bytes; }
 
     bool write(PyObject *value, PyObject *layout, int depth) {
         PyObject *parts = PyTuple_GetItem(layout, kParts);
-        if (PyList_CheckExact(parts) && PyList_GetItem(parts, 0) == class_of(value)) {
+        if (PyList_CheckExact(parts) && PyList_GetItem(parts, 0) == class_of(value) &&
+            !(is_stored_ && depth > 0 && has_other_attributes(value, PyList_Size(parts) - 1))) {
             return write_fields(value, parts, depth);
         }
         if (PyTuple_CheckExact(parts) && PyTuple_GetItem(parts, 0) == class_of(value)) {
@@ -96,6 +99,15 @@ class Writer {
     using Packer = msgpack::packer<Output>;
 
     static bool is_sequence(PyObject *value) { return PyList_CheckExact(value) || PyTuple_CheckExact(value); }
+
+    static bool has_other_attributes(PyObject *record, Py_ssize_t fields) {
+        constexpr unsigned long kHasDict = 1UL << 4;  // Py_TPFLAGS_MANAGED_DICT, which the limited API lacks
+        if ((PyType_GetFlags(Py_TYPE(record)) & kHasDict) == 0) {
+            return false;
+        }
+        const Object attributes(PyObject_GenericGetDict(record, nullptr));
+        return attributes && PyDict_Size(attributes.get()) != fields;
+    }
 
     bool write_fields(PyObject *value, PyObject *parts, int depth) {
         const Py_ssize_t end = PyList_Size(parts);
@@ -205,6 +217,7 @@ class Writer {
     }
 
     PyObject *extension_;
+    bool is_stored_;
     Output output_;
     Packer packer_{output_};
 };
@@ -380,9 +393,9 @@ class Reader {
     PyObject *extension_;
 };
 
-Object pack_message(PyObject *message, PyObject *layout, PyObject *extension) {
+template <bool kIsStored> Object pack(PyObject *message, PyObject *layout, PyObject *extension) {
     try {
-        Writer writer(extension);
+        Writer writer(extension, kIsStored);
         const std::string &bytes = writer.bytes();
         return Object(writer.write(message, layout, 0)
                           ? PyBytes_FromStringAndSize(bytes.data(), static_cast<Py_ssize_t>(bytes.size()))
@@ -424,8 +437,10 @@ template <Object kConvert(PyObject *, PyObject *, PyObject *)> PyMethodDef attem
 }  // namespace
 
 bool add_codec_functions(PyObject *module) {
-    static PyMethodDef functions[] = {
-        attempt<pack_message>("pack_message"), attempt<unpack_message>("unpack_message"), {}};
+    static PyMethodDef functions[] = {attempt<pack<false>>("pack_message"),
+                                      attempt<pack<true>>("pack_stored"),
+                                      attempt<unpack_message>("unpack_message"),
+                                      {}};
     return PyModule_AddFunctions(module, functions) == 0;
 }
 

@@ -119,13 +119,37 @@ def test_a_computed_default_is_stored_before_a_caller_sees_it():
     kit.run(whole())
 
 
-def test_a_row_that_is_older_than_a_computed_default_is_not_read():
+@dataclasses.dataclass
+class Text:
+    text: str
+
+
+@dataclasses.dataclass
+class Drawn(Text):
+    code: uuid.UUID = dataclasses.field(default_factory=uuid.uuid4)
+
+
+@dataclasses.dataclass
+class Imported(Text):
+    code: int = date.today().year
+
+
+@dataclasses.dataclass
+class Stamp:
+    year: int = date.today().year
+
+
+@dataclasses.dataclass
+class Stamped(Text):
+    code: Stamp = dataclasses.field(default_factory=Stamp)
+
+
+@pytest.mark.parametrize("newer", [Drawn, Imported, Stamped])
+def test_a_row_that_is_older_than_a_computed_default_is_not_read(newer):
     def log_class(has_code):
         @dataclasses.dataclass
-        class Entry:
-            text: str
-            if has_code:
-                code: uuid.UUID = dataclasses.field(default_factory=uuid.uuid4)
+        class Entry(newer if has_code else Text):
+            count: int = 1
 
         class Log(motet.Entity, name="logs", followed=["entries"], partitions=1):
             entries: motet.RowList[Entry]

@@ -5,11 +5,13 @@ import collections
 import contextlib
 import dataclasses
 import enum
+import functools
 import socket
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta, timezone
 from typing import Any, NamedTuple
 
+import attrs
 import numpy
 import pydantic
 import pytest
@@ -258,6 +260,54 @@ def test_nothing_mutable_is_shared_after_a_method(durable, hint, make, change):
             if how != "default":
                 await system.entity(Sharer, how).share(how)
             assert await system.entity(Sharer, how).change() == repr([changed] + [make()] * 4)
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("declare", [dataclasses.dataclass, attrs.define, pydantic.dataclasses.dataclass, None])
+@pytest.mark.parametrize("is_in_map", [False, True])
+def test_a_cached_property_of_a_record_ends_with_its_method(declare, is_in_map):
+    class Cart(object if declare else pydantic.BaseModel):
+        prices: list[int]
+
+        @functools.cached_property
+        def total(self) -> int:
+            return sum(self.prices)
+
+    Cart = declare(Cart) if declare else Cart
+
+    class Shop(motet.Entity, name="shops"):
+        carts: dict[int, Cart] if is_in_map else list[Cart] = {0: Cart(prices=[])} if is_in_map else [Cart(prices=[])]
+
+        async def add(self, price: int) -> int:
+            self.carts[0].prices += [price] if price else []
+            return self.carts[0].total
+
+    async def story(kit, system):
+        system.host(Shop)
+        assert [await system.entity(Shop, "a").add(price) for price in (0, 1, 0, 2)] == [0, 1, 1, 3]
+
+    simulate(story)
+
+
+def test_an_undeclared_attribute_of_a_record_does_not_outlast_its_method():
+    class Notes(motet.Entity, name="notes"):
+        visits: list[Visit] = [Visit(SYDNEY)]
+
+        async def note(self, name: str) -> None:
+            setattr(self.visits[0], name, 1)
+
+        async def show(self) -> list[str]:
+            return list(vars(self.visits[0]))
+
+    async def story(kit, system):
+        system.host(Notes)
+        notes = system.entity(Notes, "a")
+        await notes.note("_cache")
+        assert await notes.show() == ["at"]
+        with pytest.raises(motet.Error, match=r"visits\[0\].remark: Visit has no such field"):
+            await notes.note("remark")
+        assert await notes.show() == ["at"]
 
     simulate(story)
 

@@ -39,6 +39,11 @@ def pack_message(
 ) -> bytes | None:
     """Encodes a message. None if it is invalid, or has a value that is neither plain MessagePack nor an extension."""
 
+def pack_stored(
+    state: object, layout: tuple[Any, ...], extension: Callable[[Any], tuple[int, bytes] | None]
+) -> bytes | None:
+    """Does the same, but leaves an inner record with further attributes to its form."""
+
 def unpack_message(payload: bytes | memoryview, layout: tuple[Any, ...], extension: Callable[[int, bytes], Any]) -> Any:
     """Decodes a message. None if the payload is invalid, empty or a view."""
 

@@ -18,9 +18,9 @@ import uuid
 from collections.abc import Iterator
 from typing import Any
 
-from motet._messages.classes import COMPUTED, REQUIRED, VARYING, only_stores_fields, own_annotations
+from motet._messages.classes import COMPUTED, REQUIRED, VARYING, is_typed_dict, only_stores_fields, own_annotations
 from motet._messages.forms import Choice
-from motet._messages.records import Field
+from motet._messages.records import Field, Record
 from motet._messages.settle import forms_in, records_in
 
 _PLAIN = (type(None), bool, int, float, str, bytes, list, dict, set, frozenset, tuple)
@@ -55,6 +55,29 @@ def computed_in_body(cls: type, fields: list[Field], *, trusts_records: bool) ->
         if not is_constant:
             computed.add(name)
     return computed
+
+
+def varying_fields(root: Record) -> Iterator[tuple[Record, Field]]:
+    """Yields the fields in all records of a type whose defaults can differ in another object or process."""
+    records = records_in(root)
+    varying = {
+        each: computed_in_body(each.cls, each.fields, trusts_records=True)
+        | {field.attribute for field in each.fields if field.default is VARYING}
+        for each in records
+    }
+    for record in records:
+        for field in () if is_typed_dict(record.cls) else record.fields:
+            if field.attribute in varying[record] or (
+                _makes_record(field)
+                and any(varying[each] or hasattr(each.cls, "__post_init__") for each in records_in(field.form))
+            ):
+                yield record, field
+
+
+def _makes_record(field: Field) -> bool:
+    """Whether the default can have a record, and so the defaults of that."""
+    is_empty = type(field.default) in _PLAIN and not field.default
+    return field.default is not REQUIRED and not is_empty
 
 
 def _body_of(cls: type) -> ast.AST:

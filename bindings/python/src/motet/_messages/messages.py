@@ -18,6 +18,7 @@ from motet import _native
 from motet._base.errors import InvalidError
 from motet._messages.classes import is_of_library, is_typed_dict
 from motet._messages.codecs import BUILT_IN, codec_of
+from motet._messages.defaults import varying_fields
 from motet._messages.fields import names_of
 from motet._messages.forms import Layout, Records
 from motet._messages.hints import Hints
@@ -83,6 +84,8 @@ class MessageType:
             self.most_levels = hints.most_levels
             if self.codec not in PLAIN:
                 described |= {"type": record.schema(records), "records": records}
+                for owner, field in varying_fields(record) if self.is_stored and self.name.endswith(".row") else ():
+                    next(each for each in records[owner.key] if each["name"] == field.name)["varies"] = True
             elif [field.form.word for field in record.fields] != [PLAIN[self.codec]]:
                 raise TypeError(
                     f"a class for {self.codec} has one field of {PLAIN[self.codec]}, whose value is the payload"

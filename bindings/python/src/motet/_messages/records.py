@@ -5,13 +5,15 @@ Knows how the keys of a map find their fields. Must never know hints, message ty
 
 import contextlib
 import copy
+import functools
+import inspect
 import json
 import sys
 from typing import Any, NamedTuple
 
 from motet._base.errors import describe
 from motet._messages.arrays import ARRAY
-from motet._messages.classes import COMPUTED, REQUIRED, VARYING, is_typed_dict, only_stores_fields
+from motet._messages.classes import COMPUTED, REQUIRED, VARYING, hidden_members, is_typed_dict, only_stores_fields
 from motet._messages.forms import Conversions, Form, Optional, Records, Shape
 from motet._messages.values import TAG, TypeMismatch, expected, fold, within
 
@@ -38,7 +40,7 @@ class Record(Form):
     def __init__(self, cls: Any, key: str) -> None:
         self.cls, self.what = cls, cls.__name__
         #: Its name among the records of a schema.
-        self._key = key
+        self.key = key
         self._shape: list[Any] | None = None
         self._parts: list[Any] | None = None
         #: An object of a generic model of pydantic need not have the class with the arguments.
@@ -59,6 +61,13 @@ class Record(Form):
         ]
         #: Whether its constructor can change or refuse a value.
         self.can_change = not is_typed_dict(self.cls) and not only_stores_fields(self.cls)
+        self._attributes = frozenset({*(field.attribute for field in fields), *hidden_members(self.cls)})
+        #: attrs keeps a cached property in such a slot.
+        self._has_other_slots = any(
+            inspect.ismemberdescriptor(member) and name not in self._attributes and not name.startswith("__")
+            for base in self.cls.__mro__
+            for name, member in vars(base).items()
+        )
 
     def read(self, value: Any) -> Any:
         if type(value) is not dict:
@@ -167,16 +176,28 @@ class Record(Form):
                 written[name] = item if type(item) in as_it_is else write(item)
         except (AttributeError, TypeError, ValueError) as error:
             raise within(f".{name}", error) from None
+        if self._has_other_slots or not self._attributes.issuperset(getattr(value, "__dict__", ())):
+            self._note_other_attributes(value)
         return written
+
+    def _note_other_attributes(self, value: Any) -> None:
+        """A load drops a cache, and lets the constructor set its attributes again. Any other one would be lost."""
+        Conversions.note()
+        if Conversions.are_checked.get() and not self.can_change:
+            for name in getattr(value, "__dict__", {}).keys() - self._attributes:
+                if name[0] != "_" and not isinstance(getattr(self.cls, name, None), functools.cached_property):
+                    raise TypeMismatch(
+                        f"{self.what} has no such field, so it would never be stored: declare it", f".{name}"
+                    )
 
     def inner_forms(self) -> list[Form]:
         return [field.form for field in self.fields]
 
     def schema(self, records: Records) -> Any:
-        if self._key not in records:
-            described = records[self._key] = []
+        if self.key not in records:
+            described = records[self.key] = []
             described += [_schema_of(field, records) for field in self.fields]
-        return {"record": self._key}
+        return {"record": self.key}
 
     def shape(self) -> Shape:
         if self._shape is None and only_stores_fields(self.cls):
@@ -190,7 +211,7 @@ class Record(Form):
         is_made_plainly = (
             cls.__new__ is object.__new__ and type(cls).__call__ is type.__call__ and not hasattr(cls, "__del__")
         )
-        if self._parts is None and is_made_plainly and only_stores_fields(cls):
+        if self._parts is None and is_made_plainly and only_stores_fields(cls) and not self._has_other_slots:
             self._parts = [cls]  # before the fields, which can contain this class
             self._parts += [(sys.intern(field.attribute), field.name, field.form.layout()) for field in self.fields]
         return self._parts

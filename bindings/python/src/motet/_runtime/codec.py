@@ -286,7 +286,7 @@ class Codec:
             encode = lambda fields, encode=encode: encode(*fields.values())  # type: ignore[misc]  # noqa: E731
         elif known.codec == "json":
             encode = lambda fields: self._pack_json(fields, known)  # noqa: E731
-        layout, pack_message = known.layout, _native.pack_message
+        layout, pack_message = known.layout, _native.pack_stored if known.is_stored else _native.pack_message
 
         def encode_fields(message: Any) -> bytes:
             if layout is not None and (packed := pack_message(message, layout, _as_extension)) is not None:
@@ -467,7 +467,7 @@ class StateCodec:
         return any(stored.isdisjoint(map(fold, (field.name, *field.was))) for field in wanted)
 
     def encode(self, entity: object) -> bytes:
-        if self._layout and (packed := _native.pack_message(entity, self._layout, _as_extension)) is not None:
+        if self._layout and (packed := _native.pack_stored(entity, self._layout, _as_extension)) is not None:
             return packed
         return bytes(self._encode(self._type.cls(**{name: getattr(entity, name) for name in self._fields})))
 
@@ -477,7 +477,7 @@ class StateCodec:
         Raises ValueError for a value that can be written, but not read.
         """
         mark = _CONVERSIONS[0]
-        data = (self._layout and _native.pack_message(entity, self._layout, _as_extension)) or self.encode(entity)
+        data = (self._layout and _native.pack_stored(entity, self._layout, _as_extension)) or self.encode(entity)
         if _CONVERSIONS[0] is not mark:
             with Conversions.are_checked.set(True):
                 self.encode(entity)
