@@ -1,17 +1,12 @@
 package dev.motet;
 
-import java.lang.reflect.Array;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -23,9 +18,8 @@ final class StoredFields {
     final Class<?> type;
     private final String name;
     private final java.lang.reflect.Field[] fields;
-    private final Object[] usualValues; // Those of a sample.
-    private final byte[] usualInitial; // Their payload, which most instances share.
-    private final Set<Integer> computed = ConcurrentHashMap.newKeySet(); // The fields whose defaults must be stored.
+    private final byte[] usualInitial; // The payload of a sample, which most instances share.
+    private final int[] computed; // The fields whose defaults must be stored.
 
     /** Fails with INVALID if the class does not follow the rules. isUntouched: only its constructors have set the fields. */
     StoredFields(Methods methods, Entity<?> sample, boolean isUntouched) {
@@ -41,26 +35,11 @@ final class StoredFields {
         fields = stored.toArray(java.lang.reflect.Field[]::new);
         state = new Layout(methods.name, type.getName(), parts, Map.of(), true);
         collections.forEach(collection -> collection.in(sample));
-        usualValues = read(sample);
-        usualInitial = encodeValues(Encoder.forState(), usualValues);
-        Predicate<String> mayCompute = Constructors.mayCompute(type);
-        IntStream.range(0, fields.length)
-                .filter(i -> mayCompute.test(fields[i].getName()) || !isUntouched && !isEmpty(usualValues[i]))
-                .forEach(computed::add);
-    }
-
-    private static boolean isEmpty(Object value) {
-        return switch (value) {
-            case null -> true;
-            case Boolean truth -> !truth;
-            case Number number -> number.doubleValue() == 0;
-            case String text -> text.isEmpty();
-            case Duration duration -> duration.isZero();
-            case Optional<?> optional -> optional.isEmpty();
-            case Collection<?> items -> items.isEmpty();
-            case Map<?, ?> map -> map.isEmpty();
-            default -> value.getClass().isArray() && Array.getLength(value) == 0;
-        };
+        usualInitial = encode(sample);
+        Predicate<String> mayCompute = isUntouched ? Constructors.mayCompute(type) : _ -> true;
+        computed = IntStream.range(0, fields.length)
+                .filter(i -> mayCompute.test(fields[i].getName()))
+                .toArray();
     }
 
     private void addFields(Class<?> owner, List<java.lang.reflect.Field> stored, List<Shape.Part> parts) {
@@ -111,31 +90,21 @@ final class StoredFields {
         return state.encode(out, state.make(values), "the fields cannot be stored: ");
     }
 
-    /**
-     * Returns the fields of a new instance as a payload. A factory can set them too, so one that differs from the sample counts as
-     * computed from now on.
-     */
+    /** Returns the fields of a new instance as a payload. */
     byte[] initialOf(Entity<?> entity) {
         byte[] initial = encode(entity);
-        if (Arrays.equals(initial, usualInitial)) {
-            return usualInitial;
-        }
-        Object[] values = read(entity);
-        IntStream.range(0, fields.length)
-                .filter(i -> !computed.contains(i) && !isEqual(state.form.formOf(i), values[i], usualValues[i]))
-                .forEach(computed::add);
-        return initial;
+        return Arrays.equals(initial, usualInitial) ? usualInitial : initial;
     }
 
     /** Returns whether the next instance could begin with other values. */
     boolean hasComputed() {
-        return !computed.isEmpty();
+        return computed.length > 0;
     }
 
     /** Returns whether a payload lacks a field that has a computed default. */
     boolean lacksComputed(byte[] payload, Function<String, ActorRef> refs) {
         Object[] stored = decode(payload, refs);
-        return computed.stream().anyMatch(i -> stored[i] == RecordForm.MISSING);
+        return Arrays.stream(computed).anyMatch(i -> stored[i] == RecordForm.MISSING);
     }
 
     /**
@@ -175,15 +144,6 @@ final class StoredFields {
                 defaults = decode(initial, refs);
             }
             write(entity, i, values[i] == RecordForm.MISSING ? defaults[i] : values[i]);
-        }
-    }
-
-    private static boolean isEqual(Form form, Object one, Object other) {
-        try {
-            return Arrays.equals(
-                    new Encoder(false).writePayload(form, one), new Encoder(false).writePayload(form, other));
-        } catch (TypeMismatch | MotetException unfit) {
-            return false;
         }
     }
 

@@ -306,17 +306,18 @@ class ComputedDefaultTest {
     }
 
     @Test
-    void whatAFactorySetsIsComputedUnlessItIsEmpty() throws Exception {
+    void whatAFactorySetsIsComputedEvenIfItIsZero() throws Exception {
         TestKit.run(1, kit -> {
             deploy(() -> new WithYear());
             customer("constant").look();
             deploy(inYear(0));
-            customer("empty").look();
+            assertEquals("0", customer("zero").look());
             deploy(inYear(2027));
+            assertEquals("0", customer("zero").look());
             assertEquals("2027", customer("ada").look());
             deploy(inYear(2028));
             assertEquals("2027", customer("ada").look());
-            assertEquals(List.of("ada"), storedKeys());
+            assertEquals(List.of("ada", "zero"), storedKeys());
         });
     }
 
