@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
-	"sync"
 
 	"motet.dev/motet/internal/property"
-	"motet.dev/motet/internal/value"
 )
 
 // Entity is a class of entities. NewEntity returns it.
@@ -56,13 +54,13 @@ func (e *Entity[T]) Host(system *System, create func() T, options ...HostOptions
 //
 // create makes each instance, with its connections and the initial values of its fields. A field keeps that value if the stored
 // state lacks it. If T is a pointer, create can be nil, which stands for the zero struct. If T is an interface, Props calls it
-// once, to learn the fields, and for a durable class once more. An initial value that is not zero or empty is saved when the instance
-// starts, because it may be computed. Declare a constant with the tag `default:"3"` instead, so that a read stores nothing.
+// once, to learn the fields. Motet cannot see whether create computes a value, as it does with a random one, so all fields are saved
+// when the instance starts. With nil, or if the struct embeds ConstantDefaults, a read stores nothing.
 //
 // Starting it returns ErrInvalid if a state cannot contain an exported field, if it would lose a field that is unexported or hidden
 // from JSON, if OpenToClients names an unknown method, or if a class with rows is not durable.
 func (e *Entity[T]) Props(create func() T) Props {
-	c := e.class
+	c, isCustom := e.class, create != nil
 	create, err := orZero(create)
 	if err != nil {
 		return Props{Settings: map[string]string{}, invalid: err}
@@ -78,20 +76,10 @@ func (e *Entity[T]) Props(create func() T) Props {
 	if err != nil {
 		return Props{Settings: map[string]string{}, invalid: err}
 	}
-	var once sync.Once
-	var sampled *value.Defaults
-	defaults := func() *value.Defaults {
-		once.Do(func() {
-			if sample := (object{class: c, instance: create()}); sample.noteInitial() == nil {
-				sampled = sample.layout.fields.DefaultsOf(sample.fields, sample.initial)
-			}
-		})
-		return sampled
-	}
-	props := Props{New: func() Actor { return &object{class: c, instance: create(), defaults: defaults} }, class: c}
+	computes := isCustom && c.isDurable() && !goType.Implements(reflect.TypeFor[hasConstantDefaults]()) && l.fields.LacksField(nil)
+	props := Props{New: func() Actor { return &object{class: c, instance: create(), hasComputed: computes} }, class: c}
 	if c.isDurable() {
 		props.declare = func(s *System) error {
-			defaults()
 			_, err := s.declareState(l)
 			return err
 		}
@@ -100,6 +88,14 @@ func (e *Entity[T]) Props(create func() T) Props {
 	return props.with(c.properties("durable."), property.Set{"class": c.name}.Put("durable", c.isDurable()).
 		Put("durable.row-lists", lists).Put("durable.row-maps", maps).Put("durable.indexes", strings.Join(c.options.Indexes, ";")))
 }
+
+// ConstantDefaults promises that the function which creates the instances of a class always gives the stored fields the same values.
+// Embed it in the struct, so that a read of a new key stores nothing.
+type ConstantDefaults struct{}
+
+type hasConstantDefaults interface{ constantDefaults() }
+
+func (ConstantDefaults) constantDefaults() {}
 
 // orZero replaces nil by a function that creates the zero struct.
 func orZero[T any](create func() T) (func() T, error) {

@@ -25,8 +25,8 @@ type object struct {
 	initial, saved []byte
 	// isLoaded is false until the stored state has been read, and after a read has failed.
 	isLoaded bool
-	// defaults tells which initial values are computed. It is nil once it is known that none of this instance must be stored.
-	defaults func() *value.Defaults
+	// hasComputed is true while the initial values of this instance must be stored.
+	hasComputed bool
 	// lacksDefault is true while the state lacks a default that the next instance could compute differently.
 	lacksDefault bool
 	// dirty is true from the start of a method until its changes are saved.
@@ -157,14 +157,14 @@ func (o *object) PostRestart(ctx *Context, reason *Error) error {
 		return o.runHook(ctx, "PostRestart", reflect.ValueOf(reason))
 	case o.has("PreStart"):
 		return o.runHook(ctx, "PreStart")
-	case o.defaults != nil: // to store its computed defaults
+	case o.hasComputed: // to store its computed defaults
 		return o.run(ctx, func() error { return nil }, nil)
 	}
 	return nil
 }
 
 func (o *object) PreRestart(ctx *Context, reason *Error) error {
-	o.defaults, o.lacksDefault = nil, false
+	o.hasComputed, o.lacksDefault = false, false
 	o.leaveFields(ctx)
 	if o.has("PreRestart") {
 		return o.runHook(ctx, "PreRestart", reflect.ValueOf(reason))
@@ -173,7 +173,7 @@ func (o *object) PreRestart(ctx *Context, reason *Error) error {
 }
 
 func (o *object) PostStop(ctx *Context) error {
-	o.defaults, o.lacksDefault = nil, false           // A stop must not bring a deleted state back.
+	o.hasComputed, o.lacksDefault = false, false      // A stop must not bring a deleted state back.
 	if int(ctx.record.number) == raw.TYPE_POST_STOP { // and not in place of PreRestart, whose changes do not count
 		defer o.leaveFields(ctx)
 	}
@@ -229,9 +229,8 @@ func (o *object) start(ctx *Context) (err error) {
 	}
 	if err != nil {
 		o.layout = nil
-	} else if ctx.step == nil || o.defaults() == nil || !o.defaults().Compare(o.fields, o.initial) {
-		o.defaults = nil
 	}
+	o.hasComputed = o.hasComputed && ctx.step != nil
 	return err
 }
 
@@ -309,7 +308,7 @@ func (o *object) load(ctx *Context) error {
 
 func (o *object) loadStored(ctx *Context) (err error) {
 	actor, step := ctx.step.actor.handle, ctx.step.number
-	o.lacksDefault = o.defaults != nil
+	o.lacksDefault = o.hasComputed
 	defer func() { o.isLoaded = err == nil }()
 	if number := raw.Step_state_type(actor, step); number == 0 {
 		err = o.decode(ctx, o.initial)
@@ -319,8 +318,8 @@ func (o *object) loadStored(ctx *Context) (err error) {
 			return err
 		}
 		takeBytes(stored, func(data []byte) {
-			if err = o.decodeStored(ctx, number, data); err == nil && o.defaults != nil {
-				o.lacksDefault = o.defaults().LacksComputed(data)
+			if err = o.decodeStored(ctx, number, data); err == nil && o.hasComputed {
+				o.lacksDefault = o.layout.fields.LacksField(data)
 			}
 		})
 	}

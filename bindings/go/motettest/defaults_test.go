@@ -16,7 +16,11 @@ type (
 		Look(*motet.EntityContext) (int, error)
 		Show(*motet.EntityContext, func(int) error) error
 	}
-	// plainCustomer is the first release, and codedCustomer gains a field with a computed default.
+	// constantCustomer is the first release, and codedCustomer gains a field with a computed default.
+	constantCustomer struct {
+		plainCustomer
+		motet.ConstantDefaults
+	}
 	plainCustomer struct {
 		Visits int  `default:"1"`
 		code   *int `msgpack:"-"`
@@ -63,7 +67,7 @@ func TestComputedDefaultIsStoredBeforeACallerSeesIt(t *testing.T) {
 			return seen
 		}
 
-		deploy(func() customer { return &plainCustomer{Visits: 1, code: new(int)} })
+		deploy(func() customer { return &constantCustomer{plainCustomer: plainCustomer{code: new(int)}} })
 		do("old", customer.Visit)
 		look("reader")
 		deploy(withCode)
@@ -80,29 +84,25 @@ func TestComputedDefaultIsStoredBeforeACallerSeesIt(t *testing.T) {
 
 var members = motet.NewEntity[*member]("members", onePartition)
 
-type member struct {
-	Limit   int `default:"3"`
-	Notes   []string
-	Counts  map[string]int
-	Address *struct{ Lines []string }
-	Year    int
-}
+type member struct{ Year int }
 
 func (m *member) Since(*motet.EntityContext) (int, error) { return m.Year, nil }
 
-func TestOnlyAnEmptyOrDeclaredDefaultIsConstant(t *testing.T) {
+func TestWhatAFunctionSetsIsStoredEvenIfItIsZero(t *testing.T) {
 	inKit(t, "years", func(f *fixture) {
 		since := func(key string, year int) (int, error) {
 			f.restart()
-			f.must(members.Host(f.system, func() *member {
-				return &member{Notes: []string{}, Counts: map[string]int{}, Address: &struct{ Lines []string }{[]string{}}, Year: year}
-			}))
+			f.must(members.Host(f.system, func() *member { return &member{year} }))
 			return motet.Call(members.Get(f.system, key), (*member).Since).Ask(f.ctx)
 		}
-		f.is("0 <nil>")(since("reader", 0))
+		f.is("0 <nil>")(since("zero", 0))
+		f.is("0 <nil>")(since("zero", 2027))
 		f.is("2027 <nil>")(since("ada", 2027))
 		f.is("2027 <nil>")(since("ada", 2028))
+		f.restart()
+		f.must(members.Host(f.system, nil))
+		f.is("0 <nil>")(motet.Call(members.Get(f.system, "reader"), (*member).Since).Ask(f.ctx))
 		page, err := f.system.StoredKeys(f.ctx, "members", motet.ListKeys{})
-		f.is("[ada] <nil>")(page.Keys, err)
+		f.is("[ada zero] <nil>")(page.Keys, err)
 	})
 }

@@ -58,16 +58,19 @@ type (
 		j     *journal `msgpack:"-"`
 	}
 	player struct {
+		motet.ConstantDefaults
 		Total int
 		j     *journal `msgpack:"-"`
 	}
 	firstCard  struct{ j *journal }
 	secondCard struct{ j *journal }
 	firstTill  struct {
+		motet.ConstantDefaults
 		Paid int
 		j    *journal `msgpack:"-"`
 	}
 	secondTill struct {
+		motet.ConstantDefaults
 		Paid     int
 		Currency string
 		j        *journal `msgpack:"-"`

@@ -21,6 +21,7 @@ var (
 
 type (
 	wallet struct {
+		motet.ConstantDefaults
 		Balance int `was:"cents"`
 		Limit   int `default:"50"`
 		Notes   []string

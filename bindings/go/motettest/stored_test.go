@@ -208,25 +208,3 @@ func TestNothingMutableIsSharedAfterAMethod(t *testing.T) {
 		})
 	}
 }
-
-var patients = motet.NewEntity[*patient]("patients", onePartition)
-
-type patient struct{ IsTreated bool }
-
-func (p *patient) Group(*motet.EntityContext) (bool, error) { return p.IsTreated, nil }
-
-func TestDefaultThatHasDifferedOnceIsStoredEvenIfItEqualsTheSample(t *testing.T) {
-	inKit(t, "groups", func(f *fixture) {
-		groups := func(isTreated bool) (seen []bool) {
-			f.restart()
-			f.must(patients.Host(f.system, func() *patient { isTreated = !isTreated; return &patient{isTreated} }))
-			for key := range 4 {
-				group, err := motet.Call(patients.Get(f.system, strconv.Itoa(key)), (*patient).Group).Ask(f.ctx)
-				f.must(err)
-				seen = append(seen, group)
-			}
-			return seen
-		}
-		f.is(fmt.Sprint(groups(false)))(groups(true))
-	})
-}

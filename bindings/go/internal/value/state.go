@@ -1,6 +1,9 @@
 package value
 
-import "reflect"
+import (
+	"reflect"
+	"slices"
+)
 
 // State converts the exported fields of a struct that is an entity. It leaves the other fields as they are.
 type State struct{ *Form }
@@ -56,4 +59,21 @@ func (s State) Decode(data, initial []byte, into reflect.Value, refs Refs) error
 		f.find(into, true).Set(f.find(decoded, true))
 	}
 	return err
+}
+
+// LacksField returns whether a stored state, which Decode has accepted, lacks one of the fields.
+func (s State) LacksField(stored []byte) bool {
+	r, has := &reader{data: stored}, make([]bool, len(s.record.fields))
+	if h, err := r.next(); err == nil && h.kind == kindMap {
+		for range h.number {
+			name, _, err := r.key(1)
+			if found, known := lookUp(s.record.byName, name); known {
+				has[found.index] = true
+			}
+			if err != nil || r.skipNext(1) != nil {
+				break
+			}
+		}
+	}
+	return slices.Contains(has, false)
 }

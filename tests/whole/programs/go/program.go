@@ -28,6 +28,7 @@ var (
 
 type (
 	Cell struct {
+		motet.ConstantDefaults
 		Count, Stops  int64
 		Last          *time.Time      // Each step gives it a zone, which the store drops.
 		One, Other    map[string]bool // Each step makes them one map, which a load does not.
