@@ -76,7 +76,7 @@ struct Hosted : Account {
     Script *script;
     int cache = 0;
     MOTET_FIELDS(balance, notes, partner)
-    MOTET_CONSTANT_DEFAULTS(balance)
+    MOTET_CONSTANT_DEFAULTS(balance, notes, partner)
     MOTET_NOT_SENT(script, cache)
     MOTET_OPTIONS(Hosted, .partitions = 2)
 };
@@ -124,9 +124,7 @@ class CppMethods : public testing::Test {
 
     template <class Class = Hosted> void host(const motet::HostOptions &options = {}) {
         start();
-        auto props = motet::actor<Class>(&script);
-        --script.instances;  // their sample
-        system->host(std::move(props), options);
+        system->host(motet::actor<Class>(&script), options);
     }
 
     void crash_and_host() {
@@ -204,8 +202,8 @@ struct WithCode : Customer {
     motet::Generator<int> show() const { co_yield code; }
 };
 
-struct WithoutSample : WithCode {
-    explicit WithoutSample(motet::Context &) {}
+struct WithContext : WithCode {
+    explicit WithContext(motet::Context &) {}
 };
 
 TEST_F(CppMethods, ComputedDefaultIsStoredBeforeACallerSeesIt) {
@@ -225,7 +223,7 @@ TEST_F(CppMethods, ComputedDefaultIsStoredBeforeACallerSeesIt) {
     customer("back").call<&Customer::leave>().ask(patience).get();
     std::vector<int> seen{look("back"), look("new"), look("old")};
     seen.push_back(customer("stream").call<&Customer::show>().stream(patience).next().get().value());
-    deploy(motet::actor<WithoutSample>());
+    deploy(motet::actor<WithContext>());
     seen.insert(seen.end(), {look("newer"), look("older")});
 
     deploy(motet::actor<WithCode>());
@@ -233,29 +231,6 @@ TEST_F(CppMethods, ComputedDefaultIsStoredBeforeACallerSeesIt) {
               (std::vector<std::string>{"back", "new", "newer", "old", "older", "stream"}));
     EXPECT_EQ(seen,
               (std::vector{look("back"), look("new"), look("old"), look("stream"), look("newer"), look("older")}));
-}
-
-struct WithCoin : Customer {
-    static inline int tosses = 0;
-    int side = ++tosses % 2;
-    MOTET_FIELDS(visits, side)
-
-    int look() const { return side; }
-};
-
-TEST_F(CppMethods, DefaultThatHasDifferedOnceIsStoredEvenIfItEqualsTheSample) {
-    const auto sides = [&](int tosses) {
-        start();
-        WithCoin::tosses = tosses;
-        system->host(motet::actor<WithCoin>());
-        std::vector<int> seen;
-        for (const char *key : {"a", "b", "c", "d"}) {
-            seen.push_back(system->entity<Customer>(key).call<&Customer::look>().ask(patience).get());
-        }
-        return seen;
-    };
-    const std::vector<int> before = sides(0);
-    EXPECT_EQ(sides(1), before);
 }
 
 int this_year = 0;
@@ -288,17 +263,17 @@ struct WithYear : motet::Entity {
     MOTET_METHODS(WithYear, "years", (look))
 };
 
-TEST_F(CppMethods, OnlyAnEmptyValueOrAConstantExpressionIsAConstantDefault) {
+TEST_F(CppMethods, OnlyAConstantExpressionIsAConstantDefault) {
     const auto look = [&](const char *key, int year) {
         start();
         this_year = year;
         system->host<WithYear>();
         return system->entity<WithYear>(key).call<&WithYear::look>().ask(patience).get();
     };
-    EXPECT_EQ(look("reader", 0), 0);
+    EXPECT_EQ(look("zero", 0), 0);
+    EXPECT_EQ(look("zero", 2027), 0);
     EXPECT_EQ(look("ada", 2027), 2027);
     EXPECT_EQ(look("ada", 2028), 2027);
-    EXPECT_EQ(system->stored_keys("years", {}, patience).get().keys, std::vector<std::string>{"ada"});
 
     system->host(motet::actor<WithConstants>());
     system->entity<Customer>("reader").call<&Customer::look>().ask(patience).get();
@@ -404,6 +379,31 @@ TEST_F(CppMethods, DefaultOfAnInnerStructIsStoredEvenIfItSeldomDiffers) {
         system->host(motet::actor<WithDatedItems>());
         EXPECT_EQ(system->entity<Customer>("old").call<&Customer::look>().ask(patience).get(), 2027);
     }
+}
+
+template <class Line> struct Diary : motet::Entity {
+    motet::RowList<Line> lines;
+    MOTET_ROWS(lines)
+
+    void write() { lines.append({}); }
+    motet::Coroutine<int> count() const { co_return (co_await lines.get(1))->count; }
+    MOTET_METHODS(Diary, "diaries", (write), (count))
+};
+
+struct ItemOfAFixedYear : WithDatedItems::Item {
+    MOTET_CONSTANT_DEFAULTS(year)
+};
+
+TEST_F(CppMethods, RowIsNotReadWithADefaultThatMayDifferInTheNextProcess) {
+    const auto diary = [&]<class Line>(Line) {
+        start();
+        system->host<Diary<Line>>();
+        return system->entity<Diary<Line>>("ada");
+    };
+    diary(PlainItem()).call<&Diary<PlainItem>::write>().ask(patience).get();
+    EXPECT_EQ(diary(ItemOfAFixedYear()).call<&Diary<ItemOfAFixedYear>::count>().ask(patience).get(), 1);
+    EXPECT_THROW(diary(WithDatedItems::Item()).call<&Diary<WithDatedItems::Item>::count>().ask(patience).get(),
+                 motet::Error);
 }
 
 TEST_F(CppMethods, CallsHaveTheTypesAndSchemasOfAllLanguages) {

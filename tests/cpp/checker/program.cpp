@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <variant>
 
@@ -125,7 +126,18 @@ struct LosesRows : Bank {
     MOTET_ROWS(limits)
 };
 
+struct KeepsAddresses : Bank {
+    std::set<std::shared_ptr<int>> numbers;
+    MOTET_FIELDS(numbers)
+};
+struct KeepsAddressesInKeys : Bank {
+    std::map<std::pair<int, std::shared_ptr<bool>>, int> counts;
+    MOTET_FIELDS(counts)
+};
+
 void hosts(motet::System &system) {
+    system.host<KeepsAddresses>();                                       // error: store its value
+    system.host<KeepsAddressesInKeys>();                                 // error: store its value
     system.host<LosesField>();                                           // error: would be lost
     system.host<LosesOneField>();                                        // error: would be lost
     system.host<NeverReceives>();                                        // error: add the type to Messages

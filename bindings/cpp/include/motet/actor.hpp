@@ -129,10 +129,6 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
                         "as a const reference, after an optional motet::Context &");
     if constexpr (check_class<Class>(typename ListedMessages<Class>::type()) && check_entity<Class>() && fits) {
         constexpr bool is_constant = ConstantEntity<Class, Arguments...>;
-        if constexpr (is_entity<Class> && HasFields<Class> && !is_constant && lends &&
-                      !std::is_constructible_v<Class, Context &, const Arguments &...>) {
-            note_sample<Class>(arguments...);
-        }
         auto make = [... kept = std::move(arguments)](Context &context) mutable {
             return construct<Class>(
                 context, static_cast<std::conditional_t<lends, const Arguments &, Passed<Arguments>>>(kept)...);

@@ -63,6 +63,7 @@
 
 // Lists the fields whose initial values are always the same, so that a read of a new key need not store them:
 // MOTET_CONSTANT_DEFAULTS(limit). Use it in the public part of a class whose constructor the compiler cannot evaluate.
+// In such a struct for rows, it lists the defaults that an older row may be read with.
 #define MOTET_CONSTANT_DEFAULTS(...)                                                                                   \
     [[maybe_unused]] static constexpr std::string_view motet_constant_defaults = #__VA_ARGS__;
 
@@ -137,12 +138,12 @@ inline const motet_ref_t *running_method(const char *what) {
 // even through a pointer, because they are not compared after it. Caches and connections go into MOTET_NOT_SENT.
 // What keeps growing goes into MOTET_ROWS (motet/rows.hpp).
 //
-// After each method, no std::shared_ptr in the fields shares its content, not even with a cache.
+// After each method, no std::shared_ptr in the fields shares its content, not even with a cache. A set or the key of
+// a map cannot have a pointer.
 //
 // An initial value such as a random code is stored when the instance starts, so that it does not change later. Only a
-// constant is not: a value that is zero, empty or in MOTET_CONSTANT_DEFAULTS, or each value if `Class()` is a constant
-// expression and the props have no arguments. For any other class, the props construct one more object, because a
-// random value can be zero.
+// constant is not: a field in MOTET_CONSTANT_DEFAULTS, or each field if `Class()` is a constant expression and the
+// props have no arguments.
 class Entity {
   public:
     // A class lists other messages as an actor class does (motet/behavior.hpp), such as those of a timer or the hooks

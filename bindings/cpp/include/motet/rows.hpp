@@ -117,8 +117,11 @@ template <class Value, class Id> class Collection {
 
     template <class Store> void add(Value value, Store store) {
         or_drop_step(self(), [&] {
-            const Returned<Value> row{std::move(value)};
-            check(encode(row, name(), [&](Bytes bytes) { return store(self(), bytes); }));
+            Returned<Value> row{std::move(value)};
+            check(encode(row, name(), [&](Bytes bytes) {
+                decode_into(row, motet_context_system(current_context), bytes, name());  // a read must not fail
+                return store(self(), bytes);
+            }));
         });
     }
 

@@ -26,12 +26,26 @@ namespace motet::detail {
 template <class Value>
 concept Constant = requires { typename std::bool_constant<(static_cast<void>(Value()), true)>; };
 
+// Which fields are in MOTET_CONSTANT_DEFAULTS.
+template <class Value>
+inline constexpr auto declared_constants = [] {
+    std::array<bool, fields_of<Value>.size()> are_listed{};
+    if constexpr (requires { Value::motet_constant_defaults; }) {
+        const auto members = split_names<fields_of<Value>.size()>(Value::motet_field_names);
+        for (std::size_t i = 0; i != members.size(); ++i) {
+            are_listed[i] = position_in(Value::motet_constant_defaults, members[i]) >= 0;
+        }
+    }
+    return are_listed;
+}();
+
 // Writes the JSON text of one schema.
 class Schema {
   public:
     template <Sendable T> MOTET_DETAIL_RARELY static std::string of() {
         constexpr std::string_view codec = codec_of<T>();
         Schema schema(message_name<T>::value);
+        schema.is_of_rows_ = requires { T::row_type; };
         schema.former_names(options_of<T>.was);
         schema.add(options_of<T>.receive_only ? R"(,"receive-only":true)" : "");
         if constexpr (requires { message_name<T>::reply; }) {
@@ -49,11 +63,12 @@ class Schema {
     // For the items of a follower, which need no name of their own.
     template <class Item> MOTET_DETAIL_RARELY static std::string of_reader() {
         Schema schema("followed");
+        schema.is_of_rows_ = true;
         schema.add(R"(,"type":)").type<Item>();
         return schema.finish();
     }
 
-    // Whether a struct inside a value has a default that is neither a constant nor empty.
+    // Whether a struct inside a value has a default that may be computed.
     template <class Value> MOTET_DETAIL_RARELY static bool has_computed_parts() {
         Schema schema("");
         schema.type<Value>();
@@ -262,7 +277,7 @@ class Schema {
                 if constexpr (requires { Value::motet_computes_defaults; }) {
                     add(R"(,"computed-default":true)");
                 } else if (fields_of<Value>[i].has_default) {
-                    default_value(&write_default<Value>, i, Constant<Value>);
+                    default_value(&write_default<Value>, i, Constant<Value> || declared_constants<Value>[i]);
                 }
             }
             add("}");
@@ -302,14 +317,14 @@ class Schema {
         const std::string value = json();
         const bool varies = value != json();
         add(value.empty() || varies ? R"(,"computed-default":true)" : R"(,"default":)" + value);
-        add(varies ? R"(,"varies":true)" : "");
-        const bool is_empty = std::string_view(R"( 0 0.0 false null "" [] {} )").contains(" " + value + " ");
-        has_computed_parts_ = has_computed_parts_ || varies || !(is_constant || is_empty);
+        add(varies || (is_of_rows_ && !is_constant) ? R"(,"varies":true)" : "");
+        has_computed_parts_ = has_computed_parts_ || varies || !is_constant;
     }
 
     std::string text_;
     std::vector<Record> records_;
     bool has_computed_parts_ = false;
+    bool is_of_rows_ = false;  // a read cannot store their defaults
 };
 
 using MakeSchema = std::string (*)();

@@ -7,8 +7,6 @@
 #include <motet/scanner.hpp>
 
 #include <algorithm>
-#include <array>
-#include <atomic>
 #include <cstdint>
 #include <new>
 #include <string>
@@ -62,15 +60,19 @@ template <class Value> std::string encoding(const Value &value, const char *name
 template <class Value>
 inline constexpr bool has_parts =
     form_of<Value> == Form::optional || form_of<Value> == Form::variant || form_of<Value> == Form::list ||
-    form_of<Value> == Form::map || form_of<Value> == Form::tuple || form_of<Value> == Form::record;
+    form_of<Value> == Form::set || form_of<Value> == Form::map || form_of<Value> == Form::tuple ||
+    form_of<Value> == Form::record || form_of<Value> == Form::adapted;
 template <class Value> inline constexpr bool has_parts<const Value> = false;
 template <> inline constexpr bool has_parts<std::monostate> = false;
 
 // Gives each std::shared_ptr inside a value a content of its own, as a load would. All other parts stay in their place.
-template <class Value> void unshare(Value &value, motet_system_t *system, const char *name) {
-    [[maybe_unused]] const auto each = [&](auto &...parts) { (detail::unshare(parts, system, name), ...); };
+// is_key: the value is in an item of a set or a key of a map. That variant only checks the types, and is never called.
+template <bool is_key = false, class Value> void unshare(Value &value, motet_system_t *system, const char *name) {
+    [[maybe_unused]] const auto each = [&](auto &...parts) { (detail::unshare<is_key>(parts, system, name), ...); };
     if constexpr (!has_parts<Value>) {
     } else if constexpr (form_of<Value> == Form::optional) {
+        static_assert(!is_key || std::is_same_v<Value, std::optional<ContentOf<Value>>>,
+                      "a pointer in a set or in the key of a map has another address after a load; store its value");
         if constexpr (requires { value.use_count(); }) {
             if (value.use_count() > 1) {
                 return decode_into(value, system, as_bytes(encoding(value, name)), name);
@@ -78,6 +80,11 @@ template <class Value> void unshare(Value &value, motet_system_t *system, const 
         }
         if (value) {
             each(*value);
+        }
+    } else if constexpr (form_of<Value> == Form::adapted) {
+        if constexpr (std::is_default_constructible_v<Value>) {  // an adaptor can refuse what it has written
+            Value loaded{};
+            decode_into(loaded, system, as_bytes(encoding(value, name)), name);
         }
     } else if constexpr (form_of<Value> == Form::variant) {
         std::visit(each, value);
@@ -87,8 +94,9 @@ template <class Value> void unshare(Value &value, motet_system_t *system, const 
         if constexpr (HasFields<Value>) {
             value.motet_use_fields(each);
         }
-    } else if constexpr (form_of<Value> == Form::map) {
-        if constexpr (has_parts<typename Value::mapped_type>) {
+    } else if constexpr (form_of<Value> == Form::set || form_of<Value> == Form::map) {
+        static_cast<void>(&detail::unshare<true, typename Value::key_type>);
+        if constexpr (requires { requires has_parts<typename Value::mapped_type>; }) {
             for (auto &&entry : value) {
                 each(entry.second);
             }
@@ -97,65 +105,6 @@ template <class Value> void unshare(Value &value, motet_system_t *system, const 
         for (auto &item : value) {
             each(item);
         }
-    }
-}
-
-// Whether an initial value is empty, or that of a new object which the compiler can make.
-template <class Value> bool is_constant(const Value &value) {
-    if constexpr (std::is_empty_v<Value>) {
-        return true;
-    } else if constexpr (form_of<Value> == Form::optional) {
-        return !value;
-    } else if constexpr (form_of<Value> == Form::variant) {
-        return value.index() == 0 && detail::is_constant(std::get<0>(value));
-    } else if constexpr (Container<Value> && !is_std_array<Value>) {
-        return value.begin() == value.end();
-    } else if constexpr (Constant<Value>) {
-        try {
-            return encoding(value, "") == encoding(Value(), "");
-        } catch (const Error &) {  // an enum need not have a member for 0
-            return false;
-        }
-    } else {
-        bool are_all = form_of<Value> == Form::record;
-        for_each_field(value, [&](auto, const auto &field) { are_all = are_all && detail::is_constant(field); });
-        return are_all;
-    }
-}
-
-// Which fields of a class have had an initial value that is not constant. A later one can be zero by chance.
-template <class Class> inline std::array<std::atomic<bool>, fields_of<Class>.size()> computed_fields{};
-
-template <class Class> constexpr auto list_declared_constants() {
-    std::array<bool, fields_of<Class>.size()> are_listed{};
-    if constexpr (requires { Class::motet_constant_defaults; }) {
-        const auto members = split_names<fields_of<Class>.size()>(Class::motet_field_names);
-        for (std::size_t i = 0; i != members.size(); ++i) {
-            are_listed[i] = position_in(Class::motet_constant_defaults, members[i]) >= 0;
-        }
-    }
-    return are_listed;
-}
-
-// Takes a new object. Returns whether any field is known to be computed.
-template <class Class> bool note_computed(const Class &object) {
-    static constexpr auto are_declared = list_declared_constants<Class>();
-    bool has_any = false;
-    std::size_t position = 0;
-    for_each_field(object, [&](auto, const auto &field) {
-        std::atomic<bool> &is_computed = computed_fields<Class>[position];
-        if (!are_declared[position++] && !is_computed && !detail::is_constant(field)) {
-            is_computed = true;
-        }
-        has_any = has_any || is_computed;
-    });
-    return has_any;
-}
-
-template <class Class, class... Arguments> void note_sample(const Arguments &...arguments) {
-    try {
-        note_computed(Class(arguments...));
-    } catch (...) {  // each instance reports that itself
     }
 }
 
@@ -379,7 +328,7 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
     StoredFieldsOf(Class &object, motet_context_t *context, bool has_constant_defaults)
         : StoredFields(context, &type_of<State<Class>>, name) {
         state_.object = &object;
-        keep_initial_values(context, !has_constant_defaults && note_computed(object), [] {
+        keep_initial_values(context, !has_constant_defaults && lacks_computed({}), [] {
             static const bool has_any = Schema::has_computed_parts<State<Class>>();
             return has_any;
         });
@@ -414,7 +363,7 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
 
     bool lacks_computed(std::string_view stored) const override {
         for (std::size_t i = 0; i != fields_of<Class>.size(); ++i) {
-            if (computed_fields<Class>[i] && (stored.empty() || !MapEntries(stored).find(fields_of<Class>[i]))) {
+            if (!declared_constants<Class>[i] && (stored.empty() || !MapEntries(stored).find(fields_of<Class>[i]))) {
                 return true;
             }
         }
