@@ -430,6 +430,9 @@ template <class Class> constexpr bool check_fields() {
                   "if it is not a part of the state");
     static_assert(names_differ(fields_of<Class>),
                   "two names of fields differ only in case, _ or -; give one another name with MOTET_NAMES");
+    []<class... Type>(Types<Type...>) {  // so that an error of theirs names the line that hosts the class
+        (static_cast<void>(&detail::unshare<false, Type>), ...);
+    }(FieldTypes<Class>{});
     return !loses_member;
 }
 

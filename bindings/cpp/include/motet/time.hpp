@@ -24,6 +24,14 @@ template <class Duration> inline constexpr bool is_moment<Moment<Duration>> = tr
 template <class Value> inline constexpr bool is_duration = false;
 template <class Rep, class Period> inline constexpr bool is_duration<std::chrono::duration<Rep, Period>> = true;
 
+// It holds the max() and min() of each duration and time point, which programs use for "never".
+template <class Period = std::nano> using WideDuration = std::chrono::duration<__int128_t, Period>;
+
+template <class Duration, class Period> bool is_in_range_of(WideDuration<Period> time) {
+    return time >= WideDuration<typename Duration::period>(Duration::min()) &&
+           time <= WideDuration<typename Duration::period>(Duration::max());
+}
+
 template <class Duration> Duration duration_of(std::chrono::nanoseconds time) {
     const auto duration = std::chrono::duration_cast<Duration>(time);
     if (!std::chrono::treat_as_floating_point_v<typename Duration::rep> && duration != time) {
@@ -35,19 +43,19 @@ template <class Duration> Duration duration_of(std::chrono::nanoseconds time) {
 template <class Rep, class Period>
 std::chrono::nanoseconds nanoseconds_of(std::chrono::duration<Rep, Period> duration) {
     using std::chrono::nanoseconds;
-    const double rough = std::chrono::duration<double, std::nano>(duration).count();
-    if (!(rough > -0x1p63 && rough < 0x1p63)) {
-        throw TypeMismatch("a duration has 64 bits of nanoseconds, at most 292 years");
-    }
     if constexpr (std::chrono::treat_as_floating_point_v<Rep>) {
-        return std::chrono::round<nanoseconds>(duration);
-    } else {
-        const auto time = std::chrono::duration_cast<nanoseconds>(duration);
-        if (time != duration) {
+        const double rough = std::chrono::duration<double, std::nano>(duration).count();
+        if (rough > -0x1p63 && rough < 0x1p63) {
+            return std::chrono::round<nanoseconds>(duration);
+        }
+    } else if (const WideDuration<Period> wide(duration); is_in_range_of<nanoseconds>(wide)) {
+        const auto time = std::chrono::duration_cast<nanoseconds>(wide);
+        if (time != wide) {
             throw TypeMismatch("a duration is a whole number of nanoseconds");
         }
         return time;
     }
+    throw TypeMismatch("a duration has 64 bits of nanoseconds, at most 292 years");
 }
 
 // Seconds since 1970, and the nanoseconds after them.
@@ -58,30 +66,25 @@ struct Timestamp {
 };
 
 template <class Duration> Timestamp timestamp_of(Moment<Duration> moment) {
-    constexpr std::chrono::seconds second(1);
-    const Duration time = moment.time_since_epoch();
-    auto seconds = std::chrono::duration_cast<std::chrono::seconds>(time);
-    auto rest = time % second;
-    if (rest < rest.zero()) {
-        rest += second;
-        seconds -= second;
+    const WideDuration<typename Duration::period> time(moment.time_since_epoch());
+    const auto seconds = std::chrono::floor<WideDuration<std::ratio<1>>>(time);
+    if (!is_in_range_of<std::chrono::seconds>(seconds)) {
+        throw TypeMismatch("a time has 64 bits of seconds");
     }
-    return {seconds.count(), static_cast<std::uint32_t>(nanoseconds_of(rest).count())};
+    return {static_cast<std::int64_t>(seconds.count()),
+            static_cast<std::uint32_t>(nanoseconds_of(time - seconds).count())};
 }
 
 template <class Duration> Moment<Duration> moment_of(Timestamp time) {
-    using Rough = std::chrono::duration<double, typename Duration::period>;
-    const std::chrono::seconds seconds(time.seconds);
-    const double limit = static_cast<double>(Duration::max().count()) - Rough(std::chrono::seconds(1)).count();
-    if (!(Rough(seconds).count() < limit && Rough(seconds).count() > -limit)) {
+    const WideDuration<> wide = WideDuration<std::ratio<1>>(time.seconds) + WideDuration<>(time.nanoseconds);
+    if (!is_in_range_of<Duration>(wide)) {
         throw TypeMismatch("the time is beyond the range of the field");
     }
-    const Moment<Duration> moment(std::chrono::duration_cast<Duration>(seconds) +
-                                  std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(time.nanoseconds)));
-    if (timestamp_of(moment) != time) {
+    const auto exact = std::chrono::duration_cast<Duration>(wide);
+    if (exact != wide) {
         throw TypeMismatch("the time is more exact than the unit of the field");
     }
-    return moment;
+    return Moment<Duration>(exact);
 }
 
 // Writes the extension in its shortest form of 4, 8 or 12 bytes.
