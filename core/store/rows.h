@@ -28,6 +28,7 @@ struct Index {
     // A row that an older release has published, and that lacks a field, counts as NULL. That is wrong if the field has
     // a former name, or another default.
     bool trusts_older_rows = true;
+    std::vector<std::string> bigints = {};  // the places in the JSON that it casts to that type, such as /address/zip
 };
 
 struct TableIndexes {

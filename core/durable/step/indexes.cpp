@@ -1,6 +1,7 @@
 #include "core/durable/step/indexes.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "core/base/config/value.h"
 #include "core/base/hash.h"
@@ -61,6 +62,11 @@ bool is_indexed_as_text(contract::Kind kind) {
            kind == Kind::localtime || kind == Kind::localdatetime || kind == Kind::uuid || kind == Kind::ref;
 }
 
+// Half of all hashes exceed a bigint, and ->> of SQLite rounds them. Their JSON is exact in both databases.
+bool is_exact(const store::Index &index, const contract::Type &type) {
+    return index.is_unique && type.kind == contract::Kind::u64;
+}
+
 // SQLite uses an index only for the very same expression, so docs/rows.md promises this spelling.
 void add_column(store::Index &index, const contract::Schema &schema, const contract::Type &row, bool is_state,
                 std::string_view term) {
@@ -69,7 +75,7 @@ void add_column(store::Index &index, const contract::Schema &schema, const contr
     const std::string_view path = is_lowered ? term.substr(6, term.size() - 7) : term;
     const std::vector<std::string_view> names = trimmed_parts(path, '.');
     const contract::Type *type = &without_optional(row);
-    std::string sql = "value";
+    std::string sql = "value", place;
     for (const std::string_view &name : names) {
         const contract::Field &field = field_named(schema, *type, name);
         if (index.is_unique && !field.was.empty() && !is_state) {
@@ -77,9 +83,10 @@ void add_column(store::Index &index, const contract::Schema &schema, const contr
         }
         const bool is_last = &name == &names.back();
         index.trusts_older_rows = index.trusts_older_rows && field.was.empty() && (!is_last || field.preset == "null");
-        sql += (is_last ? "->>'" : "->'") + contract::snake_case(field.name) + "'";
-        index.stem += "_" + contract::snake_case(field.name);
         type = &without_optional(field.type);
+        sql += (is_last && !is_exact(index, *type) ? "->>'" : "->'") + contract::snake_case(field.name) + "'";
+        place += '/' + contract::snake_case(field.name);
+        index.stem += "_" + contract::snake_case(field.name);
     }
     const bool is_integer = range_of(type->kind) || type->kind == Kind::duration || type->kind == Kind::numbered_enum;
     if (is_lowered ? type->kind != Kind::text : !is_integer && !is_indexed_as_text(type->kind)) {
@@ -89,6 +96,13 @@ void add_column(store::Index &index, const contract::Schema &schema, const contr
                                      "references; create any other with SQL")};
     }
     index.columns += index.columns.empty() ? "" : ", ";
+    if (is_exact(index, *type)) {
+        index.columns += "(NULLIF(" + sql + ", 'null'))";
+        return;
+    }
+    if (type->kind == Kind::integer || type->kind == Kind::u64 || type->kind == Kind::numbered_enum) {
+        index.bigints.push_back(std::move(place));
+    }
     index.columns += is_integer   ? "(CAST(" + sql + " AS bigint))"
                      : is_lowered ? "(lower(" + sql + "))"
                                   : "(" + sql + ")";
@@ -154,6 +168,27 @@ Result<std::vector<store::TableRef>> indexed_tables_of(const FindSchema &find, c
         }
     }
     return tables;
+}
+
+// Few rows have so many digits in a row, so few are parsed.
+Status check_indexed_values(const store::Table &table, const std::string &json) {
+    constexpr ptrdiff_t kDigitsOfBigint = 19;
+    const auto is_digit = [](char found, int) { return found >= '0' && found <= '9'; };
+    for (const store::Index &index : table.indexes) {
+        if (index.bigints.empty() || std::ranges::search_n(json, kDigitsOfBigint, 0, is_digit).empty()) {
+            continue;
+        }
+        const auto row = nlohmann::json::parse(json, nullptr, false);
+        for (const std::string &place : index.bigints) {
+            const nlohmann::json::json_pointer at(place);
+            if (row.contains(at) && row[at].is_number_unsigned() && row[at].get<uint64_t>() > INT64_MAX) {
+                return {Code::INVALID, at.back() + " is 2^63 or more, which the index \"" + index.declaration +
+                                           "\" of " + table.name +
+                                           " cannot hold; use a text, or u64 in a unique index"};
+            }
+        }
+    }
+    return {};
 }
 
 std::string with_declaration(const std::string &error, const Layout &layout) {

@@ -13,6 +13,9 @@ using FindSchema = std::function<const contract::Schema *(std::string_view type)
 Result<std::vector<store::TableRef>> indexed_tables_of(const FindSchema &find, const std::string &path,
                                                        Durability settings);
 
+// json: of a row of that table. Errors: INVALID if one of its indexes cannot hold a value.
+Status check_indexed_values(const store::Table &table, const std::string &json);
+
 // Adds its declaration to an error of the database that names a declared index.
 std::string with_declaration(const std::string &error, const Layout &layout);
 

@@ -6,12 +6,14 @@
 #include "core/base/config/value.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/durable/step/indexes.h"
 #include "core/durable/step/row_reader.h"
 #include "core/durable/step/stored_message.h"
 #include "core/durable/step/unknown_fields.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/sql_json.h"
 #include "core/local/actor/ask/ask.h"
+#include "core/local/message/value_check.h"
 
 namespace motet::durable {
 
@@ -143,6 +145,11 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
     Result<std::string> json = contract::sql_json(schema, payload, "value");
     if (!json.ok()) {
         return invalid("a row is the MessagePack map {\"value\": X}, but " + json.status().message());
+    }
+    constexpr size_t kLevelsOfPage = 2;
+    Status fits = check_stored_value(payload, kLevelsOfPage);
+    if (fits = fits.ok() ? check_indexed_values(table(), json.value()) : std::move(fits); !fits.ok()) {
+        return invalid("a row cannot be stored: " + fits.message());
     }
     auto row = std::make_shared<const store::Row>(store::Row{std::move(made.value().data), std::move(json.value())});
     if (Status begun = id && schema ? check_replaced(*id, *schema) : Status(); !begun.ok()) {

@@ -4,6 +4,7 @@
 
 #include "core/base/text.h"
 #include "core/durable/schedule/schedule.h"
+#include "core/durable/step/indexes.h"
 #include "core/durable/step/origin.h"
 #include "core/durable/step/step_tasks.h"
 #include "core/durable/step/stored_message.h"
@@ -14,6 +15,7 @@
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/flow/answer.h"
 #include "core/local/actor/path.h"
+#include "core/local/message/value_check.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -190,6 +192,13 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
     }
     const Layout &layout = *actor_.partition->layout;
     auto published = next && layout.settings.publishes_state ? published_row(system(), *next) : nullptr;
+    Status fits = published ? check_indexed_values(*layout.tables.back(), published->json) : Status();
+    if (fits.ok() && !payload.empty() && actor_.open_step().of_class != 0) {
+        fits = check_stored_value(payload, 0);
+    }
+    if (!fits.ok()) {
+        return {fits.code(), "the state of " + name_in_text(actor_.id) + " cannot be stored: " + fits.message()};
+    }
     OpenStep::Access open(actor_.open_step(), number_);
     if (Status readable = next ? survey_fields(open) : check_readable(open); !readable.ok()) {
         return open.drop_if_unfit(std::move(readable));

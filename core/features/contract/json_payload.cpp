@@ -119,11 +119,19 @@ class PayloadWriter {
             });
         };
         const bool is_text = find("text enum date localtime localdatetime uuid decimal") != parts.end();
-        const auto found = find(value.is_array()                                   ? "list set tuple"
-                                : value.is_object() && !is_array_with_shape(value) ? "map record union"
-                                : value.is_string() && !is_text                    ? "bytes time ref"
-                                                                                   : "none");
+        const auto marked = value.contains("$date") ? find("time") : value.contains("$ref") ? find("ref") : parts.end();
+        const auto found = marked != parts.end()
+                               ? marked
+                               : find(value.is_array()                                   ? "list set tuple"
+                                      : value.is_object() && !is_array_with_shape(value) ? "map record union"
+                                      : value.is_string() && !is_text                    ? "bytes time ref"
+                                                                                         : "none");
         return found == parts.end() ? Json("any") : *found;
+    }
+
+    bool is_marked(const std::string &kind, const Json &object) const {
+        return (object.contains("$date") || object.contains("$ref")) &&
+               (kind == "time" || kind == "ref" || (kind == "any" && how_.has_untyped_marks));
     }
 
     void write(const Json &type, const Json &value, const std::string &place) {
@@ -139,7 +147,7 @@ class PayloadWriter {
             const std::string bytes = bytes_of_base64(value, place);
             out_.pack(msgpack::type::raw_ref(bytes.data(), static_cast<uint32_t>(bytes.size())));
         } else if (value.is_string() && (kind == "time" || kind == "ref")) {
-            write("any", {{kind == "time" ? "$date" : "$ref", value}}, place);
+            write(type, {{kind == "time" ? "$date" : "$ref", value}}, place);
         } else if (value.is_array()) {
             out_.pack_array(static_cast<uint32_t>(value.size()));
             for (size_t index = 0; index < value.size(); ++index) {
@@ -148,7 +156,7 @@ class PayloadWriter {
                                                                    : Json("any"),
                       value[index], place + '[' + std::to_string(index) + ']');
             }
-        } else if (value.is_object() && !value.contains("$date") && !value.contains("$ref")) {
+        } else if (value.is_object() && !is_marked(kind, value)) {
             write_map(type, value, place);
         } else {
             write_scalar(kind, value, place);

@@ -22,6 +22,8 @@ struct JsonConversion {
     bool keeps_unknown_fields = false;  // otherwise each is an error
     // Converts a value that needs no schema, as json_to_msgpack() does. place: for the error that it throws.
     std::function<std::string(const std::string &json, const std::string &place)> plain = {};
+    // Whether {"$date": ...} and {"$ref": ...} are a time and a reference where any type fits. Otherwise they are maps.
+    bool has_untyped_marks = true;
 };
 
 // A value that does not fit its type is mostly written as it is, so that check_payload() reports it in the usual words.

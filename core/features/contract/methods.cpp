@@ -132,7 +132,7 @@ Result<std::string> payload_of_arguments(const Schema &method, std::string_view 
         return std::move(packed.value());
     };
     try {
-        return payload_of_json({method.name, method.json, true, plain}, arguments);
+        return payload_of_json({method.name, method.json, true, plain, false}, arguments);
     } catch (const UnfitJson &unfit) {
         return Status(Code::TYPE_MISMATCH, unfit.what());
     }

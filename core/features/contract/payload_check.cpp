@@ -48,6 +48,13 @@ bool is_decimal(std::string_view text) {
     return count > 0 && text.empty();
 }
 
+// ISO 8601 writes a year outside 0 to 9999 with a sign. Its last four digits tell whether it is a leap year.
+std::string with_short_year(std::string_view text) {
+    const size_t end = text.find_first_not_of("0123456789", 1);
+    const bool is_expanded = (text.starts_with('+') && end > 5) || (text.starts_with('-') && end >= 5);
+    return std::string(is_expanded && end <= 10 ? text.substr(end - 4) : text);
+}
+
 // The seconds are optional.
 bool is_local_date_time(const std::string &text) {
     return parse_timestamp(text + "Z") || parse_timestamp(text + ":00Z");
@@ -57,11 +64,11 @@ bool is_local_date_time(const std::string &text) {
 bool has_form_of(Kind kind, std::string_view text) {
     switch (kind) {
     case Kind::date:
-        return parse_timestamp(std::string(text) + "T00:00:00Z").has_value();
+        return parse_timestamp(with_short_year(text) + "T00:00:00Z").has_value();
     case Kind::localtime:
         return is_local_date_time("2000-01-01T" + std::string(text));
     case Kind::localdatetime:
-        return is_local_date_time(std::string(text));
+        return is_local_date_time(with_short_year(text));
     case Kind::uuid:
         return is_uuid(text);
     case Kind::decimal:

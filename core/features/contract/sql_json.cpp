@@ -1,11 +1,13 @@
 #include "core/features/contract/sql_json.h"
 
+#include <cctz/civil_time.h>
 #include <sodium.h>
 
 #include <algorithm>
 #include <cfloat>
 #include <charconv>
 #include <cmath>
+#include <format>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
@@ -13,6 +15,7 @@
 
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/local/message/codec.h"
 #include "core/local/message/scanner.h"
 #include "core/local/message/timestamp.h"
 #include "core/local/message/value_check.h"
@@ -122,6 +125,11 @@ class SqlJson {
         } else if (value.is(Form::text) && is(type, Kind::named_enum)) {
             const std::optional<size_t> member = find_member(*type, value.bytes);
             put_text(snake_case(member ? type->names[*member] : value.bytes));
+        } else if (value.bytes.starts_with('+') && (is(type, Kind::date) || is(type, Kind::localdatetime))) {
+            int64_t year = 0;
+            const char *const end = value.bytes.data() + value.bytes.size();
+            const char *const rest = std::from_chars(value.bytes.data() + 1, end, year).ptr;
+            put_text(year_text(year).append(rest, end));
         } else if (value.is(Form::text) || value.is(Form::ref)) {
             put_text(value.bytes);
         } else if (value.extension == kTimestampExtension) {
@@ -169,13 +177,19 @@ class SqlJson {
         out_.append(digits, end).append(is_fixed && std::find(digits, end, '.') == end ? ".0" : "");
     }
 
+    // A letter sorts after all digits, and a minus before them.
+    static std::string year_text(int64_t year) {
+        return year > 9999 ? std::format("Y{:012}", year) : std::format("{:0{}}", year, year < 0 ? 5 : 4);
+    }
+
     void put_time(std::optional<Timestamp> time) {
-        const std::optional<std::string> text = time ? timestamp_text({time->seconds, 0}) : std::nullopt;
-        if (text) {
-            put_text(text->substr(0, 19) + '.' + std::to_string(1'000'000 + time->nanoseconds / 1000).substr(1) + 'Z');
-        } else {
+        if (!time) {
             out_ += "null";
+            return;
         }
+        const cctz::civil_second at = cctz::civil_second(1970) + time->seconds;
+        put_text(std::format("{}-{:02}-{:02}T{:02}:{:02}:{:02}.{:06}Z", year_text(at.year()), at.month(), at.day(),
+                             at.hour(), at.minute(), at.second(), time->nanoseconds / 1000));
     }
 
     void put_base64(std::string_view bytes) {
@@ -272,14 +286,14 @@ class SqlJson {
                 put_next(&fields[index].type, depth);
                 scanner_ = end;
             } else {
-                put_default(fields[index]);
+                put_default(fields[index], depth);
             }
             out_ += ',';
         }
         close_with('}');
     }
 
-    void put_default(const Field &field) {
+    void put_default(const Field &field, size_t depth) {
         const auto preset = nlohmann::json::parse(field.preset, nullptr, false);
         const Type *const type = without_choice(&field.type, preset.is_string()         ? Form::text
                                                              : preset.is_number_float() ? Form::real
@@ -290,9 +304,11 @@ class SqlJson {
             put_scalar({Form::text, preset.get_ref<const std::string &>()}, type);
         } else if (preset.is_number() && (is(type, Kind::f32) || is(type, Kind::f64))) {
             put_real(preset.get<double>(), type);
-        } else if (preset.is_number() || preset.is_boolean() || field.preset == "[]" ||
-                   (field.preset == "{}" && is(type, Kind::map))) {
-            out_ += field.preset;
+        } else if (const Result<std::string> packed = json_to_msgpack(field.preset); packed.ok()) {
+            const Bytes bytes(reinterpret_cast<const uint8_t *>(packed.value().data()), packed.value().size());
+            const Scanner end = std::exchange(scanner_, Scanner(bytes));
+            put_next(&field.type, depth);
+            scanner_ = end;
         } else {
             out_ += "null";
         }

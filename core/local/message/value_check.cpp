@@ -45,10 +45,11 @@ struct Location {
 
 struct Invalid {
     std::string why;
+    std::string context = {};
 };
 
 [[noreturn]] void refuse(const Location *location, const std::string &why) {
-    throw Invalid{"the value is not valid: " + (location ? location->text() + ": " : "") + why};
+    throw Invalid{why, "the value is not valid: " + (location ? location->text() + ": " : "")};
 }
 
 bool is_text(std::string_view text) {
@@ -166,7 +167,16 @@ Status check_value(Bytes value) {
         checker.scan(nullptr, 0);
         return checker.at_end() ? Status() : Status(Code::MALFORMED, "the value is not one value of MessagePack");
     } catch (const Invalid &invalid) {
-        return Status(Code::MALFORMED, invalid.why);
+        return Status(Code::MALFORMED, invalid.context + invalid.why);
+    }
+}
+
+Status check_stored_value(Bytes value, size_t outer_levels) {
+    try {
+        ValueChecker(value).scan(nullptr, outer_levels);
+        return {};
+    } catch (const Invalid &invalid) {
+        return {Code::INVALID, "a value in it could not be read again: " + invalid.why};
     }
 }
 

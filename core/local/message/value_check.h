@@ -13,4 +13,8 @@ constexpr size_t kMaxValueDepth = 64;
 // levels, only text in UTF-8, only valid timestamps, and no duplicate keys in a map.
 Status check_value(Bytes value);
 
+// Does the same for a value that will be stored, and read inside further levels. Errors: INVALID, without the place,
+// which can have the keys of a map.
+Status check_stored_value(Bytes value, size_t outer_levels);
+
 }  // namespace motet

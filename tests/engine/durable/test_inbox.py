@@ -14,6 +14,7 @@ import subprocess
 import sys
 import time
 from collections.abc import AsyncIterator
+from typing import Any, TypedDict
 
 import pytest
 from conftest import PATIENCE, with_options
@@ -165,7 +166,6 @@ async def test_a_row_that_does_not_fit_is_parked_with_its_reason_and_later_ones_
         ("add_line", {"number": 1.5}, "number: an integer is expected, not a float"),
         ("add_line", {}, "number: the field is missing"),
         ("add_line", {"number": 1, "nmuber": 2}, "does not know addline(nmuber)"),
-        ("add_line", {"number": {"$ref": "/system/store"}}, "only the reference of an entity"),
         ("add_line", '{"number": ' + "[" * 500 + "]" * 500 + "}", "nested deeper than 64"),
     ]
     async with hosting(store):
@@ -176,6 +176,43 @@ async def test_a_row_that_does_not_fit_is_parked_with_its_reason_and_later_ones_
         await expect(lambda: store.field("ada", "lines") == [1, 2])
         for error, (_, _, reason) in zip(store.parked(), unfit, strict=True):
             assert error.startswith("the row of the inbox does not fit: ") and reason in error
+
+
+async def test_only_the_type_of_a_parameter_makes_a_reference_or_a_time(store):
+    class Forms(Log, open_to_sql=["define"]):
+        async def define(self, schema: Any, names: dict[str, str], owner: motet.ActorRef | int) -> None:
+            self.text = json.dumps([schema, names], sort_keys=True)
+
+    schema, names = [{"$ref": "#/$defs/address"}, {"$date": "2026-01-02T03:04:05Z"}], {"$date": "today", "to": "ada"}
+    async with hosting(store, Forms):
+        for owner in {"$ref": "/system/store"}, 7:
+            store.run(insert("ada", "define", {"schema": schema, "names": names, "owner": owner}))
+        await expect(lambda: store.field("ada", "text") or len(store.parked()) > 1)
+        (error,) = store.parked()
+        assert "owner: only the reference of an entity" in error
+        assert json.loads(store.field("ada", "text")) == [schema, names]
+
+
+async def test_a_large_integer_is_indexed_exactly_or_refused(store):
+    class Files(Log, indexes=["unique digest", "size", "parts: size"]):
+        digest: motet.UInt64 | None = None
+        size: int = 0
+        parts: motet.RowList[TypedDict("Part", {"size": int})]
+
+        async def describe(self, digest: motet.UInt64 | None, size: int = 0, part: int = 0) -> None:
+            self.digest, self.size = digest, size
+            self.parts.append({"size": part})
+
+    async with hosting(store, Files) as system:
+        for key, digest in enumerate([None, None, 1, 2**63, 2**63 + 1, 2**64 - 1]):
+            await system.entity(Files, key).describe(digest, 2**63 - 1, -(2**63))
+        with pytest.raises(motet.ConstraintViolation):
+            await system.entity(Files, "copy").describe(2**63 + 1)
+        assert store.run(f"SELECT key FROM rows_logs WHERE NULLIF(value->'digest', 'null') = '{2**63 + 1}'") == [("4",)]
+        for sizes in (2**63, 0), (0, 2**63):
+            with pytest.raises(motet.Error, match=r"size is 2\^63 or more, which the index"):
+                await system.entity(Files, "large").describe(None, *sizes)
+        assert store.field("large", "size") is None
 
 
 async def test_a_row_that_only_the_types_of_the_program_refuse_is_parked_too(store):

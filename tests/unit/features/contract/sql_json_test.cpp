@@ -43,6 +43,8 @@ TEST(SqlJson, ValuesWithoutASchema) {
         {"\xd5\x01/a", "'/a'"},
         {"\xd6\xff\x69\x57\x35\xa5", "'2026-01-02T03:04:05.000000Z'"},
         {"\xd7\xff\0\0\x1f\x3c\x69\x57\x35\xa5"s, "'2026-01-02T03:04:05.000001Z'"},  // and 999 ns
+        {"\xc7\x0c\xff\x3b\x9a\xc9\xff\0\x70\x1c\xd2\xfa\x95\x78\xff"s, "'Y001000000000-12-31T23:59:59.999999Z'"},
+        {"\xc7\x0c\xff\0\0\0\0\xff\x8f\xe3\x10\x14\x64\x14\0"s, "'-1000000000-01-01T00:00:00.000000Z'"},
         {"\x83\x01\x02\xc0\x03\x91\xa1k\x04", "{'1':2,'null':3,'[\\'k\\']':4}"},
         {std::string(64, '\x91') + "\x90", "MALFORMED"},
         {"\xdd\xff\xff\xff\xff", "MALFORMED"},
@@ -53,6 +55,13 @@ TEST(SqlJson, ValuesWithoutASchema) {
         EXPECT_EQ(shown_for_sql(nullptr, payload), json);
     }
     EXPECT_LT(shown_for_sql(nullptr, std::string(60, '\x81') + std::string(61, '\x01')).size(), 1000u);
+}
+
+TEST(SqlJson, LateDateSortsLastAndADefaultKeepsItsParts) {
+    const Schema row = named("Row", "{'record':'Row'}", R"(,'records':{'Row':[{'name':'until','type':'date'},
+        {'name':'states','type':{'list':{'enum':['IN_USE']}},'default':['inUse']}]})");
+    EXPECT_EQ(shown_for_sql(&row, payload_of("{'until':'+999999999-12-31'}")),
+              "{'until':'Y000999999999-12-31','states':['in_use']}");
 }
 
 TEST(SqlJson, SchemaGivesNamesFloatsAndDefaults) {
