@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"motet.dev/motet/internal/raw"
-	"motet.dev/motet/internal/value"
 )
 
 // object is the Actor around an instance of a class. It calls its methods, and keeps its exported fields equal to the state.

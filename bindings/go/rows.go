@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"motet.dev/motet/internal/raw"
+	"motet.dev/motet/internal/value"
 )
 
 // ErrConstraintViolation is the refusal of a step that violates an index or a constraint of your own, such as a unique index on
@@ -182,8 +183,16 @@ func (c collection[ID, V]) write(ctx *EntityContext, name string, value V, call 
 			return &Error{Code: CodeInvalid, Message: fmt.Sprintf("a row of %s cannot be encoded: %v", c.table.name, err)}
 		}
 		defer data.free()
+		if err := readBack[boxed[V]](ctx, data.Bytes()); err != nil {
+			return &Error{Code: CodeInvalid, Message: fmt.Sprintf("a row of %s could not be read again: %v", c.table.name, err)}
+		}
 		return takeError(call(actor, step, number, data.Bytes()))
 	})
+}
+
+// readBack finds a value whose type refuses its own encoding.
+func readBack[T any](ctx *EntityContext, data []byte) error {
+	return value.Decode(data, reflect.ValueOf(new(T)).Elem(), (*resolver)(ctx.System()))
 }
 
 func (c collection[ID, V]) put(ctx *EntityContext, id ID, value V) error {

@@ -16,6 +16,7 @@ type (
 		Topic   string `default:"none"`
 		Lines   motet.RowList[line]
 		Members motet.RowMap[int] `json:"people"`
+		Extras  motet.RowList[any]
 		club    *club
 	}
 	line struct{ Text string }
@@ -87,6 +88,7 @@ func TestMisuseOfRowsDropsTheStep(t *testing.T) {
 			"zero byte":            func(r *room, ctx *motet.EntityContext) { r.Members.Delete(ctx, "a\x00b") },
 			"use 1 to 10000":       func(r *room, ctx *motet.EntityContext) { r.Lines.Range(ctx, 0, 0, -1) },
 			"not UTF-8":            func(r *room, ctx *motet.EntityContext) { r.Lines.Append(ctx, line{"\xff"}) },
+			"not be read again":    func(r *room, ctx *motet.EntityContext) { r.Extras.Append(ctx, map[line]int{{"a"}: 1}) },
 			"an exported field":    func(_ *room, ctx *motet.EntityContext) { motet.RowList[int]{}.Clear(ctx) },
 		} {
 			var failure *motet.Error

@@ -95,7 +95,8 @@ def test_the_sender_names_the_field(wire, hint, codec, value, place):
     assert place in wire.refuses(holder(hint, codec)(value))
 
 
-def test_a_list_as_a_key_is_an_error_only_in_a_field_that_is_read(wire):
-    error = wire.rejects(holder(Any), {"value": {(1, 2): 3}})
-    assert error.startswith(".value") and error.endswith("send a list of pairs")
+def test_a_list_as_a_key_is_read_as_a_tuple(wire):
+    assert wire.read(holder(Any), {"value": {(1, (2,)): 3}}).value == {(1, (2,)): 3}
+    assert wire.send(holder(dict[frozenset[int], int])({frozenset({1}): 2})).value == {frozenset({1}): 2}
+    assert wire.rejects(holder(dict[str, int]), {"value": {(1, 2): 3}}).startswith(".value[key]: text is expected")
     assert wire.read(holder(int), {"value": 1, "newer": {(1, 2): 3}}).value == 1

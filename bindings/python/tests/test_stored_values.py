@@ -169,6 +169,12 @@ def test_a_member_that_pydantic_hides_needs_the_mark():
         (dict[str, int], lambda: collections.Counter("ab")),
         (dict[str, Any], lambda: {"pair": (1, 2), "price": Price(1.0)}),
         (Mail, lambda: changed_mail("ADA")),
+        (dict, lambda: {(3, 4): "X", Price(1.0): "Y"}),
+        (set, lambda: {(3, (4,))}),
+        (dict[Price, Point], lambda: {Price(1): (1, 2)}),
+        (datetime, lambda: datetime.max.replace(tzinfo=timezone(timedelta(hours=-5)))),
+        (datetime, lambda: datetime.min.replace(tzinfo=timezone(timedelta(hours=5, minutes=30)))),
+        (motet.LocalDateTime, lambda: datetime(2030, 10, 27, 2, 30, fold=1)),
     ],
 )
 def test_a_value_is_the_same_before_and_after_a_load(hint, make):
@@ -188,8 +194,7 @@ def test_a_value_is_the_same_before_and_after_a_load(hint, make):
 @pytest.mark.parametrize(
     ("hint", "make"),
     [
-        (dict, lambda: {(3, 4): "X"}),
-        (datetime, lambda: datetime.max.replace(tzinfo=timezone(timedelta(hours=-5)))),
+        (dict, lambda: {"$type": "motet.Array"}),
         (Mail, lambda: changed_mail("")),
         (collections.deque[int], lambda: collections.deque([1], maxlen=3)),
     ],
@@ -200,6 +205,39 @@ def test_a_step_fails_if_its_state_could_not_be_loaded(hint, make):
         with pytest.raises(motet.Error, match=r"boxes\.value"):
             await system.entity(box, "a").fill()
         assert await system.entity(box, "a").show() == "NoneType None"
+
+    simulate(story)
+
+
+def nested(levels: int) -> list[Any]:
+    return [nested(levels - 1)] if levels > 1 else []
+
+
+@pytest.mark.parametrize(
+    ("hint", "make", "place"),
+    [
+        (dict[float, int], lambda: {float("nan"): 1, float("nan"): 2}, "field"),
+        (dict[float, int], lambda: {float("nan"): 1, float("nan"): 2}, "row"),
+        (Mail, lambda: changed_mail(""), "row"),
+        (Any, lambda: nested(62), "row"),  # its page has two more levels
+    ],
+)
+def test_nothing_is_committed_that_could_not_be_read(hint, make, place):
+    class Keeper(motet.Entity, name="keepers"):
+        value: hint | None = None
+        rows: motet.RowList[hint]
+
+        async def keep(self) -> None:
+            self.value = make() if place == "field" else self.rows.append(make()) and None
+
+        async def count(self) -> int:
+            return (self.value is not None) + len(await self.rows.range())
+
+    async def story(kit, system):
+        system.host(Keeper)
+        with pytest.raises(motet.Error, match="twice|at least 1 character|nested deeper"):
+            await system.entity(Keeper, "a").keep()
+        assert await system.entity(Keeper, "a").count() == 0
 
     simulate(story)
 

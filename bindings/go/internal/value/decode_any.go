@@ -62,6 +62,20 @@ func (r *reader) readNext(depth int) (any, error) {
 	return r.readAny(h, depth)
 }
 
+// asKey turns a list or bytes into an array, because a slice cannot be the key of a map.
+func asKey(key any) any {
+	const mostItems = 256 // Each length makes a type, which is never freed.
+	slice := reflect.ValueOf(key)
+	if slice.Kind() != reflect.Slice || slice.Len() > mostItems {
+		return key
+	}
+	list, _ := key.([]any)
+	for i := range list {
+		list[i] = asKey(list[i])
+	}
+	return slice.Convert(reflect.ArrayOf(slice.Len(), slice.Type().Elem())).Interface()
+}
+
 func (r *reader) readAnyMap(h head, depth int) (any, error) {
 	named := make(map[string]any, min(int(h.number), maxAhead))
 	var mixed map[any]any
@@ -71,7 +85,7 @@ func (r *reader) readAnyMap(h head, depth int) (any, error) {
 		if err != nil {
 			return nil, within(" key", err)
 		}
-		if key != nil && !reflect.TypeOf(key).Comparable() {
+		if key = asKey(key); key != nil && !reflect.ValueOf(key).Comparable() {
 			return nil, refuse("a %T cannot be the key of a map", key)
 		}
 		value, err := r.readNext(depth)

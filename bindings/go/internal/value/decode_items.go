@@ -113,8 +113,11 @@ func decodeMap(keyForm, item *Form) decoder {
 			if err := r.read(item, value, depth+1); err != nil {
 				return withinMap(err)
 			}
-			if key.Kind() == reflect.Interface && !key.IsNil() && !key.Elem().Type().Comparable() {
-				return refuse("a %s cannot be the key of a map", key.Elem().Type())
+			if keyForm.class == classAny && !key.IsNil() {
+				key.Set(reflect.ValueOf(asKey(key.Interface())))
+			}
+			if !key.Comparable() {
+				return refuse("a map or a long list cannot be the key of a map without a type")
 			}
 			if isOfTexts {
 				texts[key.String()] = value.String()

@@ -174,6 +174,9 @@ func (s *settler) settleMap(t *Form, entries reflect.Value) error {
 		if err != nil {
 			return withinMap(err)
 		}
+		if t.key.class == classAny && !key.IsNil() {
+			key.Set(reflect.ValueOf(asKey(key.Interface())))
+		}
 		if !s.skips(t.key) && !key.Comparable() {
 			return refuse("a %s cannot be the key of a map", each.Key().Elem().Type())
 		}

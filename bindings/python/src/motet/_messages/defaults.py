@@ -34,10 +34,11 @@ _PURE = (
 _DECLARERS = ("field", "Field", "ib")
 
 
-def computed_in_body(cls: type, fields: list[Field], *, trusts_records: bool) -> set[str]:
+def computed_in_body(cls: type, fields: list[Field], *, trusts_records: bool, trusts_unseen: bool = False) -> set[str]:
     """Returns the attributes whose default values are not provably constant.
 
     trusts_records: whether the records inside these fields have only constant defaults.
+    trusts_unseen: whether each default without a source counts as constant, and not only an empty one.
     """
     computed = set[str]()
     bodies: dict[type, ast.AST] = {}
@@ -51,33 +52,35 @@ def computed_in_body(cls: type, fields: list[Field], *, trusts_records: bool) ->
         if values := list(_assigned(bodies[owner], name)):
             is_constant = all(map(_Judge(owner, field, trusts_records).is_constant_default, values))
         else:  # without a source, as in a notebook
-            is_constant = type(field.default) in _PLAIN and not field.default
+            is_constant = trusts_unseen or _is_empty(field.default)
         if not is_constant:
             computed.add(name)
     return computed
 
 
 def varying_fields(root: Record) -> Iterator[tuple[Record, Field]]:
-    """Yields the fields in all records of a type whose defaults can differ in another object or process."""
+    """Yields the fields in all records of a type whose defaults can differ in another object or process.
+
+    An older row is not read with such a default. So a class without a source, which could never prove one, is trusted.
+    """
     records = records_in(root)
     varying = {
-        each: computed_in_body(each.cls, each.fields, trusts_records=True)
+        each: computed_in_body(each.cls, each.fields, trusts_records=True, trusts_unseen=True)
         | {field.attribute for field in each.fields if field.default is VARYING}
         for each in records
     }
     for record in records:
         for field in () if is_typed_dict(record.cls) else record.fields:
             if field.attribute in varying[record] or (
-                _makes_record(field)
+                field.default is not REQUIRED
+                and not _is_empty(field.default)
                 and any(varying[each] or hasattr(each.cls, "__post_init__") for each in records_in(field.form))
             ):
                 yield record, field
 
 
-def _makes_record(field: Field) -> bool:
-    """Whether the default can have a record, and so the defaults of that."""
-    is_empty = type(field.default) in _PLAIN and not field.default
-    return field.default is not REQUIRED and not is_empty
+def _is_empty(value: Any) -> bool:
+    return type(value) in _PLAIN and not value
 
 
 def _body_of(cls: type) -> ast.AST:

@@ -49,11 +49,13 @@ from motet._messages.values import (
     TypeMismatch,
     expected,
     fold,
+    frozen,
     moment,
     plain_member,
     plain_moment,
     plain_span,
     span,
+    thawed,
     within,
 )
 from motet._native import has_entries, have_types, is_plain
@@ -68,13 +70,13 @@ Records = dict[str, Any]
 _KEYS = (str, int)
 _TIMES, _DURATIONS = (datetime.datetime, Moment), (datetime.timedelta, Span)
 _DATE = r"\d{4}-\d\d-\d\d"
-_TIME = r"\d\d:\d\d(:\d\d(\.\d{1,6}0{0,3})?)?"  # Python would drop more digits
+_TIME = r"\d\d:\d\d(:\d\d(\.\d{1,9})?)?"
 _FLOAT32 = struct.Struct("<f")
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
 class Unreadable:
-    """Stands for an extension of MessagePack, or a key, that cannot be read.
+    """Stands for an extension of MessagePack that cannot be read.
 
     That is not an error in a field that is skipped.
     """
@@ -131,6 +133,9 @@ class Form:
 
     def inner_forms(self) -> list[Form]:
         return []
+
+    def is_hashable(self) -> bool:
+        return all(form.is_hashable() for form in self.inner_forms())
 
     def schema(self, records: Records) -> Any:
         return self.word
@@ -357,6 +362,8 @@ class AsText(Form):
             if not isinstance(value, self._class) or (self.word == "date" and isinstance(value, datetime.datetime)):
                 raise expected(self.what, value)
             Conversions.note()
+        elif getattr(value, "fold", 0):
+            Conversions.note()
         if not self._matches(text := self._show(value)):
             raise expected(self.what, text)
         return text
@@ -490,7 +497,7 @@ class Items(Form):
         items = self._each.read_all(value)
         if self._class is list:
             return items
-        made = self._class(items)
+        made = self._class(map(frozen, items) if self.is_set and self._each is ANY else items)
         if len(made) != len(items):
             raise TypeMismatch("an item of a set comes twice")
         return made
@@ -518,6 +525,9 @@ class Items(Form):
 
     def inner_forms(self) -> list[Form]:
         return [self._each]
+
+    def is_hashable(self) -> bool:
+        return self._class in (tuple, frozenset) and super().is_hashable()
 
     def schema(self, records: Records) -> Any:
         return {"set" if self.is_set else "list": self._each.schema(records)}
@@ -579,6 +589,7 @@ class Entries(Form):
 
     def __init__(self, key: Form, item: Form) -> None:
         self._key, self._item = key, item
+        self._has_nested_keys = not key.encodings.isdisjoint((list, dict))
         self._as_they_are = key.as_it_is, item.as_it_is
         self._written_as_they_are = key.as_it_is, item.written_as_it_is()
 
@@ -587,7 +598,17 @@ class Entries(Form):
             return value
         if type(value) is not dict or is_packed_array(value):
             raise expected(self.what, value)
-        return _convert_entries(value, self._key.read_all, self._item.read_all)
+        return _convert_entries(value, self._read_keys, self._item.read_all)
+
+    def _read_keys(self, keys: list[Any]) -> list[Any]:
+        if not self._has_nested_keys or have_types(keys, self._key.as_it_is):
+            return self._key.read_all(keys)
+        keys = self._key.read_all([*map(thawed, keys)])
+        return [*map(frozen, keys)] if self._key is ANY else keys
+
+    def _write_keys(self, keys: list[Any]) -> list[Any]:
+        keys = self._key.write_all(keys)
+        return [*map(frozen, keys)] if self._has_nested_keys and self._key is not ANY else keys
 
     def write(self, value: Any) -> Any:
         if has_entries(value, self._written_as_they_are):
@@ -599,10 +620,13 @@ class Entries(Form):
             Conversions.note()
         if is_packed_array(value):
             raise TypeMismatch("a map is expected, not one with the tag of an array")
-        return _convert_entries(value, self._key.write_all, self._item.write_all)
+        return _convert_entries(value, self._write_keys, self._item.write_all)
 
     def inner_forms(self) -> list[Form]:
         return [self._key, self._item]
+
+    def is_hashable(self) -> bool:
+        return False
 
     def schema(self, records: Records) -> Any:
         return {"map": [self._key.schema(records), self._item.schema(records)]}
@@ -637,6 +661,9 @@ class Arrays(Form):
 
     def __init__(self, convert: abc.Callable[[Array], Any] | None, dtype: str | None, rank: int | None) -> None:
         self.convert, self.dtype, self.rank = convert, dtype, rank
+
+    def is_hashable(self) -> bool:
+        return False
 
     def _checked(self, array: Array) -> Array:
         if self.dtype not in (None, array.dtype):

@@ -248,8 +248,8 @@ class Hints:
             return WORDS[_SIMPLE[origin]]
         if origin in _MAPS:
             key, item = (self._form(each, depth) for each in arguments or (Any, Any))
-            if key is not ANY and key.encodings & {list, dict, Array}:
-                raise TypeError("the keys of a map are simple values, such as text or integers: use a list of pairs")
+            if not key.is_hashable():
+                raise TypeError("a key of a dict cannot change: use a tuple, a frozenset or a frozen dataclass")
             return Entries(key, item)
         if origin is tuple and hint not in (tuple, typing.Tuple) and arguments[-1:] != (...,):  # noqa: UP006
             return Fixed([self._form(each, depth) for each in arguments], tuple)

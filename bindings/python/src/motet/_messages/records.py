@@ -193,6 +193,9 @@ class Record(Form):
     def inner_forms(self) -> list[Form]:
         return [field.form for field in self.fields]
 
+    def is_hashable(self) -> bool:
+        return self.cls.__hash__ not in (None, object.__hash__)
+
     def schema(self, records: Records) -> Any:
         if self.key not in records:
             described = records[self.key] = []

@@ -3,6 +3,7 @@
 Knows Python's own types for times and numbers. Must never know messages or systems.
 """
 
+import contextlib
 import datetime
 import decimal
 import enum
@@ -63,6 +64,27 @@ def shown(value: Any) -> str:
     return f"an object of {type(value).__qualname__}"
 
 
+class KeyMap(dict[Any, Any]):
+    """A map that is a key of another one, or an item of a set."""
+
+    def __hash__(self) -> int:  # type: ignore[override]
+        return hash(frozenset(self.items()))
+
+
+def frozen(value: Any) -> Any:
+    """Makes a value without a type fit for a key: lists become tuples."""
+    if type(value) is list:
+        return tuple(map(frozen, value))
+    return KeyMap((key, frozen(item)) for key, item in value.items()) if type(value) is dict else value
+
+
+def thawed(key: Any) -> Any:
+    """The reverse of `frozen`."""
+    if type(key) is tuple:
+        return [*map(thawed, key)]
+    return {name: thawed(item) for name, item in key.items()} if type(key) is KeyMap else key
+
+
 class _Finer:
     """Keeps the nanoseconds, 0 to 999, that other languages send below the microseconds of Python."""
 
@@ -92,11 +114,21 @@ def moment(seconds: int, nanoseconds: int) -> datetime.datetime:
     try:
         time = EPOCH + datetime.timedelta(seconds=seconds, microseconds=microseconds)
     except OverflowError:
-        raise TypeMismatch("a datetime is in the years 1 to 9999, and the given time is not") from None
+        time = _at_the_edge(seconds, microseconds)
     if rest:
         time = Moment.combine(time.date(), time.timetz())
         time.nanosecond = rest
     return time
+
+
+def _at_the_edge(seconds: int, microseconds: int) -> datetime.datetime:
+    """A time such as datetime.max at UTC-5, which only another zone can show. This takes the nearest one."""
+    for minutes in *range(60, 24 * 60, 60), 24 * 60 - 1:
+        offset = datetime.timedelta(minutes=-minutes if seconds > 0 else minutes)
+        with contextlib.suppress(OverflowError):
+            local = EPOCH + (datetime.timedelta(seconds=seconds, microseconds=microseconds) + offset)
+            return local.replace(tzinfo=datetime.timezone(offset))
+    raise TypeMismatch("a datetime is in the years 1 to 9999, and the given time is not")
 
 
 def span(nanoseconds: int) -> datetime.timedelta:

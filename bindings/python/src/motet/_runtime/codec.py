@@ -45,7 +45,7 @@ from motet._messages.settle import (
     has_untyped_part,
     records_in,
 )
-from motet._messages.values import TypeMismatch, fold, plain, shown, within
+from motet._messages.values import TypeMismatch, fold, frozen, plain, shown, within
 from motet._refs.invocations import Reference
 from motet._refs.refs import ActorRef
 from motet._signals.convert import TOPICS, read_signal, signal_types, write_signal
@@ -65,8 +65,6 @@ _UNPACKABLE = (TypeError, ValueError, OverflowError, RecursionError, BufferError
 #: How deep lists, maps and dataclasses can be nested, in every language.
 _MOST_DEPTH = 64
 _TOO_DEEP = f"nested deeper than {_MOST_DEPTH}"
-
-_NESTED_KEY = Unreadable("the keys of a map are simple values, not lists or maps: send a list of pairs")
 
 #: All bytes that do not begin a list or a map.
 _NO_HEADS = bytes(byte for byte in range(256) if not (0x80 <= byte <= 0x9F or 0xDC <= byte <= 0xDF))
@@ -386,9 +384,7 @@ class Codec:
         try:
             return msgpack.unpackb(data, ext_hook=extension, strict_map_key=False)
         except TypeError:  # a key that Python cannot hash
-            return msgpack.unpackb(
-                data, ext_hook=extension, strict_map_key=False, object_pairs_hook=_without_nested_keys
-            )
+            return msgpack.unpackb(data, ext_hook=extension, strict_map_key=False, object_pairs_hook=_with_frozen_keys)
 
     def _array_or_extension(self, arrays: dict[bytes, Any], code: int, data: bytes) -> Any:
         return arrays.get(data) or self._extension(code, data)
@@ -557,8 +553,11 @@ def _from_json(data: bytes) -> bytes:
     return _native.json_to_msgpack(data) if data else data
 
 
-def _without_nested_keys(entries: list[tuple[Any, Any]]) -> dict[Any, Any]:
-    return {_NESTED_KEY if type(key) in (list, dict) else key: item for key, item in entries}
+def _with_frozen_keys(entries: list[tuple[Any, Any]]) -> dict[Any, Any]:
+    made = {frozen(key): item for key, item in entries}
+    if len(made) != len(entries):  # as (1,) and (1.0,)
+        raise TypeMismatch("a key of the map comes twice")
+    return made
 
 
 def _encode_text(value: Any) -> bytes:

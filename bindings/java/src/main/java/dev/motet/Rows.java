@@ -105,8 +105,15 @@ final class Rows<I, V> {
         return step.actor().system().types().number(field.row.name);
     }
 
+    /** The constructor of a record can refuse a list that was changed afterwards. */
     private byte[] encode(V value) {
-        return field.row.encode(field.row.make(new Object[] {value}), "a row cannot be stored: ");
+        byte[] row = field.row.encode(field.row.make(new Object[] {value}), "a row cannot be stored: ");
+        try {
+            new Decoder(row, step().actor().system()::ref).readPayload(field.row.form);
+        } catch (TypeMismatch unreadable) {
+            throw unreadable.within(field.row.name).as(Code.INVALID, "a row could not be read again: ");
+        }
+        return row;
     }
 
     private String checkBound(String bound) {

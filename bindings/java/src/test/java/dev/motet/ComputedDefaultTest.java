@@ -129,6 +129,20 @@ class ComputedDefaultTest {
         }
     }
 
+    static class WithSet extends Plain {
+        Set<Integer> numbers = new HashSet<>();
+
+        @Override
+        public void visit() {
+            numbers.addAll(List.of(33, 2, 17, 1));
+        }
+
+        @Override
+        public String look() {
+            return numbers.toString();
+        }
+    }
+
     static class WithObject extends Plain {
         Map<String, Object> extras = new HashMap<>();
 
@@ -279,6 +293,17 @@ class ComputedDefaultTest {
             assertTrue(error.contains("extras: this is a sorted collection"), error);
             deploy(WithObject::new);
             assertEquals("Long", customer("ada").look());
+        });
+    }
+
+    @Test
+    void aSetHasTheSameOrderAfterALoad() throws Exception {
+        TestKit.run(1, kit -> {
+            deploy(WithSet::new);
+            customer("ada").visit();
+            assertEquals("[33, 2, 17, 1]", customer("ada").look());
+            deploy(WithSet::new);
+            assertEquals("[33, 2, 17, 1]", customer("ada").look());
         });
     }
 

@@ -23,6 +23,14 @@ class RowsTest {
 
     record Line(String author, String text) {}
 
+    record Team(List<String> members) {
+        Team {
+            if (members.isEmpty()) {
+                throw new IllegalArgumentException("no members");
+            }
+        }
+    }
+
     record Topic(@Field(orElse = "\"unknown\"") String topic) {}
 
     @EntityName("chats")
@@ -43,6 +51,7 @@ class RowsTest {
         String topic = "none";
         final RowList<Line> lines = new RowList<>();
         final RowMap<List<Integer>> seenBy = new RowMap<>();
+        final RowList<Team> teams = new RowList<>();
 
         public long say(String text) {
             return lines.append(new Line("ada", text));
@@ -120,6 +129,15 @@ class RowsTest {
                 assertEquals(List.of("eve"), ids(chat.seenBy.range("ada", "f", 10)));
                 assertEquals(List.of("ada"), ids(chat.seenBy.last(1, "eve")));
             });
+        });
+    }
+
+    @Test
+    void aRowThatItsRecordWouldRefuseIsNotStored() throws Exception {
+        inKit(() -> {
+            Team team = new Team(new ArrayList<>(List.of("ada")));
+            team.members().clear();
+            assertTells(() -> run(chat -> chat.teams.append(team)), Code.FAILED, "could not be read again");
         });
     }
 
