@@ -58,14 +58,15 @@ add_custom_target(motet_jar DEPENDS ${jar})
 set(programs_dir ${java_build}/programs)
 file(GLOB_RECURSE program_sources CONFIGURE_DEPENDS
     ${PROJECT_SOURCE_DIR}/examples/actors/cluster/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/java/*.java
-    ${PROJECT_SOURCE_DIR}/tests/console/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/methods/*.java)
+    ${PROJECT_SOURCE_DIR}/tests/console/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/methods/*.java
+    ${PROJECT_SOURCE_DIR}/tests/polyglot/values/*.java)
 add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${programs_dir}
     COMMAND ${jdk}/bin/javac -parameters -Xlint:all,-serial -Werror --release 25 -cp "${java_build}/lib/*" -d ${programs_dir} ${program_sources}
     COMMAND ${CMAKE_COMMAND} -E touch ${programs_dir}/compiled
     DEPENDS motet_jar ${jar} ${program_sources} VERBATIM)
 add_custom_target(motet_java_programs ALL DEPENDS ${programs_dir}/compiled)
-foreach(program Backend Incidents Peer methods.Peer Shop Sizes)
+foreach(program Backend Incidents Peer methods.Peer Shop Sizes values.Box)
     string(TOLOWER ${program} name)
     string(REPLACE . - name ${name})
     file(CONFIGURE OUTPUT ${java_build}/bin/${name} @ONLY NEWLINE_STYLE UNIX CONTENT

@@ -27,6 +27,20 @@ if(MOTET_BINDINGS)
     set_tests_properties(polyglot/methods/pairs PROPERTIES LABELS extended)
 endif()
 
+# Generated values, through each pair of languages.
+add_executable(values_c values/box.c ${shared}/program.c)
+target_include_directories(values_c PRIVATE ${shared})
+target_link_libraries(values_c PRIVATE motet motet_warnings)
+add_executable(values_cpp values/box.cpp)
+target_link_libraries(values_cpp PRIVATE motet_cpp motet_warnings)
+if(MOTET_BINDINGS)
+    set(values ${MOTET_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/values_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME polyglot/values/few COMMAND ${values} 0 12)
+    add_test(NAME polyglot/values/many COMMAND ${values} 12 500 odd)
+    set_tests_properties(polyglot/values/few polyglot/values/many PROPERTIES TIMEOUT 600 COST 20)
+    set_tests_properties(polyglot/values/many PROPERTIES LABELS extended)
+endif()
+
 # Two releases of a class: each kind of change in the kit, and a rolling update of real processes.
 if(MOTET_BINDINGS)
     add_test(NAME durable/releases COMMAND ${MOTET_PYTHON} -B ${PROJECT_SOURCE_DIR}/tests/durable/releases_test.py ${PROJECT_BINARY_DIR})
