@@ -114,12 +114,17 @@ target_compile_definitions(microhttpd PRIVATE _GNU_SOURCE _XOPEN_SOURCE=700 NDEB
 target_link_libraries(microhttpd PUBLIC Threads::Threads)
 add_library(PkgConfig::libmicrohttpd ALIAS microhttpd)
 
-# SQLite, without extensions. Each connection has one thread at a time.
+# SQLite. The triggers, views and indexes of users run in it, so it understands the same SQL as that of Debian: the second list has
+# what debian/rules of sqlite3 3.53.4 and its configure switch on, except the interfaces for C and the tables that show the internals of
+# SQLite. Each connection has one thread at a time.
 add_library(sqlite STATIC ${sqlite_SOURCE_DIR}/sqlite3/sqlite3.c)
 target_include_directories(sqlite SYSTEM PUBLIC ${sqlite_SOURCE_DIR}/sqlite3)
-target_compile_definitions(sqlite PRIVATE SQLITE_THREADSAFE=2 SQLITE_DEFAULT_MEMSTATUS=0 SQLITE_DQS=0 SQLITE_OMIT_LOAD_EXTENSION
+target_compile_definitions(sqlite PRIVATE SQLITE_THREADSAFE=2 SQLITE_DEFAULT_MEMSTATUS=0 SQLITE_OMIT_LOAD_EXTENSION
     SQLITE_OMIT_DEPRECATED SQLITE_OMIT_SHARED_CACHE HAVE_FDATASYNC=1)
-target_link_libraries(sqlite PUBLIC Threads::Threads)
+target_compile_definitions(sqlite PRIVATE SQLITE_ENABLE_FTS4 SQLITE_ENABLE_FTS3_PARENTHESIS SQLITE_ENABLE_FTS5 SQLITE_ENABLE_RTREE
+    SQLITE_ENABLE_MATH_FUNCTIONS SQLITE_ENABLE_PERCENTILE SQLITE_SOUNDEX SQLITE_ALLOW_ROWID_IN_VIEW SQLITE_LIKE_DOESNT_MATCH_BLOBS
+    SQLITE_MAX_VARIABLE_NUMBER=250000)
+target_link_libraries(sqlite PUBLIC Threads::Threads m)
 add_library(PkgConfig::sqlite3 ALIAS sqlite)
 
 # cctz, which reads the time zones of the system.
