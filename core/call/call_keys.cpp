@@ -31,8 +31,9 @@ struct PassiveMark {
     auto fields(auto use) { return use(path, key); }
 };
 
-// These bound what each call carries. Beyond them, replies with a value are forgotten, and the others are stored.
+// These bound what each call carries. Beyond them, replies with a value are set aside, and the others are stored.
 constexpr size_t kMostCarried = 32, kMaxCarriedReply = 4 << 10, kMaxCarried = 16 << 10;
+constexpr size_t kMaxAsideOfTarget = 64 << 10, kMaxAside = 16 << 20;
 
 void pack_bytes(BodyPacker &packer, Bytes bytes) {
     const auto size = static_cast<uint32_t>(bytes.size());
@@ -114,10 +115,10 @@ Envelope *CallKeys::Lease::take_reply(Envelope *reply) {
     {
         const std::lock_guard lock(keys_->mutex_);
         is_stored_ = is_stored_ || !passive;
-        if (passive && plain.size() <= kMaxCarriedReply) {
+        if (passive && plain.size() <= kMaxAsideOfTarget) {
             const PassiveReply own{passive->path, passive->key, id_, TypeTable::of_process().name(reply->type()),
                                    plain};
-            passive_ = {place_, encode_reply(own), has_value(own)};
+            passive_ = {place_, target_, encode_reply(own), has_value(own)};
         }
     }
     return replaced(reply, plain);
@@ -129,15 +130,11 @@ void CallKeys::Lease::end(bool is_certain) {
     const std::lock_guard lock(keys.mutex_);
     if (is_stored_ || (is_post_ && is_certain)) {
         std::ranges::sort(carried_);
-        size_t bytes = 0;
-        const auto remove_own = [&](const std::shared_ptr<Carried> &each) {
-            const bool is_own = std::ranges::binary_search(carried_, each);
-            bytes += is_own ? each->encoded.size() : 0;
-            return is_own;
-        };
-        std::erase_if(keys.reads_, remove_own);
-        std::erase_if(keys.commands_, remove_own);
-        keys.carried_bytes_ -= bytes;
+        keys.reads_.remove(carried_);
+        keys.commands_.remove(carried_);
+        if (const auto own = keys.aside_.find(target_); own != keys.aside_.end()) {
+            keys.bytes_aside_ -= own->second.remove(carried_);
+        }
         return;
     }
     if (is_certain) {
@@ -156,25 +153,54 @@ void CallKeys::Lease::end(bool is_certain) {
 void CallKeys::inherit(const CarriedReplies &carried) {
     const std::lock_guard lock(mutex_);
     for (const PassiveReply &each : carried.replies) {
-        carry({std::nullopt, encode_reply(each), has_value(each)});
+        carry({std::nullopt, 0, encode_reply(each), has_value(each)});
     }
 }
 
+void CallKeys::Replies::add(std::shared_ptr<Carried> reply) {
+    bytes += reply->encoded.size();
+    all.push_back(std::move(reply));
+}
+
+size_t CallKeys::Replies::remove(const std::vector<std::shared_ptr<Carried>> &sorted) {
+    const size_t before = bytes;
+    std::erase_if(all, [&](const std::shared_ptr<Carried> &each) {
+        const bool goes = std::ranges::binary_search(sorted, each);
+        bytes -= goes ? each->encoded.size() : 0;
+        return goes;
+    });
+    return before - bytes;
+}
+
 bool CallKeys::is_full() const {
-    return reads_.size() + commands_.size() > kMostCarried || carried_bytes_ > kMaxCarried;
+    return reads_.all.size() + commands_.all.size() > kMostCarried || reads_.bytes + commands_.bytes > kMaxCarried;
 }
 
 // To store each read of a long scan would cost far more than the scan. But a call without a value is not a read: it has
 // meant to change something, and must not do that in a later run.
 void CallKeys::carry(Carried reply) {
-    carried_bytes_ += reply.encoded.size();
-    (reply.has_value ? reads_ : commands_).push_back(std::make_shared<Carried>(std::move(reply)));
-    for (; !reads_.empty() && is_full(); reads_.pop_front()) {
-        const Carried &oldest = *reads_.front();
-        carried_bytes_ -= oldest.encoded.size();
-        if (oldest.place && oldest.carriers == 0) {
-            free(*oldest.place);
-        }
+    auto own = std::make_shared<Carried>(std::move(reply));
+    if (own->encoded.size() > kMaxCarriedReply) {
+        return set_aside(std::move(own));
+    }
+    (own->has_value ? reads_ : commands_).add(own);
+    for (; !reads_.all.empty() && is_full(); reads_.all.pop_front()) {
+        reads_.bytes -= reads_.all.front()->encoded.size();
+        set_aside(reads_.all.front());
+    }
+}
+
+// A call with a value can have meant to change its target too. In a later run, it would undo what follows it there.
+void CallKeys::set_aside(std::shared_ptr<Carried> reply) {
+    const size_t size = reply->encoded.size();
+    if (!reply->place) {
+        return;
+    }
+    if (bytes_aside_ + size <= kMaxAside && aside_[reply->target].bytes + size <= kMaxAsideOfTarget) {
+        bytes_aside_ += size;
+        aside_[reply->target].add(std::move(reply));
+    } else if (reply->carriers == 0) {
+        free(*reply->place);
     }
 }
 
@@ -205,7 +231,8 @@ std::unique_ptr<CallKeys::Lease> CallKeys::lease(const CallRules &rules, const A
                               ? 0
                               : Random::mix(Random::mix(stable_hash(type) + (post ? 1 : 0)) +
                                             rules.hash_of_arguments(type, post ? post->payload : question.payload()));
-    const uint64_t series = Random::mix(call + stable_hash(target.public_path()));
+    made->target_ = stable_hash(target.public_path());
+    const uint64_t series = Random::mix(call + made->target_);
     const std::lock_guard lock(mutex_);
     if (needs_key) {
         const auto free = unused_.lower_bound({series, 0});
@@ -215,8 +242,11 @@ std::unique_ptr<CallKeys::Lease> CallKeys::lease(const CallRules &rules, const A
     }
     ++with_effect_;
     made->are_due_ = is_full();
-    made->carried_.assign_range(commands_);
-    made->carried_.append_range(reads_);
+    if (const auto own = aside_.find(made->target_); own != aside_.end()) {
+        made->carried_.assign_range(own->second.all);
+    }
+    made->carried_.append_range(commands_.all);
+    made->carried_.append_range(reads_.all);
     for (const std::shared_ptr<Carried> &each : made->carried_) {
         ++each->carriers;
     }

@@ -65,9 +65,18 @@ class CallKeys final : public AskScope {
 
     struct Carried {
         std::optional<Place> place;  // none: the caller of this work has had the reply
+        uint64_t target = 0;         // a hash of its path
         ByteVector encoded;          // a PassiveReply
         bool has_value = false;      // so its call can be a read
         int32_t carriers = 0;        // the calls that may have stored it
+    };
+
+    struct Replies {
+        std::deque<std::shared_ptr<Carried>> all;  // the oldest first
+        size_t bytes = 0;
+
+        void add(std::shared_ptr<Carried> reply);
+        size_t remove(const std::vector<std::shared_ptr<Carried>> &sorted);  // returns their bytes
     };
 
   public:
@@ -92,6 +101,7 @@ class CallKeys final : public AskScope {
         friend class CallKeys;
         Ptr<CallKeys> keys_;
         std::optional<Place> place_;  // none: the call has a key of the program
+        uint64_t target_ = 0;         // as in Carried
         std::string id_;
         bool is_post_ = false;
         bool are_due_ = false;  // see CarriedReplies
@@ -108,6 +118,7 @@ class CallKeys final : public AskScope {
 
   private:
     void carry(Carried reply) MOTET_REQUIRES(mutex_);
+    void set_aside(std::shared_ptr<Carried> reply) MOTET_REQUIRES(mutex_);
     bool is_full() const MOTET_REQUIRES(mutex_);
     void free(Place place) MOTET_REQUIRES(mutex_);
 
@@ -116,10 +127,10 @@ class CallKeys final : public AskScope {
     mutable std::mutex mutex_;
     std::unordered_map<uint64_t, uint32_t> counts_ MOTET_GUARDED_BY(mutex_);  // of the numbers that each series has had
     std::set<Place> unused_ MOTET_GUARDED_BY(mutex_);                         // among these
-    std::deque<std::shared_ptr<Carried>>
-        reads_ MOTET_GUARDED_BY(mutex_);  // the carried replies with a value, the oldest first
-    std::deque<std::shared_ptr<Carried>> commands_ MOTET_GUARDED_BY(mutex_);  // the others
-    size_t carried_bytes_ MOTET_GUARDED_BY(mutex_) = 0;
+    Replies reads_ MOTET_GUARDED_BY(mutex_);     // each call carries these replies with a value
+    Replies commands_ MOTET_GUARDED_BY(mutex_);  // and these without one
+    std::unordered_map<uint64_t, Replies> aside_ MOTET_GUARDED_BY(mutex_);  // only calls to their target carry these
+    size_t bytes_aside_ MOTET_GUARDED_BY(mutex_) = 0;
     int64_t with_effect_ MOTET_GUARDED_BY(mutex_) = 0;  // the calls that have had one, or may have
 };
 

@@ -125,7 +125,7 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     }
     row.value().line = call ? 0 : line_of_process(key, post.sender());
     if (fields->id.empty()) {
-        return OpenedPost{{std::move(row.value()), ""}};
+        return OpenedPost{.stored = {std::move(row.value()), ""}, .carried = fields->carried};
     }
     // The id must outlast the repetitions of its call. But a client must not decide how long the store keeps a reply.
     constexpr Nanos kLongestOfClient = 3600 * kSecond;
@@ -144,7 +144,8 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
                       call != nullptr,
                       fields->repetition,
                       origin.lasts,
-                      fields->wants_reply && has_lost_caller(post, fields->repetition > 0)};
+                      fields->wants_reply && has_lost_caller(post, fields->repetition > 0),
+                      fields->carried};
 }
 
 std::string type_in_text(const store::Message &message) {

@@ -42,6 +42,7 @@ struct OpenedPost {
     int64_t repetition = 0;    // as in PostFields
     store::Millis lasts = 0;   // see Origin
     bool is_outdated = false;  // its caller has had an answer to another copy, which may say that it has had no effect
+    Bytes carried = {};        // as in PostFields
 };
 Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,
                              uint64_t seed);

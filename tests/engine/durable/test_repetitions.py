@@ -45,6 +45,10 @@ class Wallet(motet.Entity, name="wallets"):
     async def reset(self) -> None:
         self.spent = 0
 
+    async def clear(self, padding: int = 0) -> tuple[int, bytes]:
+        spent, self.spent = self.spent, 0
+        return spent, bytes(padding)
+
     async def dump(self) -> bytes:
         self.spent += 1
         return bytes(2 << 20)
@@ -184,6 +188,31 @@ def test_it_gets_none_after_any_number_of_other_calls(method, receipts, tmp_path
         )
 
 
+@pytest.mark.parametrize("padding, others, again", [(0, 200, 0), (0, 0, 300), (5_000, 0, 0), (60_000, 40, 0)])
+@pytest.mark.parametrize("way", ["post", "task"])
+def test_a_call_with_a_value_does_not_undo_the_next_change_of_its_entity(way, padding, others, again):
+    async def script(system):
+        ada = system.entity(Wallet, "ada")
+        await ada.clear(padding)
+        for key in range(others):
+            await system.entity(Wallet, str(key)).read()
+        for _ in range(again):
+            await ada.clear()
+        return await ada.withdraw(30)
+
+    assert run(script, way) == ([30] * 3, 30)
+
+
+def test_that_holds_for_each_of_many_entities():
+    keys = [*map(str, range(100)), "ada", *map(str, range(100, 200))]
+
+    async def script(system):
+        cleared = [(await system.entity(Wallet, key).clear())[0] for key in keys]
+        return sum(cleared), sum([await system.entity(Wallet, key).withdraw(30) for key in keys])
+
+    assert run(script, "task") == ([(0, 30 * len(keys))] * 3, 30)
+
+
 def test_it_gets_none_if_only_a_call_of_a_failed_callee_has_had_an_effect():
     async def script(system):
         await system.entity(Wallet, "ada").reset()
@@ -211,7 +240,7 @@ def test_a_later_run_takes_the_branch_that_has_had_an_effect(reads):
     assert run(script) == (["bob"] * 3, 0)
 
 
-@pytest.mark.parametrize("tries", [1, 31, 32, 33, 100])
+@pytest.mark.parametrize("tries", [1, 31, 32, 33, 100, 1000])
 @pytest.mark.parametrize("method", ["try_take", "take"])
 def test_tries_in_vain_do_not_shift_the_call_that_has_succeeded(method, tries):
     async def script(system):

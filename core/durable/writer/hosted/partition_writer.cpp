@@ -222,7 +222,8 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     if (!opened.ok()) {
         return actor.posts().refuse(std::move(post), opened.status());
     }
-    auto &[stored, wants_reply, repetition, lasts, is_outdated] = opened.value();
+    auto &[stored, wants_reply, repetition, lasts, is_outdated, carried_bytes] = opened.value();
+    turn.bytes += std::ssize(carried_bytes);
     store::Receipt receipt{actor.id, stored.once, stored.expires,   stored.digest, stored.client,
                            {},       {},          stored.is_awaited};
     if (const Status room = wants_reply ? replies.check_room(receipt) : Status(); !room.ok()) {
@@ -231,7 +232,7 @@ void PartitionWriter::add_post(Turn &turn, OwnedEnvelope &post, store::Batch &ba
     if (is_outdated || replies.is_overtaken(post->sender(), repetition)) {
         return actor.posts().release(std::move(post));
     }
-    const auto carried = decode<CarriedReplies>(decode<PostFields>(post->payload()).value().carried);
+    const auto carried = decode<CarriedReplies>(carried_bytes);
     const bool needs_row = !wants_reply || carried || repetition > 0 || turn.has_row || layout.settings.attempts <= 1 ||
                            store::row_size(stored.message) > kMaxUnstored ||
                            (!unsettled_.empty() && !unsettled_.front().message) || !deliveries->takes_unstored(key);
