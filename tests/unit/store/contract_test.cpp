@@ -122,8 +122,8 @@ TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {
         bytes += static_cast<char>(random.next());
     }
     const std::string large(8 << 20, 'x');
-    const Message sent{{kPath, bytes}, 1, 0,  5,           bytes + "n", false,
-                       bytes + "s",    0, "", bytes + "t", large,       bytes + "r"};
+    const Message sent{{kPath, bytes}, 1,           0,     5,          bytes + "n", false, bytes + "s", 0, "",
+                       false,          bytes + "t", large, bytes + "r"};
     start();
     commit({.saves = {save(bytes + "1", large), save(bytes + "2", bytes)},
             .reminders = {{Change::replace, sent}},
