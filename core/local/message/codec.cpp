@@ -22,7 +22,7 @@ namespace motet {
 
 namespace {
 
-using Json = nlohmann::ordered_json;  // keeps the order of keys
+using Json = nlohmann::ordered_json;
 
 // Values without a form in JSON are objects with one of these keys.
 constexpr std::string_view kRefKey = "$ref";
@@ -185,65 +185,121 @@ void pack_ext(Packer &packer, int8_t type, const std::string &body) {
     packer.pack_ext(body.size(), type).pack_ext_body(body.data(), static_cast<uint32_t>(body.size()));
 }
 
-// Packs {"$ref": path} and {"$date": time}. Returns false for any other object.
-bool pack_alone(Packer &packer, const Json &json) {
-    const bool is_ref = json.contains(kRefKey);
-    if (!is_ref && !json.contains(kDateKey)) {
+// Packs the events of the parser. Throws a Refusal.
+//
+// The parser's own tree would take quadratic time in nlohmann/json 3.11: ordered_json searches all keys of an object
+// for each new one, and with a callback, the end of each object searches its whole parent.
+class JsonPacker final : public Json::json_sax_t {
+  public:
+    bool null() override { return item().pack_nil(), true; }
+    bool boolean(bool value) override { return item().pack(value), true; }
+    bool number_integer(int64_t value) override { return item().pack(value), true; }
+    bool number_unsigned(uint64_t value) override { return item().pack(value), true; }
+    bool number_float(double value, const std::string &) override { return item(), pack_float(body_, value), true; }
+    bool binary(Json::binary_t &) override { return false; }
+    bool start_array(size_t) override { return open(false); }
+    bool start_object(size_t) override { return open(true); }
+    bool end_array() override { return open_.pop_back(), true; }
+
+    bool string(std::string &text) override {
+        pack_text(item(), text);
+        last_text_ = std::move(text);
+        return true;
+    }
+
+    bool key(std::string &name) override {
+        pack_text(packer_, name);
+        if (!open_.back().keys.insert(std::move(name)).second) {
+            throw Refusal{"a key comes twice"};
+        }
+        return true;
+    }
+
+    bool end_object() override {
+        const Open &object = open_.back();
+        if (const bool is_ref = object.keys.contains(kRefKey); is_ref || object.keys.contains(kDateKey)) {
+            pack_alone(object.head, is_ref);
+        }
+        open_.pop_back();
+        return true;
+    }
+
+    bool parse_error(size_t, const std::string &, const Json::exception &error) override {
+        constexpr int kOutOfRange = 406;
+        const std::string text = error.what();  // behind the line and column, it quotes the input
+        const size_t begin = text.find(' ') + 1;
+        why_not_json =
+            error.id == kOutOfRange ? "a number in it is too large" : text.substr(begin, text.find(':') - begin);
         return false;
     }
-    const std::string *text = json.front().get_ptr<const std::string *>();
-    if (json.size() != 1 || text == nullptr) {
-        throw Refusal{"the keys \"$ref\" and \"$date\" stand alone, with the path of a ref or a time"};
-    }
-    if (is_ref) {
-        pack_ext(packer, kRefExtension, *text);
-    } else if (const std::optional<Timestamp> time = parse_timestamp(*text)) {
-        pack_ext(packer, kTimestampExtension, write_timestamp(*time));
-    } else {
-        throw Refusal{"the text of a \"$date\" is not a time as RFC 3339 writes it"};
-    }
-    return true;
-}
 
-// The parser has limited the depth already.
-void pack(Sink &sink, const Json &json) {
-    Packer packer(sink);
-    switch (json.type()) {
-    case Json::value_t::boolean:
-        packer.pack(json.get<bool>());
-        break;
-    case Json::value_t::number_integer:
-        packer.pack(json.get<int64_t>());
-        break;
-    case Json::value_t::number_unsigned:
-        packer.pack(json.get<uint64_t>());
-        break;
-    case Json::value_t::number_float:
-        pack_float(sink, json.get<double>());
-        break;
-    case Json::value_t::string:
-        pack_text(packer, json.get_ref<const std::string &>());
-        break;
-    case Json::value_t::array:
-        packer.pack_array(static_cast<uint32_t>(json.size()));
-        for (const Json &item : json) {
-            pack(sink, item);
+    // The size of a container is known only at its end, so this puts the heads in their places.
+    std::string take() const {
+        Sink whole;
+        Packer packer(whole);
+        size_t copied = 0;
+        for (const Head &head : heads_) {
+            whole.bytes.append(body_.bytes, copied, head.place - copied);
+            copied = head.place;
+            head.is_map ? packer.pack_map(head.count) : packer.pack_array(head.count);
         }
-        break;
-    case Json::value_t::object:
-        if (pack_alone(packer, json)) {
-            break;
-        }
-        packer.pack_map(static_cast<uint32_t>(json.size()));
-        for (const auto &[key, item] : json.items()) {
-            pack_text(packer, key);
-            pack(sink, item);
-        }
-        break;
-    default:
-        packer.pack_nil();
+        return std::move(whole.bytes.append(body_.bytes, copied));
     }
-}
+
+    std::string why_not_json;
+
+  private:
+    struct Head {
+        size_t place = 0;  // in body_
+        uint32_t count = 0;
+        bool is_map = false;
+    };
+    struct Open {
+        size_t head = 0;
+        std::set<std::string, std::less<>> keys = {};
+    };
+
+    Packer &item() {
+        last_text_.reset();
+        if (!open_.empty()) {
+            ++heads_[open_.back().head].count;
+        }
+        return packer_;
+    }
+
+    bool open(bool is_map) {
+        if (open_.size() >= kMaxValueDepth) {
+            throw Refusal{too_deep()};
+        }
+        item();
+        open_.push_back({heads_.size()});
+        heads_.push_back({body_.bytes.size(), 0, is_map});
+        return true;
+    }
+
+    // Replaces {"$ref": path} or {"$date": time}, which has just ended.
+    void pack_alone(size_t head, bool is_ref) {
+        if (head + 1 != heads_.size() || heads_.back().count != 1 || !last_text_) {
+            throw Refusal{"the keys \"$ref\" and \"$date\" stand alone, with the path of a ref or a time"};
+        }
+        const std::string text = *std::exchange(last_text_, std::nullopt);
+        body_.bytes.resize(heads_.back().place);
+        heads_.pop_back();
+        if (is_ref) {
+            pack_ext(packer_, kRefExtension, text);
+        } else if (const std::optional<Timestamp> time = parse_timestamp(text)) {
+            pack_ext(packer_, kTimestampExtension, write_timestamp(*time));
+        } else {
+            throw Refusal{"the text of a \"$date\" is not a time as RFC 3339 writes it"};
+        }
+    }
+
+    Sink body_;  // without the heads
+    Packer packer_{body_};
+    std::vector<Head> heads_;
+    std::vector<Open> open_;
+    std::optional<std::string> last_text_;  // unless the last value was something else
+};
 
 }  // namespace
 
@@ -274,31 +330,13 @@ Result<std::string> json_from_msgpack(Bytes value, JsonReader reader) {
 
 Result<std::string> json_to_msgpack(std::string_view json) {
     try {
-        std::vector<std::set<std::string>> keys;  // of the open objects
-        const Json value = Json::parse(json, [&](int depth, Json::parse_event_t event, const Json &key) {
-            const bool opens = event == Json::parse_event_t::object_start || event == Json::parse_event_t::array_start;
-            if (opens && depth >= static_cast<int>(kMaxValueDepth)) {
-                throw Refusal{too_deep()};
-            }
-            if (opens) {
-                keys.resize(static_cast<size_t>(depth));
-                keys.emplace_back();
-            } else if (event == Json::parse_event_t::key && !keys[static_cast<size_t>(depth) - 1].insert(key).second) {
-                throw Refusal{"a key comes twice"};
-            }
-            return true;
-        });
-        Sink sink;
-        pack(sink, value);
-        return std::move(sink.bytes);
+        JsonPacker packer;
+        if (!Json::sax_parse(json, &packer)) {
+            return Status(Code::MALFORMED, "the text is not JSON: " + packer.why_not_json);
+        }
+        return packer.take();
     } catch (const Refusal &refusal) {
         return Status(Code::MALFORMED, "the JSON is refused: " + refusal.why);
-    } catch (const Json::parse_error &error) {  // behind the line and column, its text quotes the input
-        const std::string text = error.what();
-        const size_t begin = text.find(' ') + 1;
-        return Status(Code::MALFORMED, "the text is not JSON: " + text.substr(begin, text.find(':') - begin));
-    } catch (const Json::exception &) {
-        return Status(Code::MALFORMED, "the text is not JSON: a number in it is too large");
     }
 }
 

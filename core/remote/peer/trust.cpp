@@ -1,5 +1,6 @@
 #include "core/remote/peer/trust.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "core/call/call_keys.h"
@@ -130,8 +131,13 @@ bool Trust::may_name_all(const Address &client, std::string_view type_name, Byte
     const auto may = [&](std::string_view path) { return may_name(client, path); };
     const std::string_view codec = codec_of(type_name);
     if (codec == "json") {
-        const Result<std::string> value =
-            json_to_msgpack({reinterpret_cast<const char *>(payload.data()), payload.size()});
+        const std::string_view json(reinterpret_cast<const char *>(payload.data()), payload.size());
+        // This is the network thread, so it converts only what can have the key "$ref", in any spelling.
+        constexpr std::string_view kSigns[] = {"$ref", "\\u0024", "\\u0072", "\\u0065", "\\u0066"};
+        if (std::ranges::none_of(kSigns, [json](std::string_view sign) { return json.contains(sign); })) {
+            return true;
+        }
+        const Result<std::string> value = json_to_msgpack(json);
         return !value.ok() ||  // then this node cannot read it either
                all_refs({reinterpret_cast<const uint8_t *>(value.value().data()), value.value().size()}, may);
     }

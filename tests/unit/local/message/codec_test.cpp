@@ -102,6 +102,20 @@ TEST(JsonCodec, DuplicateKeyIsRefused) {
     EXPECT_EQ(value_of("[{\"a\":{\"b\":1,\"b\":2}}]"), "MALFORMED: the JSON is refused: a key comes twice");
 }
 
+TEST(JsonCodec, RefInARefIsRefused) {
+    EXPECT_TRUE(value_of(R"({"$ref": {"$ref": "/u"}})").contains("stand alone"));
+    EXPECT_TRUE(value_of(R"({"$ref": ["/u"]})").contains("stand alone"));
+}
+
+TEST(JsonCodec, ManyRecordsAndKeysKeepTheirOrder) {
+    std::string json = "{";
+    for (int number = 100'000; number > 0; --number) {
+        json += '"' + std::to_string(number) + R"(":[{"n":1},{"$ref":"/u"}],)";
+    }
+    json.back() = '}';
+    EXPECT_TRUE(json_of(value_of(json)) == json);
+}
+
 TEST(JsonCodec, InvalidJsonIsRefusedWithItsPlace) {
     for (const char *text : {"", "{", "[1,]", "nul", "1 2", "\"\xff\"", "{\"a\":01}", "'a'", "{1:2}"}) {
         const std::string refusal = value_of(text);

@@ -111,6 +111,10 @@ TEST(Trust, LetsClientsNameOnlyTheirOwnActorsAndOpenOnes) {
         const std::string text = R"({"reply-to": [{"$ref": ")" + path + R"("}]})";
         return ByteVector(text.begin(), text.end());
     };
+    for (const std::string key : {R"(\u0024ref)", R"($\u0072ef)", R"($r\u0065f)", R"($re\u0066)"}) {
+        const std::string text = "{\"" + key + R"(": "/system/log"})";
+        EXPECT_FALSE(little.may_name_all(client, "test.Word+json", ByteVector(text.begin(), text.end()))) << key;
+    }
     for (const std::string &path : open) {
         EXPECT_TRUE(little.may_name(client, path)) << path;
         EXPECT_TRUE(little.may_name_all(client, "test.Word", message(path))) << path;
