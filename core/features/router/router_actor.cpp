@@ -45,10 +45,14 @@ class RouterActor final : public Behavior {
     Router &router_;
     const std::shared_ptr<PoolReconciler> pool_;
     const std::shared_ptr<ClusterRoutees> cluster_;
-    const Ptr<Pools> pools_;  // none for a group, and in a system without a node
+    const Ptr<Pools> pools_;       // none for a group, and in a system without a node
+    std::vector<Routee> joining_;  // each change copies the whole list, so those that come in a row are added at once
 };
 
 Code RouterActor::receive(Context &context, const Envelope &envelope) {
+    if (envelope.type() != types::add_routee && !joining_.empty()) {
+        router_.add(std::exchange(joining_, {}));
+    }
     const Code code = handle(context, envelope);
     self_.report_room();  // its routees may have changed
     return code;
@@ -125,7 +129,8 @@ Code RouterActor::add(Context &context, const Envelope &request) {
         context.drop(Code::MALFORMED);
         return Code::OK;
     }
-    router_.add({routee.value()});
+    joining_.push_back(routee.value());
+    router_.ask_for_check(self_);
     if (routee.value().ref->incarnation() != 0) {
         self_.watch(*routee.value().ref);
     }

@@ -2,6 +2,7 @@
 #include <atomic>
 #include <thread>
 
+#include "core/features/router/router.h"
 #include "fixture.h"
 
 namespace motet {
@@ -73,6 +74,14 @@ TEST_F(ManagementTest, RouteesAreAddedAndRemoved) {
 
     send(pool, types::remove_routee, routee_body(*routees[1]));
     wait_stopped(pool);
+}
+
+TEST_F(ManagementTest, ManyRouteesJoinAConsistentHashWithoutAFurtherCommand) {
+    Ptr<Cell> group = router({{"router", "consistent-hashing-group"}, {"router.paths", "/user/r"}}, noting());
+    for (int number = 0; number < 2000; ++number) {
+        send(group, types::add_routee, routee_body(*spawn(noting(), "r" + std::to_string(number))));
+    }
+    EXPECT_TRUE(soon([&] { return static_cast<Router &>(*group->routing()).routees()->size() == 2001; }));
 }
 
 TEST_F(ManagementTest, AnAddedRouteeThatEndsLeaves) {
