@@ -31,7 +31,8 @@ class FairLock {
 
   private:
     std::optional<LockableFile::Range> ticket_before(int64_t own) const;
-    Status wait_in_line(int64_t ticket, Nanos patience, const std::atomic<bool> &is_interrupted);
+    int64_t first_ticket_before(int64_t own) const;
+    Status wait_in_line(int64_t &ticket, Nanos patience, const std::atomic<bool> &is_interrupted);
     void sleep(Nanos most) const;
 
     const LockableFile &file_;

@@ -179,6 +179,27 @@ TEST_F(SqliteSharing, FrozenWaiterLosesItsPlace) {
     EXPECT_EQ(must(append(*other)), 3);
 }
 
+TEST_F(SqliteSharing, WriterThatHasPassedAFrozenWaiterStarvesNoOther) {
+    const Forked waiter([&] {
+        const auto connection = connect_file();
+        raise(SIGSTOP);
+        (void)append(*connection);
+    });
+    ASSERT_TRUE(waiter.is_frozen());
+    const auto busy = connect_file(3 * kSecond), other = connect_file(8 * kSecond);
+    busy->begin_write();
+    kill(waiter.pid, SIGCONT);
+    next_ticket();
+    kill(waiter.pid, SIGSTOP);
+    ASSERT_TRUE(waiter.is_frozen());
+    auto result = std::async(std::launch::async, [&] { return append(*other); });
+    do {
+        must(busy->finish());
+        busy->begin_write();
+    } while (result.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready);
+    EXPECT_EQ(must(result.get()), 1);
+}
+
 TEST_F(SqliteSharing, InterruptEndsTheWaitForTheTurn) {
     const auto holder = connect_file(), waiter = connect_file();
     holder->begin_write();
