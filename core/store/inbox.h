@@ -44,8 +44,8 @@ struct Moved {
     bool is_locked = false;              // another session holds a lock on the table or on a row
 };
 
-// Begins the result for a queue. It waits while more than a quarter of a portion is still among the new posts of their
-// partitions. To wait for all would let one key whose row is locked stop a whole backfill.
+// Begins the result for a queue. It waits while more than a quarter of a portion is new: its posts have not been read,
+// or wait behind another one in the backlog of their key. To wait for all would let one slow key stop a whole backfill.
 Moved pace_queue(const InboxQueue &queue, int32_t most, const std::function<int64_t(const Portion &)> &count_new_posts);
 
 // Returns the post of a row, without its type and data.

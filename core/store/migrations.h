@@ -19,7 +19,7 @@ constexpr int64_t kFirstFormat = 22;
 
 // Each change of a function or procedure in postgres/sql raises this number. The first node that has a higher one than
 // its database replaces them all, which needs no new format.
-constexpr int64_t kRoutinesRevision = 4;
+constexpr int64_t kRoutinesRevision = 5;
 
 struct Migration {
     std::string sql = {};

@@ -74,7 +74,8 @@ std::vector<RowWrite> in_order(const RowChanges &changes) {
         sorted[{clear.round, Action::clear, "", sorted.size()}].clear = &clear;
     }
     for (const RowChange &change : changes.rows) {
-        sorted[{change.round, change.row ? Action::put : Action::erase, change.table->name, 0}].rows.push_back(&change);
+        const Action action = change.is_fill ? Action::fill : change.row ? Action::put : Action::erase;
+        sorted[{change.round, action, change.table->name, 0}].rows.push_back(&change);
     }
     std::vector<RowWrite> writes;
     for (auto &[place, write] : sorted) {

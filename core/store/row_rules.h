@@ -38,7 +38,7 @@ std::string spared_json(const Clear &clear);
 
 // A clear, or the rows of one round with the same action.
 struct RowWrite {
-    enum class Action : uint8_t { clear, erase, put };
+    enum class Action : uint8_t { clear, erase, put, fill };
 
     Action action = Action::put;
     const Clear *clear = nullptr;

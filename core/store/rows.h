@@ -88,6 +88,7 @@ struct RowChange {
     RowId id;
     std::shared_ptr<const Row> row;  // nullptr deletes it
     int32_t round = 0;
+    bool is_fill = false;  // no step has made it, so the store leaves a row alone that has this value already
 };
 
 // Deletes many rows of one key. A commit deletes at most kMaxCleared from each table, so that other actors do not wait

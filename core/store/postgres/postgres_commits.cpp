@@ -399,12 +399,12 @@ PgRowChanges::PgRowChanges(const RowChanges &changes) {
         for (const RowChange *change : rows) {
             keys.add(sql_key(change->key));
             ids.add(sql_id(change->id));
-            if (action == RowWrite::Action::put) {
+            if (change->row) {
                 jsons.add(change->row->json);
                 data.add(change->row->data);
             }
         }
-        constexpr std::string_view kActions[] = {"clear", "erase", "put"};
+        constexpr std::string_view kActions[] = {"clear", "erase", "put", "fill"};
         const PgText verb{kActions[static_cast<size_t>(action)]};
         if (clear) {
             writes.add_row(verb, PgText{null_if_empty(clear->table)}, PgText{}, PgText{clear->path},

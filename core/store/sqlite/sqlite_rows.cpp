@@ -245,9 +245,13 @@ Status SqliteRows::change(RowWrite::Action action, std::span<const RowChange *co
     const bool is_state = table.kind == Table::Kind::state;
     const char *const put = sql(is_state ? sqlite_sql::put_state_row : sqlite_sql::put_row, table.name);
     const int64_t before = file_.number(sqlite_sql::count_changes);
+    int64_t written = std::ssize(rows);
     for (const RowChange *each : rows) {
         const std::string key = sql_key(each->key), id = sql_id(each->id);
-        if (action == RowWrite::Action::erase) {
+        if (each->is_fill &&
+            file_.number(sql(sqlite_sql::has_equal_state_row, table.name), key, each->row->json) != 0) {
+            --written;
+        } else if (action == RowWrite::Action::erase) {
             if (Status status = erase_row(table, key, id); !status.ok()) {
                 return status;
             }
@@ -257,7 +261,7 @@ Status SqliteRows::change(RowWrite::Action action, std::span<const RowChange *co
         }
     }
     const bool has_trigger_written =
-        action == RowWrite::Action::put && file_.number(sqlite_sql::count_changes) > before + std::ssize(rows);
+        action != RowWrite::Action::erase && file_.number(sqlite_sql::count_changes) > before + written;
     return has_trigger_written ? check_written(rows) : Status();
 }
 

@@ -49,6 +49,11 @@ class SqliteTasks::Allotment {
                 ++running_[id];
             }
         }
+        // While the rate leaves places free, the groups share starts instead. What they run counts only near their
+        // limit.
+        if (queue.allowed < queue.room) {
+            std::erase_if(running_, [&](const auto &each) { return each.second + queue.allowed <= queue.group_limit; });
+        }
     }
 
     // The groups that run nothing come first, and the search stops when they have filled the places. If it gets to the

@@ -548,6 +548,28 @@ def test_background_rows_move_in_portions_and_pass_a_key_that_hangs(tmp_path):
     in_kit(tmp_path, story)
 
 
+def test_background_rows_for_one_key_keep_its_pace(tmp_path):
+    class Slow(Log, open_to_sql=["add_line"]):
+        async def add_line(self, number: int) -> None:
+            await asyncio.sleep(0.02)
+            self.lines = [number]
+
+    async def story(kit, store):
+        async with motet.System(CLUSTER) as system:
+            system.host(Slow)
+            await system.entity(Slow, "ada").clear()
+            store.run(
+                "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2000) "
+                "INSERT INTO inbox (entity, key, method, arguments, background) "
+                "SELECT 'logs', 'ada', 'add_line', json_object('number', i), 1 FROM n"
+            )
+            while store.field("ada", "lines") != [2000]:
+                assert store.run("SELECT count(*) FROM messages")[0][0] <= 251
+                await asyncio.sleep(1)
+
+    in_kit(tmp_path, story)
+
+
 def test_a_class_that_is_not_open_costs_no_look_at_the_inbox(tmp_path):
     async def story(kit, store):
         async with motet.System(CLUSTER) as system:

@@ -301,6 +301,24 @@ TEST_P(StoreTables, TriggersAndExpressionsRefuseValues) {
     EXPECT_EQ(all(lines, "a"), "1");
 }
 
+TEST_P(StoreTables, TriggerSeesAFillOnlyWhereThatChangesARow) {
+    write({.rows = {publish("a", "1"), publish("b", "1")}});
+    sql("CREATE TABLE seen (key text);" +
+        std::string(is_postgres ? "CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS "
+                                  "$$BEGIN INSERT INTO motet.seen VALUES (NEW.key); RETURN NULL; END$$;"
+                                  "CREATE TRIGGER see AFTER UPDATE ON rows_accounts FOR EACH ROW EXECUTE FUNCTION see()"
+                                : "CREATE TRIGGER see AFTER UPDATE ON rows_accounts "
+                                  "BEGIN INSERT INTO seen VALUES (NEW.key); END"));
+    RowChanges changes{.rows = {publish("a", "1"), publish("b", "2"), publish("c", "3")}};
+    for (RowChange &each : changes.rows) {
+        each.is_fill = true;
+    }
+    write(changes);
+    write(changes);
+    EXPECT_EQ(mails(), "a|1\nb|2\nc|3");
+    EXPECT_EQ(sql("SELECT key FROM seen"), "b");
+}
+
 TEST_P(StoreTables, TriggerThatSkipsARowRefusesTheBatch) {
     fill("a", 3);
     write({.rows = {publish("a", "x")}});

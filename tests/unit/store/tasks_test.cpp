@@ -247,6 +247,27 @@ TEST_P(StoreTasks, LimitOfAGroupHoldsForAllNodesAndStartsNoTimerForTheRate) {
     EXPECT_EQ(taken(strict), "3");
 }
 
+TEST_P(StoreTasks, GroupsTakeTurnsUpToTheirLimitWhileTheRateLeavesPlacesFree) {
+    Batch both;
+    for (int serial = 1; serial <= 6; ++serial) {
+        const std::string name = std::to_string(serial);
+        both.tasks.append_range(std::array{task(name, serial), task(name, 10 + serial, 10, "slow")});
+    }
+    commit(both);
+    std::vector<int64_t> running;  // only the tasks of one group last
+    for (const std::string expected : {"1", "11", "2", "12", "3", "13", "4", "5"}) {
+        now += 1000;
+        TaskExchange slow = request("x", 9);
+        slow.offers[0].spacing = 1'000'000;
+        slow.offers[0].group_limit = 3;
+        slow.offers[0].groups = running;
+        EXPECT_EQ(taken(slow), expected);
+        if (expected.size() == 2) {
+            running.push_back(group_of(*both.tasks.back()));
+        }
+    }
+}
+
 TEST_P(StoreTasks, ManyGroupsWhoseTasksWereCanceledHideNoOther) {
     Batch started, canceled;
     for (int serial = 1; serial <= kMostSorted + 10; ++serial) {

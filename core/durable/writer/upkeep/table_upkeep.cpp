@@ -528,7 +528,11 @@ void TableUpkeep::add_states(Round &round, const Layout &layout, std::vector<sto
             Fill &fill = fills_.at(layout.path);
             for (const auto &[actor, state] : page.value()) {
                 if (fill.owners.contains(store::partition_of_key(actor.key, layout.count))) {
-                    batch.rows.rows.push_back({layout.tables.back(), actor.key, 0, published_row(system_, state)});
+                    batch.rows.rows.push_back({.table = layout.tables.back(),
+                                               .key = actor.key,
+                                               .id = 0,
+                                               .row = published_row(system_, state),
+                                               .is_fill = true});
                 }
             }
             fill.next = page.value().empty() ? Fill::Cursor()

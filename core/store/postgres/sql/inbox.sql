@@ -9,8 +9,8 @@ CREATE TYPE motet.inbox_row AS (id bigint, listed_key bytea, key bytea, hash big
 CREATE FUNCTION motet.count_new_posts(first_id bigint, last_id bigint, its_nonce bigint) RETURNS bigint LANGUAGE plpgsql STABLE
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
-    RETURN (SELECT count(*) FROM motet.messages WHERE id + 0 BETWEEN first_id AND last_id
-        AND nonce = its_nonce AND backlog + 0 = 0 AND due + 0 = motet.due_of_post());
+    RETURN (SELECT count(*) - count(DISTINCT nullif(backlog, 0)) FROM motet.messages WHERE id + 0 BETWEEN first_id AND last_id
+        AND nonce = its_nonce AND backlog IS DISTINCT FROM line AND due + 0 = motet.due_of_post());
 END $$;
 
 -- `queue` counts from 1. A row without one says that the table is locked.

@@ -262,6 +262,14 @@ BEGIN
         END LOOP;
         RETURN;
     ELSIF w.kind = 'state' THEN
+        IF w.action = 'fill' THEN
+            EXECUTE format('SELECT array_agg(key), array_agg(doc) FROM unnest($1, $2) own(key, doc) WHERE (SELECT t.value '
+                'FROM motet.%I t WHERE t.key = motet.text_of(own.key)) IS DISTINCT FROM motet.text_of(own.doc)::jsonb', w.name)
+                INTO w.keys, w.jsons USING w.keys, w.jsons;
+            keys := w.keys;
+            w.ids := NULL;
+            w.all_data := NULL;
+        END IF;
         EXECUTE format('INSERT INTO motet.%I (key, value) SELECT convert_from(unnest($1), ''UTF8''), '
             'convert_from(unnest($2), ''UTF8'')::jsonb ON CONFLICT (key) DO UPDATE SET value = excluded.value', w.name)
             USING w.keys, w.jsons;

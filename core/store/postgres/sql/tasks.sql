@@ -351,6 +351,7 @@ DECLARE
     groups bigint[] := '{}';
     served motet.met_group[];
     is_cut_short bool;
+    near_limit motet.task_lease;
 BEGIN
     has_more := cardinality(rings) > 0;
     IF seen.notes IS NULL AND (NOT has_more OR o.room = 0) AND coalesce(o.unused_starts, 0) = 0
@@ -412,8 +413,13 @@ BEGIN
         END IF;
     END IF;
     IF allowed > 0 AND cardinality(rings) > 0 THEN
-        SELECT * INTO bytes, chosen, served, is_cut_short
-            FROM motet.choose_tasks(o.kind, rings, hosts, allowed, most_of_group, bytes);
+        -- While the rate leaves places free, the groups share starts instead. What they run counts only near their limit.
+        IF allowed < room THEN
+            near_limit.groups := ARRAY(SELECT id FROM (SELECT id, count(*) OVER (PARTITION BY id) AS running
+                FROM unnest(hosts) h, unnest(h.groups) id) busy WHERE running + allowed > most_of_group);
+        END IF;
+        SELECT * INTO bytes, chosen, served, is_cut_short FROM motet.choose_tasks(o.kind, rings,
+            CASE WHEN allowed < room THEN ARRAY[near_limit] ELSE hosts END, allowed, most_of_group, bytes);
     END IF;
     IF cardinality(chosen) > 0 THEN
         WITH begun AS (UPDATE motet.tasks t SET state = 'running', turn = NULL, node = x.node, run = x.nonce, runs = runs + 1

@@ -10,7 +10,8 @@ DELETE FROM inbox WHERE id = :id;
 DELETE FROM inbox WHERE entity = :entity AND key = :key;
 
 -- name: count_new_posts(first_id, last_id, nonce)
-SELECT count(*) FROM messages NOT INDEXED WHERE id BETWEEN :first_id AND :last_id AND nonce = :nonce AND backlog = 0 AND due = 0;
+SELECT count(*) - count(DISTINCT nullif(backlog, 0)) FROM messages NOT INDEXED
+WHERE id BETWEEN :first_id AND :last_id AND nonce = :nonce AND backlog IS NOT line AND due = 0;
 
 -- name: inspect_inbox(most_classes, most)
 -- It jumps from one class to the next.

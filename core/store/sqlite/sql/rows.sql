@@ -122,6 +122,9 @@ INSERT INTO @table (key, value) VALUES (:key, :value) ON CONFLICT (key) DO UPDAT
 -- name: delete_state_row(key)
 DELETE FROM @table WHERE key = :key;
 
+-- name: has_equal_state_row(key, value)
+SELECT 1 FROM @table WHERE key = :key AND value = :value;
+
 -- name: has_state_row(key)
 SELECT 1 FROM @table WHERE key = :key;
 
