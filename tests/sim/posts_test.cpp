@@ -282,10 +282,10 @@ TEST(Durable, PostThatEndsItsProcessIsGivenUpAloneAtItsTwentiethCrash) {
                     {{"durable.attempts", std::to_string(attempts)}});
         (void)notes.ask({"sender", "+"});
         int deaths = 0;
-        for (int i = 0; i < 10'000; ++i) {
+        for (int i = 0; i < 42'000; ++i) {
             notes.run_for(100 * kMillisecond);
             if (std::exchange(is_dying, false)) {
-                ++deaths;
+                EXPECT_LE(++deaths, i < 600 ? 3 : i < 6000 ? 6 : 20);
                 notes.restart(1);
             }
         }

@@ -513,7 +513,7 @@ TEST(Tasks, OneThatEndsItsNodeFailsAtItsTwentiethCrashAndItsNeighborsSucceed) {
         std::exchange(is_poisoned, false) ? tasks.notes.restart(1) : void();
         tasks.notes.run_for(kSecond);
         is_named = is_named || tasks.problems().find("the task \"poison\" of notes/a") != std::string::npos;
-        if (is_named) {  // the pauses would add up to three hours
+        if (is_named) {  // the pauses would add up to four hours
             (void)tasks.notes.store().run_sql("UPDATE tasks SET due = started WHERE state = 'delayed' AND crashes > 4");
         }
     }

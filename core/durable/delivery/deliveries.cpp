@@ -400,7 +400,7 @@ void Deliveries::blame(const store::Message &message) {
                                                    : "its sender is told"));
     fate == Fate::is_repeated ? lines_.stall(key, message.line) : lines_.ended(message);
     if (fate == Fate::is_repeated) {
-        const store::Millis due = wall_time(system_) + pause_after(crashes - 1) / kMillisecond;
+        const store::Millis due = wall_time(system_) + pause_after_crashes(crashes);
         attempts_.emplace_back(store::yielding_of(message, message.attempts, error, due)).starts = message.starts;
     } else {
         // If its sender is told, the batch deletes the row. The attempt then only holds back the next read.

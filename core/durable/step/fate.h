@@ -3,6 +3,7 @@
 // Knows: that rule. Must never know: errors as texts, the store.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 
 namespace motet::durable {
@@ -34,6 +35,9 @@ enum class Fate : uint8_t {
 
 // A crash costs no attempt, because killed machines are far more common than work that kills them. So many end it.
 constexpr int32_t kMostCrashes = 20;
+
+// Returns the least pause in milliseconds. With it, work ends at most three processes in a minute, and six in ten.
+constexpr int64_t pause_after_crashes(int32_t crashes) { return int64_t{60'000} * std::clamp(crashes - 2, 0, 4); }
 
 // is_last: an error would use up the attempts of the work.
 constexpr Fate fate_of(Cause cause, Listener listener, bool is_last) {

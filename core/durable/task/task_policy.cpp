@@ -65,7 +65,8 @@ store::TaskEnd end_after_crash(const store::Task &task, store::Millis now, Rando
         end.attempts = 0;
     } else if (task.crashes > 0) {
         const store::Millis longest = std::min(kSpread * task.crashes * task.crashes, kLongestTaskPause);
-        end.due = now + static_cast<store::Millis>(random.below(static_cast<uint64_t>(longest)));
+        end.due = now + pause_after_crashes(crashes) +
+                  static_cast<store::Millis>(random.below(static_cast<uint64_t>(longest)));
     }
     end.crashes = 1;
     return end;

@@ -9,7 +9,7 @@ import itertools
 import math
 from collections.abc import Iterator
 
-from history import Life
+from history import Life, Run
 from plan import FOREVER, FROM_OUTSIDE, OUTCOMES, Item
 
 from judge.facts import Facts
@@ -102,7 +102,7 @@ def waits(facts: Facts, item: Item) -> Iterator[tuple[float, float]]:
     if facts.is_unheard_of(item):
         return  # its attempts leave no runs, and it may be parked
     needless = needless_from(facts, item)
-    ready, failures = issued + item.delay + item.every, 0
+    ready, failures, crashes = issued + item.delay + item.every, 0, 0
     for run in runs:
         if run.end < issued and facts.may_be_lost(run):  # so was its cause, which has run again since
             continue
@@ -110,13 +110,16 @@ def waits(facts: Facts, item: Item) -> Iterator[tuple[float, float]]:
         failures += run.how in ("failed", "hung")
         if failures >= facts.attempts(item) or run.how == "refused" or facts.rivals(item):
             return  # it may be parked now, until an operator retries it
-        ready = run.end + pause_after(run.how, failures) + item.every
+        crashes += run.how == "cut"
+        ready = run.end + pause_after(run.how, failures, crashes) + item.every
     if not runs or item.every:
         yield ready, needless
 
 
-def pause_after(how: str, failures: int) -> float:
+def pause_after(how: str, failures: int, crashes: int) -> float:
     """The longest pauses that docs/posts.md and docs/tasks.md allow, and that of the program's RetryAfter."""
+    if how == "cut":
+        return 60 * min(max(crashes - 2, 0), 4)
     return 1.25 * 0.1 * 2**failures if how in ("failed", "hung") else 3 if how == "put off" else 0
 
 
@@ -161,8 +164,17 @@ def places_go_to_the_fewest(facts: Facts):
         for other, ready, end in waiting:
             if ready < since and end > run.begin + 1 and other.group_of_task != task.group_of_task:
                 facts.seen.add("a group gets a place beside one that waits")
-                if len(facts.of_group(other, lately)) < len(own):
+                if len(facts.of_group(other, lately)) < len(own) and not has_its_turn(facts, run, other, ready):
                     yield "a place goes to a group that has more than another", (run, other.id)
+
+
+def has_its_turn(facts: Facts, run: Run, other: Item, ready: float) -> bool:
+    """Groups share a rate in turns, so none begins twice while another waits in vain."""
+    if not facts.options.rate:
+        return False
+    earlier = [each for each in facts.runs_at["workers"] if each.begin < run.begin]
+    last = max(each.begin for each in facts.of_group(facts.items[run.item], earlier))
+    return last < ready + 3 or any(each.begin > last - 1 for each in facts.of_group(other, earlier))
 
 
 def followers_keep_up(facts: Facts):
