@@ -51,6 +51,16 @@ RowRead rest_of(RowRead read, const store::FoundRows &found) {
     return read;
 }
 
+// An empty range has no row up to its farthest edit.
+void note_first(const RowRead &read, const std::map<store::RowId, std::string_view> &rows) {
+    const bool is_reversed = read.range.is_reversed;
+    if (!rows.empty()) {
+        read.on_first(is_reversed ? rows.rbegin()->first : rows.begin()->first);
+    } else if (!read.edits.empty()) {
+        read.on_first(is_reversed ? read.edits.begin()->first : read.edits.rbegin()->first);
+    }
+}
+
 }  // namespace
 
 bool answer_read(Question &question, const store::FoundRows &found) {
@@ -96,6 +106,9 @@ bool answer_read(Question &question, const store::FoundRows &found) {
         refuse(question, Code::TOO_LARGE,
                name() + ": this range has more than 10,000 rows; read it in pages, with limit and after");
         return true;
+    }
+    if (read.on_first) {
+        note_first(read, rows);
     }
     const contract::Schema *schema = row_schema_of(question);
     std::vector<std::string> items;

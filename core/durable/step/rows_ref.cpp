@@ -1,6 +1,7 @@
 #include "core/durable/step/rows_ref.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "core/base/assertion.h"
 #include "core/base/config/value.h"
@@ -8,6 +9,7 @@
 #include "core/base/text.h"
 #include "core/durable/step/indexes.h"
 #include "core/durable/step/row_reader.h"
+#include "core/durable/step/row_skips.h"
 #include "core/durable/step/stored_message.h"
 #include "core/durable/step/unknown_fields.h"
 #include "core/features/contract/contracts.h"
@@ -40,6 +42,43 @@ bool add_edits(RowEdits &edits, const Step *step, size_t table, const store::Row
         edits.emplace(each->first.second, each->second);
     }
     return rows.cleared.contains(table) && rows.cleared.at(table) == INT64_MAX;
+}
+
+// Begins a read behind the deletions that an earlier one of its step has passed.
+void skip_deletions(RowRead &read, StepRows &rows) {
+    std::optional<store::RowId> &bound = read.range.is_reversed ? read.range.last : read.range.first;
+    const RowSkips::Start start{read.table, read.range.is_reversed, bound};
+    if (!rows.skips) {
+        rows.skips = std::make_shared<RowSkips>();
+    }
+    if (std::optional<store::RowId> first = rows.skips->find(start)) {
+        bound = std::move(first);
+    }
+    read.on_first = [skips = rows.skips, start, puts = rows.skips->puts()](const store::RowId &id) {
+        skips->add(start, id, puts);
+    };
+}
+
+// Ends a read at the row with which its own step has written enough for it.
+void end_at_own_rows(RowRead &read, const StepRows &rows) {
+    store::RowRange &range = read.range;
+    if (range.first && range.last && *range.first > *range.last) {
+        return;
+    }
+    const auto begin = rows.changes.lower_bound({read.table, range.first.value_or(0)});
+    const auto end = range.last ? rows.changes.upper_bound({read.table, *range.last})
+                                : rows.changes.lower_bound({read.table + 1, 0});
+    const auto walk = [&](auto changes, std::optional<store::RowId> &bound) {
+        int32_t left = read.limit;
+        for (const auto &[place, row] : changes) {
+            if (row && !read.edits.contains(place.second) && --left == 0) {
+                bound = place.second;
+                return;
+            }
+        }
+    };
+    const std::ranges::subrange changes(begin, end);
+    range.is_reversed ? walk(changes | std::views::reverse, range.first) : walk(changes, range.last);
 }
 
 // Returns how many rows a read needs from the store, so that enough are left after its edits.
@@ -173,6 +212,9 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
                        (*number > now.last ? " was never appended" : " was cleared") +
                        ", so it cannot be replaced; append a new one");
     }
+    if (const std::shared_ptr<RowSkips> &skips = rows.value()->skips) {
+        skips->note_put(index_, place.value());
+    }
     rows.value()->changes[{index_, std::move(place.value())}] = std::move(row);
     return {};
 }
@@ -181,10 +223,16 @@ Status RowsRef::erase(std::string_view id) const {
     Result<store::RowId> place = parse(id, 1);
     const OpenStep::Access open(actor_.open_step(), step_.number());
     Result<StepRows *> rows = place.ok() ? writable_rows(open, id.size()) : std::move(place.status());
-    if (rows.ok()) {
+    if (!rows.ok()) {
+        return std::move(rows.status());
+    }
+    const int64_t stored = is_list() && open.state().counters ? open.state().counters[index_].last : 0;
+    if (is_list() && std::get<int64_t>(place.value()) > stored) {  // later reads need not pass over its deletion
+        rows.value()->changes.erase({index_, place.value()});
+    } else {
         rows.value()->changes[{index_, std::move(place.value())}] = nullptr;
     }
-    return std::move(rows.status());
+    return {};
 }
 
 Status RowsRef::clear(int64_t through) const {
@@ -262,8 +310,15 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
         step->row_faults = std::make_shared<RowFaults>();
     }
     read.faults = step ? step->row_faults : nullptr;
+    const bool meets_own_rows = step && step->rows && read.limit > 0 && (!range.first || range.first != range.last);
+    if (meets_own_rows) {
+        skip_deletions(read, *step->rows);
+    }
     if (is_list()) {  // this also passes over rows that wait for a vacuum
         range.first = std::max(range.first.value_or(0), store::RowId(counter(open).trimmed + 1));
+    }
+    if (meets_own_rows) {
+        end_at_own_rows(read, *step->rows);
     }
     const bool is_cleared = add_edits(read.edits, step, index_, range);
     range.most = count_needed(read);

@@ -34,6 +34,8 @@ std::string published_json(const contract::Schema *schema, const store::State &s
 std::string make_item(const store::RowId &id, std::string_view payload);
 ByteVector make_page(const std::vector<std::string> &items);
 
+class RowSkips;
+
 // A table is named by its position in Layout::tables.
 struct StepRows {
     using Changes = std::map<std::pair<size_t, store::RowId>, std::shared_ptr<const store::Row>>;  // nullptr deletes
@@ -41,7 +43,8 @@ struct StepRows {
     Changes changes;                    // since the last clear of their rows
     std::map<size_t, int64_t> cleared;  // the last number; INT64_MAX for a map
     std::map<size_t, store::Counter> counters;
-    bool has_long_clear = false;  // one commit may not finish it
+    std::shared_ptr<RowSkips> skips;  // nullptr: the step has read no range since its first write
+    bool has_long_clear = false;      // one commit may not finish it
 
     void clear(size_t table, int64_t through);
 };

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <mutex>
 #include <set>
 
@@ -34,9 +35,10 @@ struct RowRead {
     StepNumber step = kCurrentStep;  // unless its handler has none
     uint32_t load = 0;               // of its step
     std::string task = {};
-    std::shared_ptr<RowFaults> faults = nullptr;     // of its step
-    std::shared_ptr<const Layout> layout = nullptr;  // of its actor
-    const WriterQueue *queue = nullptr;              // of its node
+    std::shared_ptr<RowFaults> faults = nullptr;                   // of its step
+    std::shared_ptr<const Layout> layout = nullptr;                // of its actor
+    const WriterQueue *queue = nullptr;                            // of its node
+    std::function<void(const store::RowId &)> on_first = nullptr;  // gets an id before which the range has no row
 };
 
 // An ask that the writer answers: a read of an actor, or a message for the Followers of a partition.
