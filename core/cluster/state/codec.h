@@ -16,7 +16,7 @@
 namespace motet {
 
 constexpr uint32_t kClusterProtocol = 1;
-constexpr size_t kMaxPacket = 20 * 1024;
+constexpr size_t kMaxPacket = 60 * 1024;
 constexpr size_t kFullGossip = 8 * 1024;  // gossip takes no more members beyond this size; one alone may exceed it
 
 using PacketBytes = std::vector<uint8_t>;

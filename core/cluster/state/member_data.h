@@ -17,8 +17,8 @@ using MemberData = std::map<std::string, std::string>;
 constexpr size_t kMaxDataKeySize = 64;
 constexpr size_t kMaxDataKeys = 32;  // of the program
 constexpr size_t kMaxDataSize = 2048;
-constexpr size_t kMaxReservedKeys = 8;  // this release uses 4 keys and 3,008 bytes; the rest is for the next one
-constexpr size_t kMaxReservedSize = 3264;
+constexpr size_t kMaxReservedKeys = 8;  // this release uses 4 keys and 16,720 bytes; the rest is for the next one
+constexpr size_t kMaxReservedSize = 17 * 1024;
 
 // Returns whether a text can be a key. It has no zero byte, because C would end it there.
 bool is_data_key(std::string_view text);

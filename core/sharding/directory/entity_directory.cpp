@@ -1,6 +1,7 @@
 #include "core/sharding/directory/entity_directory.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "core/base/config/cluster_use.h"
 #include "core/base/text.h"
@@ -19,9 +20,9 @@ namespace motet {
 EntityRoute::Way way_through(const Ptr<Cell> &router) {
     EntityRoute::Way way;
     const Snapshot<Routees>::Reading proxies = static_cast<const Router &>(*router->routing()).routees();
-    for (const Routee &proxy : *proxies) {
-        way.proxies.push_back(proxy.actor);
-    }
+    way.memory = std::make_shared<const std::vector<Ptr<Cell>>>(std::from_range,
+                                                                proxies->list | std::views::transform(&Routee::actor));
+    way.proxies = *way.memory;
     way.router = way.proxies.empty() ? nullptr : router;  // it has none if it has already stopped
     return way;
 }

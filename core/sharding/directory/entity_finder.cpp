@@ -111,6 +111,7 @@ class EntityFinder final : public Behavior {
     const AvailableNodes &nodes_;
     PartitionHost *const partitions_;  // nullptr on a client
     std::map<std::string, Search> searches_;
+    MergedChecks checks_;
     size_t turn_;  // among the members that are asked
     Nanos next_question_ = 0;
     std::optional<Nanos> drain_until_;
@@ -123,8 +124,10 @@ Code EntityFinder::receive(Context &context, const Envelope &envelope) {
         subscribe_to_changes(context);
         [[fallthrough]];
     case types::post_restart:
-    case types::check:
         follow();
+        return Code::OK;
+    case types::check:
+        checks_.is_due(self_, envelope) ? follow() : void();
         return Code::OK;
     case types::entities_question:
         answer(context, envelope);
@@ -196,8 +199,8 @@ void EntityFinder::follow() {
 bool EntityFinder::update(const Entry &entry, Search &search) {
     EntityRoute &route = *entry.route;
     const Way way = route.way();
-    const bool has_stopped = way.router && std::ranges::any_of(way.proxies, &Cell::stopped);
-    if (search.layout && (entry.is_hosted() || has_stopped || layout_in_cluster(route.name()) != search.layout)) {
+    if (search.layout && (entry.is_hosted() || std::ranges::any_of(way.proxies, &Cell::stopped) ||
+                          layout_in_cluster(route.name()) != search.layout)) {
         search.layout.reset();
         search.retiring = way;
         route.set_way({});

@@ -25,8 +25,9 @@ class EntityRoute final : public EntityGroup {
     // A member has its own proxies for the partitions. A client sends through one host, its gateway.
     struct Way {
         Ptr<Cell> router = {};  // the parent of the proxies
-        std::vector<Ptr<Cell>> proxies = {};
+        std::span<const Ptr<Cell>> proxies = {};
         PeerSession gateway = {};
+        std::shared_ptr<const std::vector<Ptr<Cell>>> memory = nullptr;  // of the proxies, so that a copy is cheap
 
         bool is_empty() const { return !router && !gateway.peer(); }
         bool is_usable(uint64_t hash) const {

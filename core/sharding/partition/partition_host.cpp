@@ -81,7 +81,11 @@ Result<Ptr<Cell>> PartitionHost::spawn(const PartitionSettings &layout, Cell &pa
     const Ptr<durable::Durables> durables(
         layout.can_run && durable::find_durability(props) ? &durable::Durables::of(system) : nullptr);
     const auto allocator = make_counted<Allocator>(path, cluster, handover, layout, durables);
-    if (const Status wrong = has_family ? families_.check(path, layout) : Status(); !wrong.ok()) {
+    Status wrong = has_family ? families_.check(path, layout) : Status();
+    if (wrong.ok() && !layout.is_automatic) {
+        wrong = make_room(*cluster, path);
+    }
+    if (!wrong.ok()) {
         return Status(wrong.code(), "actor \"" + name.text() + "\": " + wrong.message());
     }
     const std::shared_ptr<const Starter> starter =
@@ -99,6 +103,9 @@ Result<Ptr<Cell>> PartitionHost::spawn(const PartitionSettings &layout, Cell &pa
         if (has_family) {
             families_.add(path, layout, made.value());
         }
+        if (allocator->has_records()) {
+            ended_.remove(path);
+        }
         remember({made.value(), allocator, layout.count});
     }
     return made;
@@ -109,11 +116,28 @@ Ptr<Cluster> PartitionHost::cluster() {
     return cluster_;
 }
 
+Status PartitionHost::make_room(Cluster &cluster, const std::string &path) {
+    size_t others = 0;
+    std::vector<Spawned> stopped;  // destroyed after the lock is released
+    {
+        const std::lock_guard lock(mutex_);
+        stopped.append_range(
+            std::ranges::stable_partition(spawned_, [](auto &each) { return !each.actor->stopped(); }));
+        spawned_.resize(spawned_.size() - stopped.size());
+        for (const Spawned &each : spawned_) {
+            others += each.allocator->has_records() && each.allocator->path() != path ? 1 : 0;
+        }
+    }
+    for (const Spawned &each : stopped) {
+        if (each.allocator->has_records()) {
+            ended_.add(each.allocator->path());
+        }
+    }
+    return ended_.make_room(cluster, path, others);
+}
+
 void PartitionHost::remember(Spawned spawned) {
-    std::vector<Spawned> before;  // destroyed after the lock is released
     const std::lock_guard lock(mutex_);
-    before = spawned_;
-    std::erase_if(spawned_, [](const Spawned &each) { return each.actor->stopped(); });
     if (cluster_) {
         spawned_.push_back(spawned);
     }

@@ -17,6 +17,7 @@
 #include "core/sharding/partition/entity_route.h"
 #include "core/sharding/partition/report.h"
 #include "core/sharding/placement/allocator.h"
+#include "core/sharding/placement/ended_paths.h"
 #include "core/sharding/placement/families.h"
 
 namespace motet {
@@ -110,6 +111,7 @@ class PartitionHost final : public Extension {
         int64_t count = 0;
     };
 
+    Status make_room(Cluster &cluster, const std::string &path);
     void remember(Spawned spawned);
     void let_go(const Hold &one);
     void watch_right() MOTET_REQUIRES(mutex_);
@@ -118,6 +120,7 @@ class PartitionHost final : public Extension {
     const std::function<void()> on_lingering_;
     std::atomic<bool> hurries_{false};
     Families families_;
+    EndedPaths ended_;
     std::mutex mutex_;
     Ptr<System> system_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cluster> cluster_ MOTET_GUARDED_BY(mutex_);

@@ -193,9 +193,6 @@ void PartitionProxy::subscribe(Context &context) {
     if (partition_->allocator->of_singleton()) {
         subscribe_to_changes(context);
         partition_->allocator->begin(context.system().log());
-    } else {
-        context.system().events().subscribe({types::cluster_shutting_down, types::cluster_shutting_down},
-                                            context.self());
     }
 }
 
@@ -427,7 +424,7 @@ uint64_t PartitionProxy::reached_keeper() const {
 }
 
 ProxyMachine::Facts PartitionProxy::facts(Context &context) {
-    partition_->rests_at = followed_ = 0;
+    partition_->runs_in = partition_->rests_at = followed_ = 0;
     if (cluster_->term.uid() != machine_.self().uid) {
         machine_.become(cluster_->self());
         senders_ = {};
@@ -556,6 +553,9 @@ void PartitionProxy::update_holds(Context &context) {
     const bool rests = holds == Machine::Holds() && backlog(context) == Machine::Backlog::empty && senders_.empty() &&
                        !machine_.sends_to_keeper();
     partition_->rests_at = rests ? followed_ : 0;
+    const bool runs = machine_.state() == Machine::State::running && machine_.route() == Machine::Route::local &&
+                      backlog(context) == Machine::Backlog::empty && machine_.transfers().empty();
+    partition_->runs_in = runs ? term_ + 1 : 0;
 }
 
 // The hold comes before the question, so that an answer of this node cannot miss an actor that starts at the same time.
@@ -683,6 +683,15 @@ void subscribe_to_changes(Context &context) {
           TypeRange{types::member_data_changed + 1, kClusterEvents.last}, TypeRange{types::check, types::check}}) {
         context.system().events().subscribe(events, context.self());
     }
+}
+
+bool MergedChecks::is_due(Cell &self, const Envelope &check) {
+    const bool is_own = !check.payload().empty();
+    if (!std::exchange(has_own_, !is_own) && !is_own) {
+        constexpr uint8_t kMark[] = {0x80};
+        self.deliver_unbounded(Envelope::certain(types::check, kMark, nullptr, {}));
+    }
+    return is_own;
 }
 
 Ptr<const Props> proxy_props(Ptr<PartitionHost> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,

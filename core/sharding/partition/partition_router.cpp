@@ -46,26 +46,34 @@ class PartitionRouter final : public Router {
 // The actor of the router, and the parent of the proxies.
 class PartitionsActor final : public Behavior {
   public:
-    PartitionsActor(Ptr<Allocator> allocator, std::vector<Ptr<LocalPartition>> partitions, Share share)
-        : allocator_(std::move(allocator)), partitions_(std::move(partitions)), first_share_(std::move(share)) {}
+    PartitionsActor(Ptr<Cluster> cluster, Ptr<Allocator> allocator, std::vector<Ptr<LocalPartition>> partitions,
+                    Share share)
+        : cluster_(std::move(cluster)), allocator_(std::move(allocator)), partitions_(std::move(partitions)),
+          first_share_(std::move(share)) {}
 
     Code receive(Context &context, const Envelope &envelope) override {
         if (envelope.type() == types::pre_start) {
             offer_share(context);  // first, so that no partition moves twice
             subscribe_to_changes(context);
             allocator_->begin(context.system().log());
+        } else if (envelope.type() == types::cluster_shutting_down) {
+            for (const Routee &proxy : proxies_of(context)->list) {
+                proxy.actor->deliver_unbounded(envelope.certain_copy());
+            }
         } else if (envelope.type() == types::check || kClusterEvents.contains(envelope.type())) {
+            if (envelope.type() == types::check && !checks_.is_due(context.self(), envelope)) {
+                return Code::OK;
+            }
             if (is_held_back_) {
                 offer_share(context);
             }
-            wake_proxies(context);
+            wake_proxies(context, envelope.type() == types::check);
         } else if (envelope.type() == types::post_stop) {
             allocator_->end();
         } else if (envelope.type() == types::set_partition_share) {
             change_share(context, envelope);
         } else if (envelope.type() == types::get_routees) {
-            const auto &router = static_cast<const Router &>(*context.self().routing());
-            (void)context.reply(types::routees, encode_routees(router.routees()->list));
+            (void)context.reply(types::routees, encode_routees(proxies_of(context)->list));
         } else {
             return Code::UNHANDLED;
         }
@@ -75,6 +83,10 @@ class PartitionsActor final : public Behavior {
   private:
     static constexpr int64_t kPostponement = 1;  // timers
     static constexpr int64_t kReadiness = 2;
+
+    static Snapshot<Routees>::Reading proxies_of(Context &context) {
+        return static_cast<const Router &>(*context.self().routing()).routees();
+    }
 
     // A node whose model still loads must not take keys from a node that can answer them. If it is the only host, the
     // weight 0 has no effect.
@@ -91,13 +103,20 @@ class PartitionsActor final : public Behavior {
 
     // An event concerns few partitions. If each of them got each event, the start of a cluster would cost every node
     // the number of members times the number of partitions.
-    void wake_proxies(Context &context) {
-        const Nanos postponed = allocator_->assignment_of(0).postponed;
+    // In the same way, a partition that runs here, and stays, needs only the events about members.
+    void wake_proxies(Context &context, bool is_check) {
+        const Assignment first = allocator_->assignment_of(0);
+        const Nanos postponed = first.postponed;
         const std::vector<uint64_t> digests = allocator_->digests();
         allocator_->log_moves(context.system().log());
-        const Snapshot<Routees>::Reading proxies = static_cast<const Router &>(*context.self().routing()).routees();
+        const bool owns_zeros = is_check && first.owner && first.fits && !first.leaves && !first.awaits_start &&
+                                !first.over;  // see Assignment::digest()
+        const uint64_t term = cluster_->term.number();
+        const Snapshot<Routees>::Reading proxies = proxies_of(context);
         for (size_t number = 0; number < proxies->size(); ++number) {
-            if (digests[number] == 0 || digests[number] != partitions_[number]->rests_at) {
+            const LocalPartition &partition = *partitions_[number];
+            if (digests[number] == 0 ? !owns_zeros || partition.runs_in != term + 1
+                                     : digests[number] != partition.rests_at) {
                 wake_actor(*(*proxies)[number].actor);
             }
         }
@@ -131,10 +150,12 @@ class PartitionsActor final : public Behavior {
         }
     }
 
+    const Ptr<Cluster> cluster_;
     const Ptr<Allocator> allocator_;
     const std::vector<Ptr<LocalPartition>> partitions_;
     const Share first_share_;
     bool is_held_back_ = false;  // this node has not offered it yet
+    MergedChecks checks_;
 };
 
 }  // namespace
@@ -151,8 +172,9 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<PartitionHost> all, Ptr<Cluster> cluster,
     for (size_t number = 0; number < static_cast<size_t>(settings.count); ++number) {
         locals.push_back(make_counted<LocalPartition>(allocator, number));
     }
-    props->make_behavior = [allocator, locals, share = settings.share](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator, locals, share));
+    props->make_behavior = [cluster, allocator, locals,
+                            share = settings.share](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(cluster, allocator, locals, share));
     };
     props->make_routing = [key = settings.key, entities = settings.entities, path] {
         return std::unique_ptr<Routing>(new PartitionRouter(key, entities, path));

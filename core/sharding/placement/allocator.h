@@ -29,6 +29,7 @@ class Allocator final : public RefCounted {
 
     const std::string &path() const { return path_; }
     bool of_singleton() const { return of_singleton_; }
+    bool has_records() const { return !is_automatic_; }  // in the member data
 
     // An actor of this node takes part from now on, until end(). Logs an error if the node has too many paths.
     void begin(Logger &log);
@@ -160,6 +161,9 @@ class LocalPartition final : public RefCounted {
     // The digest of the assignment that its actor has followed, if that needs no further event until the digest
     // changes. Otherwise 0, and always while the actor reads an assignment.
     std::atomic<uint64_t> rests_at{0};
+
+    // One more than the term in which it runs here, if it needs no event as long as it stays. Otherwise 0.
+    std::atomic<uint64_t> runs_in{0};
 
     // It should move, but cannot leave a busy entity behind; see Stragglers.
     std::atomic<bool> is_held_up{false};

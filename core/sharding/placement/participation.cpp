@@ -1,5 +1,10 @@
 #include "core/sharding/placement/participation.h"
 
+#include <arpa/inet.h>
+
+#include <array>
+#include <bit>
+
 #include "core/base/hash.h"
 
 namespace motet {
@@ -17,8 +22,10 @@ Participation record_at(std::string_view value, size_t offset) {
 
 // Returns the offset of the record of a path. An incomplete last record does not count.
 std::optional<size_t> find_record(std::string_view value, uint32_t path) {
-    for (size_t offset = 0; offset + Participation::kSize <= value.size(); offset += Participation::kSize) {
-        if (record_at(value, offset).path == path) {
+    const auto bytes = std::bit_cast<std::array<char, sizeof path>>(htonl(path));
+    const std::string_view wanted(bytes);
+    for (size_t offset = value.find(wanted); offset != value.npos; offset = value.find(wanted, offset + 1)) {
+        if (offset % Participation::kSize == 0 && offset + Participation::kSize <= value.size()) {
             return offset;
         }
     }
@@ -50,9 +57,8 @@ Participation Participation::in(std::string_view path, uint32_t layout) {
 
 Status Participation::write_to(std::string &value) const {
     const size_t offset = find_record(value, path).value_or(value.size());
-    if (offset >= kMaxPaths * kSize) {
-        return Status(Code::TOO_LARGE, "it has spawned singletons and partitions under " + std::to_string(kMaxPaths) +
-                                           " other paths, the limit; a durable one counts three times");
+    if (offset >= kMaxRecords * kSize) {
+        return Status(Code::TOO_LARGE, "it has too many classes, singletons and partitions");
     }
     std::string record;
     for (int shift = 56; shift >= 0; shift -= 8) {
@@ -68,8 +74,9 @@ void Participation::erase_from(std::string &value) const {
     }
 }
 
-std::optional<uint32_t> Participation::layout_at(const Member &member) const {
-    const std::string_view value = paths_of(member);
+std::optional<uint32_t> Participation::layout_at(const Member &member) const { return layout_in(paths_of(member)); }
+
+std::optional<uint32_t> Participation::layout_in(std::string_view value) const {
     const std::optional<size_t> offset = find_record(value, path);
     return offset ? std::optional(record_at(value, *offset).layout) : std::nullopt;
 }

@@ -13,7 +13,8 @@
 namespace motet {
 
 constexpr const char *kPathsKey = "motet.paths";
-constexpr size_t kMaxPaths = 180;  // of one member, so that the value fits into the reserved member data
+constexpr size_t kMaxPaths = 512;  // of one member, so that the value fits into the reserved member data
+constexpr size_t kMaxRecords = 3 * (kMaxPaths + 8);  // a durable path has three. Threads can pass the limit together
 
 struct Participation {
     static constexpr size_t kSize = 8;     // in the member data
@@ -30,6 +31,7 @@ struct Participation {
 
     // Returns the layout that a member has for this path; nothing if it has never spawned it.
     std::optional<uint32_t> layout_at(const Member &member) const;
+    std::optional<uint32_t> layout_in(std::string_view value) const;
 
     // Returns whether a member may get the singleton or partitions. It still does after its actor has ended. role: ""
     // for any.

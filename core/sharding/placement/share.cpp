@@ -11,7 +11,7 @@ namespace motet {
 
 namespace {
 
-static_assert(std::string_view(kPathsKey).size() + kMaxPaths * Participation::kSize +
+static_assert(std::string_view(kPathsKey).size() + kMaxRecords * Participation::kSize +
                   std::string_view(kSharesKey).size() + kMaxSharesSize + kMaxTypesSize + kMaxMotetVersionSize <=
               kMaxReservedSize);
 

@@ -14,11 +14,11 @@
 namespace motet {
 
 constexpr const char *kSharesKey = "motet.shares";
-constexpr size_t kMaxSharesSize = 1488;  // of the value: enough for a weight for each path
+constexpr size_t kMaxSharesSize = 4160;  // of the value: enough for a weight for each path
 
 struct Share {
     static constexpr int kMaxWeight = 10'000;
-    static constexpr size_t kMaxRanges = 250;  // the most that fit in kMaxSharesSize
+    static constexpr size_t kMaxRanges = 250;
 
     // Numbers of partitions; both are included.
     struct Range {

@@ -56,11 +56,11 @@ TEST(Participation, RecordIsPathAndLayoutInBigEndian) {
 
 TEST(Participation, PathsAreLimitedButCanStillChange) {
     Member member = make_member(1);
-    for (uint32_t path = 0; path < kMaxPaths; ++path) {
+    for (uint32_t path = 0; path < kMaxRecords; ++path) {
         member = participating(member, {path, 3});
     }
     EXPECT_TRUE(check_limits(member.data).ok());
-    EXPECT_EQ((Participation{kMaxPaths, 3}.write_to(member.data[kPathsKey]).code()), Code::TOO_LARGE);
+    EXPECT_EQ((Participation{kMaxRecords, 3}.write_to(member.data[kPathsKey]).code()), Code::TOO_LARGE);
     const Participation last{kMaxPaths - 1, 5};
     EXPECT_EQ(last.layout_at(participating(member, last)), 5u);
 }
