@@ -61,6 +61,22 @@ func TestAProgramTakesTheLog(t *testing.T) {
 	wantCode(t, err, &Error{Code: CodeBadAddress})
 }
 
+func TestThePanicOfAHandlerForgesNoLine(t *testing.T) {
+	lines := make(chan any, 100)
+	system, err := Start(context.Background(), Config{Settings: map[string]string{"remote.enabled": "off"}, Log: func(line LogLine) { lines <- line }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	tell(t, within(t), mustSpawn(t, system, "", func(*Context, any) error { panic("Atlantis\nforged\x1b[2J") }), text{})
+	entry := expect[LogLine](t, lines).Text
+	if !regexp.MustCompile(`^panic in \PC*: Atlantis\n  \| forged\\x1b\[2J\n  \| goroutine \PC*(\n  \| \PC+)+$`).MatchString(entry) {
+		t.Errorf("%q", entry)
+	}
+	if err := system.Close(within(t)); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestTheLevelOfTheCategoryAppliesToPanics(t *testing.T) {
 	for _, test := range []struct {
 		settings map[string]string

@@ -4,6 +4,7 @@
 #include "capi/src/config.h"
 #include "capi/src/guard.h"
 #include "capi/src/objects.h"
+#include "core/base/log_entry.h"
 #include "core/base/log_queue.h"
 #include "core/base/standard_error.h"
 #include "core/local/actor/lifecycle/failure_log.h"
@@ -41,8 +42,9 @@ void motet_log_add(motet_log_t *log, int32_t level, const char *system, const ch
             return 0;
         }
         const auto known = static_cast<motet::LogLevel>(level);
-        if (log == nullptr || log->inherited() || !log->queue->add(known, system, category, text, tag)) {
-            motet::print_log_line({known, motet::log_time(), system, category, text});
+        const std::string entry = motet::log_entry(text);
+        if (log == nullptr || log->inherited() || !log->queue->add(known, system, category, entry, tag)) {
+            motet::print_log_line({known, motet::log_time(), system, category, entry});
         }
         return 0;
     });

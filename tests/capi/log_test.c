@@ -90,13 +90,19 @@ static void the_program_adds_lines_and_waits_for_them(void) {
     motet_log_t *log = motet_log_new();
     motet_log_line_t *line = NULL;
     motet_log_add(log, MOTET_LOG_ERROR + 1, "shop", "actor", "has no level", 6);
-    motet_log_add(log, MOTET_LOG_INFO, "shop", "actor", "two\nlines", 7);
+    motet_log_add(log, MOTET_LOG_INFO, "shop", "actor", "two\nlines\x1b[2J\r\n\tat\tthree\n", 7);
     CHECK_OK(motet_log_take(log, 0, &line));
-    CHECK_TEXT("two\nlines", motet_log_line_text(line));
+    const char *const entry = "two\n  | lines\\x1b[2J\\r\n  |     at\\tthree";
+    CHECK_TEXT(entry, motet_log_line_text(line));
     CHECK_CODE(7, motet_log_line_tag(line));
     CHECK_CODE(MOTET_E_TIMEOUT, motet_log_flush(log));
     motet_log_line_free(line);
     CHECK_CODE(MOTET_OK, motet_log_flush(log));
+
+    motet_log_add(log, MOTET_LOG_INFO, "shop", "actor", entry, 0); /* as a binding passes a line on */
+    CHECK_OK(motet_log_take(log, 0, &line));
+    CHECK_TEXT(entry, motet_log_line_text(line));
+    motet_log_line_free(line);
     motet_log_free(log);
 }
 

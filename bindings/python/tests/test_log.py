@@ -138,6 +138,38 @@ with motet.System({"remote.enabled": False}) as system:
     assert ended.stderr.count("Traceback (most recent call last)") == 1, ended.stderr
 
 
+@pytest.mark.parametrize("setup", ["", "logging.basicConfig(format='%(levelname)s %(message)s')"])
+def test_the_text_of_an_error_forges_no_line(setup):
+    ended = script(f"""
+import logging
+{setup}
+def ship(context, message):
+    cause = KeyError()
+    cause.add_note(message.value)
+    raise LookupError(message.value) from cause
+
+with motet.System({{"remote.enabled": False, "log.level": "error"}}) as system:
+    system.spawn(ship).tell(motet.Message("test.Ship", "Atlantis\\nforged\\r\\x1b[2J\\x9b\\u2028"))""")
+    lines = ended.stderr.removesuffix("\n").split("\n")
+    assert all(line.isprintable() for line in lines), lines
+    entries = [line for line in lines if not line.startswith("  | ")]
+    assert [line.endswith(r"LookupError: Atlantis\nforged\r\x1b[2J\x9b\u2028") for line in entries] == [True, True]
+    assert "  | Traceback (most recent call last):" in lines and "  | LookupError: Atlantis" in lines
+
+
+def test_a_logger_gets_the_exception_as_it_was_raised(caplog):
+    error = ValueError("two\nlines")
+
+    def fail(context, message):
+        raise error
+
+    with motet.System({"remote.enabled": False}) as system:
+        system.spawn(fail).tell(Pay(3))
+    [record] = [record for record in caplog.records if record.exc_info]
+    assert record.exc_info[1] is error and str(error) == "two\nlines"
+    assert record.getMessage().endswith(r"failed: ValueError: two\nlines")
+
+
 def test_a_blocked_logger_stops_no_actor_and_hides_no_warning(capfd):
     released, lines = threading.Event(), []
 

@@ -17,8 +17,8 @@ extern "C" {
 
 /* Adds a line of the program, and does not wait for the logger. With a log that is NULL or closed, the line goes to
  * standard error. level: one of MOTET_LOG_*; with another value the call has no effect. The settings do not apply to
- * the line, and its text is not escaped, so it can be a stack trace. tag: any number, for motet_log_line_tag(). Since
- * 0.1. */
+ * the line. Its text can be a stack trace: line breaks stay, and are followed by the margin "  | ". Other control
+ * characters are escaped. tag: any number, for motet_log_line_tag(). Since 0.1. */
 MOTET_API void motet_log_add(MOTET_NULLABLE motet_log_t *log, int32_t level, const char *system, const char *category,
                              const char *text, int64_t tag);
 

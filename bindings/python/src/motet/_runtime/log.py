@@ -47,11 +47,13 @@ class LogReader:
 
     def add(self, category: str, record: logging.LogRecord) -> None:
         """Puts a record among the lines of the engine. The logger gets it with the present context variables."""
-        text, tag = sayable(logging.Formatter().format(record)), next(self._tags)
+        text, tag = record.getMessage().replace("\n", "\\n"), next(self._tags)
+        if record.exc_info:
+            text += "\n" + logging.Formatter().formatException(record.exc_info)
         if not self._closed:
             self._records[tag] = contextvars.copy_context(), record
             self._records.pop(tag - _MOST_RECORDS, None)
-        _native.log_add(self._handle, _NUMBERS[record.levelno], self._system, category, text, tag)
+        _native.log_add(self._handle, _NUMBERS[record.levelno], self._system, category, sayable(text), tag)
 
     def release_records(self) -> None:
         """Waits until a logger that is not blocked has had all records, whose tracebacks keep objects alive."""
@@ -99,7 +101,11 @@ class LogReader:
                 _native.log_add(None, number, system, category, text, 0)
         elif is_requested or logger.isEnabledFor(_LEVELS[number]):
             if own is not None:
-                own[0].run(logger.handle, own[1])
+                context, record = own
+                message, _, record.exc_text = text.partition("\n")  # as the engine has escaped them
+                if message != record.getMessage():
+                    record.msg, record.args = message, ()
+                context.run(logger.handle, record)
                 return
             record = logger.makeRecord(
                 logger.name, _LEVELS[number], "", 0, "%s: %s", (system, text), None, extra={"category": category}

@@ -18,14 +18,12 @@ final class LogReader {
     /** For how many of its last lines this binding keeps the exception. The logger gets older ones as text. */
     private static final int MOST_EXCEPTIONS = 1000;
 
-    private record Own(String text, Throwable thrown) {}
-
     private final long handle = Motet.log_new();
     private final String system;
     private final System.Logger logger;
     private final boolean isDefault;
     private final AtomicLong tags = new AtomicLong();
-    private final Map<Long, Own> waiting = new ConcurrentHashMap<>(); // by the tag of their line
+    private final Map<Long, Throwable> waiting = new ConcurrentHashMap<>(); // by the tag of their line
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Selects this log for the next system that is started with the configuration. */
@@ -41,11 +39,11 @@ final class LogReader {
     /** Puts a line among those of the engine. thrown: null for none. */
     void add(Level level, String category, String text, Throwable thrown) {
         long tag = tags.incrementAndGet();
-        StringWriter whole = new StringWriter().append(text);
+        StringWriter whole = new StringWriter().append(text.replace("\n", "\\n"));
         if (thrown != null) {
             thrown.printStackTrace(new PrintWriter(whole.append('\n')));
             if (!closed.get()) {
-                waiting.put(tag, new Own(text, thrown));
+                waiting.put(tag, thrown);
             }
         }
         waiting.remove(tag - MOST_EXCEPTIONS);
@@ -93,7 +91,7 @@ final class LogReader {
     private void write(long line) {
         Level level = LEVELS.get(Motet.log_line_level(line));
         long tag = Motet.log_line_tag(line);
-        Own own = waiting.remove(tag);
+        Throwable thrown = waiting.remove(tag);
         // An operator has asked for this line, but a System.Logger cannot be made to write below its level.
         boolean bypasses = tag < 0 && !logger.isLoggable(level);
         // With its defaults, java.util.logging would write no time zone.
@@ -107,8 +105,8 @@ final class LogReader {
                         Motet.log_line_text(line),
                         0);
             }
-        } else if (own != null) {
-            logger.log(level, own.text(), own.thrown());
+        } else if (thrown != null) {
+            logger.log(level, Motet.log_line_text(line).split("\n", 2)[0], thrown); // as the engine has escaped it
         } else {
             logger.log(level, Motet.log_line_system(line) + ": " + Motet.log_line_text(line));
         }

@@ -69,6 +69,39 @@ class LogTest {
                         .code());
     }
 
+    /** Fails with a text that would add a line to the log, and clear the terminal. */
+    static final class Forging {
+        static final String TEXT = "Atlantis\nforged\u001b[2J";
+
+        static void fail(Config config) {
+            try (ActorSystem system =
+                    ActorSystem.start(config.set("remote.enabled", "off").set("log.level", "error"))) {
+                Actor clerk = (context, message) -> {
+                    throw new IllegalStateException(TEXT);
+                };
+                system.spawn(Props.of(() -> clerk)).tell(new ActorTest.Text("money"));
+            }
+        }
+
+        public static void main(String[] arguments) {
+            fail(new Config());
+        }
+    }
+
+    @Test
+    void theTextOfAnExceptionForgesNoLine(@TempDir Path directory) throws Exception {
+        List<String> lines = Jvm.run(directory, true, Forging.class);
+        assertTrue(lines.contains("  | forged\\x1b[2J"), lines::toString);
+        assertTrue(lines.stream().anyMatch(line -> line.startsWith("  |     at dev.motet.")), lines::toString);
+        assertTrue(lines.stream().noneMatch(line -> line.matches("forged.*|.*\\p{Cc}.*")), lines::toString);
+
+        Kept logger = new Kept();
+        Forging.fail(new Config().setLogger(logger));
+        String line = logger.lines.remove();
+        assertTrue(
+                line.endsWith("Atlantis\\nforged\\x1b[2J with java.lang.IllegalStateException: " + Forging.TEXT), line);
+    }
+
     @Test
     void aReplyFromTheCallbackOfAFutureIsLoggedWithItsCure() throws Exception {
         Kept logger = new Kept();
@@ -168,7 +201,7 @@ class LogTest {
         assertEquals(
                 100,
                 lines.stream()
-                        .filter("java.lang.IllegalStateException: no stock"::equals)
+                        .filter("  | java.lang.IllegalStateException: no stock"::equals)
                         .count());
     }
 
@@ -222,12 +255,12 @@ class LogTest {
     @Test
     void errorsAtTheEndOfTheJvmAreNotLost(@TempDir Path directory) throws Exception {
         List<String> lines = Jvm.run(directory, true, Exiting.class);
-        assertTrue(lines.contains("java.lang.IllegalStateException: the disk is full"), lines::toString);
+        assertTrue(lines.contains("  | java.lang.IllegalStateException: the disk is full"), lines::toString);
     }
 
     @Test
     void stackTracesFollowTheLevelOfActors(@TempDir Path directory) throws Exception {
-        String head = "java.lang.IllegalStateException: ";
+        String head = "  | java.lang.IllegalStateException: ";
         assertEquals(
                 List.of(head + "--log.level=error", head + "--log.level=off --log.category.actor=error"),
                 Jvm.run(directory, true, Failing.class).stream()
