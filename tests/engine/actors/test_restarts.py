@@ -196,6 +196,35 @@ def test_remote_child_that_is_stopped_in_its_pause_ends_on_its_node():
     TestKit().run(story())
 
 
+@pytest.mark.parametrize("directive", [motet.Directive.RESTART, motet.Directive.STOP])
+def test_an_actor_keeps_only_the_beginning_of_a_long_error(directive):
+    kept = []
+
+    class Verbose(motet.Actor):
+        def receive(self, context, message):
+            raise RuntimeError(message.word)
+
+        def post_restart(self, context, reason):
+            kept.append(reason.error)
+
+    async def story():
+        system = motet.System(LOCAL)
+        actor = system.spawn(motet.Props(Verbose).supervised(directive=directive))
+        with pytest.raises(motet.FailedError) as failure:
+            await actor.ask(Word("é" * 500_000))
+        assert str(failure.value).count("é") == 500_000
+        await asyncio.sleep(1)
+        if directive is motet.Directive.STOP:
+            with pytest.raises(motet.Error) as failure:
+                await actor.ask(Word("again"))
+            kept.append(str(failure.value))
+        await system.close()
+
+    TestKit().run(story())
+    assert [text.count("é") for text in kept] == [1015]
+    assert "RuntimeError: éé" in kept[0] and "é..." in kept[0]
+
+
 def test_singleton_whose_failure_is_escalated_runs_again():
     async def story():
         system = await member()

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/random.h"
+#include "core/base/text.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/continuations.h"
@@ -34,6 +35,13 @@ ByteVector pre_restart_body(const ColdState &cold, const TypeTable &types) {
     const char *type = failed ? types.name(failed->type()) : nullptr;
     return encode_pre_restart(cold.restart.reason.code(), cold.restart.reason.message(), type ? type : "",
                               failed ? failed->payload() : Bytes());
+}
+
+// An actor keeps the reason of its restart or its end, and an error can quote a whole message.
+std::string kept_error(std::string_view text) {
+    constexpr size_t kLongestKeptError = 2048;  // bytes
+    return text.size() <= kLongestKeptError ? std::string(text)
+                                            : std::string(beginning(text, kLongestKeptError - 3)) + "...";
 }
 
 // Describes the first failure of an escalation.
@@ -293,7 +301,7 @@ void LifecycleDriver::notify_supervisor(const Failure &failure) {
     }
     const Envelope *failed = state_.cold().failed_message;
     auto *message = SystemMessage::certain({SystemKind::failed, hold(&cell_), failure.code});
-    message->text = failure.text;
+    message->text = kept_error(failure.text);
     message->is_logged = failed && (cell_.output_gate() ? cell_.output_gate()->repeats_failure() : is_attempt(*failed));
     message->at = lifecycle_.failed_at();
     message->delay = count_failure();
