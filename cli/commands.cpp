@@ -1,12 +1,13 @@
 // What several commands use.
 #include "commands.h"
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
 #include <iostream>
 #include <nlohmann/json.hpp>
-#include <sstream>
+#include <tuple>
 
 #include "core/base/percent.h"
 
@@ -73,13 +74,36 @@ Target parse_target(const std::string &text) {
     return {"/user/" + name, percent_decoded(text.substr(slash + 1))};
 }
 
-std::string read_file(const std::string &path) {
+std::string read_file(const std::string &path, size_t most) {
     std::ifstream in(path, std::ios::binary);
-    std::ostringstream text;
-    if (!in || (in.peek() != EOF && !(text << in.rdbuf())) || in.bad()) {
+    std::string text;
+    for (std::array<char, 65536> block{}; in && text.size() <= most;) {
+        in.read(block.data(), block.size());
+        text.append(block.data(), static_cast<size_t>(in.gcount()));
+    }
+    if (text.size() > most) {
+        throw std::runtime_error('"' + path + "\" is too large: it can have " + std::to_string(most) + " bytes");
+    }
+    if (!in.eof() || in.bad()) {
         throw std::runtime_error("cannot read \"" + path + "\": " + std::strerror(errno));
     }
-    return text.str();
+    return text;
+}
+
+// Copying and printing JSON is recursive, so a first pass that keeps nothing checks the depth.
+std::string read_schemas(const std::string &path) {
+    constexpr size_t kLargest = 32 << 20;  // four times the schemas of a node, which leaves room for indentation
+    constexpr int kDeepest = 192;          // as for the engine
+    std::string text = read_file(path, kLargest);
+    const auto check_depth = [&path](int depth, nlohmann::json::parse_event_t, const nlohmann::json &) {
+        if (depth > kDeepest) {
+            throw std::runtime_error('"' + path + "\" is nested too deeply: it can have " + std::to_string(kDeepest) +
+                                     " levels");
+        }
+        return false;
+    };
+    std::ignore = nlohmann::json::parse(text, check_depth, false);  // the reader of the text reports other errors
+    return text;
 }
 
 }  // namespace motet::cli

@@ -8,6 +8,7 @@
 #include <motet/control.h>
 #include <motet/error.h>
 
+#include <cstdint>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
@@ -227,7 +228,10 @@ struct Target {
 // two hexadecimal digits stand for a byte, as in the log.
 Target parse_target(const std::string &text);
 
-// Throws if the file cannot be read.
-std::string read_file(const std::string &path);
+// Throws if the file cannot be read, or has more than this number of bytes.
+std::string read_file(const std::string &path, size_t most = SIZE_MAX);
+
+// Reads a file of `motet types --json`. Also throws if it is larger or deeper than any such file.
+std::string read_schemas(const std::string &path);
 
 }  // namespace motet::cli

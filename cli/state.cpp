@@ -133,7 +133,7 @@ ExitCode migrate(const MigrateOptions &migration, ControlOptions options) {
         options.store = motet_config_get(config.get(), "store.url");
     }
     options.store = options.store.empty() ? members : options.store;
-    const std::string types = migration.file.empty() ? "" : read_file(migration.file);
+    const std::string types = migration.file.empty() ? "" : read_schemas(migration.file);
     if (!migration.file.empty() && types.empty()) {
         throw std::runtime_error(quote_argument(migration.file) + " is empty; expected the schemas of a release");
     }

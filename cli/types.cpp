@@ -74,7 +74,7 @@ ExitCode generate_types(const GenerateOptions &options, const ControlOptions &co
     }
     std::map<std::string, std::string> files;
     for (const std::string &file : options.files) {
-        files[file] = read_file(file);
+        files[file] = read_schemas(file);
     }
     if (files.empty()) {
         files["the node"] = call_for_json("types", control);
@@ -92,7 +92,7 @@ ExitCode generate_types(const GenerateOptions &options, const ControlOptions &co
 }
 
 ExitCode check_types(const CheckOptions &options, bool json) {
-    const std::string newer = read_file(options.files.back());
+    const std::string newer = read_schemas(options.files.back());
     std::string table;
     auto differences = nlohmann::ordered_json::array();
     std::set<std::string> vanished;
@@ -100,7 +100,7 @@ ExitCode check_types(const CheckOptions &options, bool json) {
     for (size_t index = 0; index + 1 < options.files.size(); ++index) {
         const std::string &file = options.files[index];
         motet_bytes_t *found = nullptr;
-        if (motet_error_t *error = motet_schemas_compare_json(read_file(file).c_str(), newer.c_str(), &found)) {
+        if (motet_error_t *error = motet_schemas_compare_json(read_schemas(file).c_str(), newer.c_str(), &found)) {
             if (!json) {
                 std::cerr << "motet: cannot compare " << file << " with " << options.files.back() << '\n';
             }

@@ -131,6 +131,22 @@ class Usage(Scratch):
             self.assertEqual((done.returncode, done.stdout), (1, ""))
             self.assertIn(named, done.stderr)
 
+    def test_schemas_that_are_too_large_or_too_deep_are_refused(self):
+        (self.folder / "good").write_text('{"types": []}')
+        (self.folder / "deep").write_text('{"types": ' + "[" * 300_000 + "]" * 300_000 + "}")
+        with open(self.folder / "large", "wb") as large:
+            large.truncate(1 << 28)
+        for file, why in ("deep", "is nested too deeply"), ("large", "is too large"):
+            for command in (
+                ["types", "--generate", "python", file],
+                ["types", "--check", file, "good"],
+                ["types", "--check", "good", file],
+                ["migrate", "--store", "sqlite:shop.db", file],
+            ):
+                done = self.run_motet(*command)
+                self.assertEqual((done.returncode, done.stdout), (1, ""), command)
+                self.assertIn(f'"{file}" {why}', done.stderr)
+
     def test_without_a_node_it_says_so(self):
         done = self.run_motet("status", "--socket", "nowhere")
         self.assertEqual((done.returncode, done.stdout), (3, ""))
