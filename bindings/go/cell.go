@@ -295,7 +295,7 @@ func (c *cell) retire() {
 	}
 	c.self.system.forget(c)
 	c.end()
-	c.create, c.extras = nil, &extras{holder: newRef(c.self.system, c.self.handle)}
+	c.create, c.extras = nil, &extras{holder: newRef(nil, c.self.handle)} // The system can still lead to the cell.
 	for env := c.waiting.front(); env != nil; env = c.waiting.front() {
 		c.encoded(env, func(sender uintptr, number int, data []byte) {
 			raw.Direct_return(c.self.handle, int(int32(env.state)), sender, number, data, env.from.trace.bytes())

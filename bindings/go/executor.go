@@ -2,6 +2,7 @@ package motet
 
 import (
 	"runtime/pprof"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -101,6 +102,7 @@ func (all *executors) end() {
 	all.mutex.Lock()
 	defer all.mutex.Unlock()
 	all.ended, all.parked = true, 0
+	all.ready, all.first = slices.Clone(all.ready[all.first:]), 0 // The old array still has actors that have run.
 	all.unpark.Broadcast()
 	all.meters.end()
 }

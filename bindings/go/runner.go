@@ -155,6 +155,19 @@ func (p *actorRunner) free() {
 	}
 	raw.Dispatcher_free(s.dispatcher)
 	raw.System_free(s.handle)
+	s.forgetProgram()
+}
+
+// forgetProgram drops the functions of the program. They can have a Ref, which leads back to the system, and Go never
+// collects a cycle with a finalizer.
+func (s *System) forgetProgram() {
+	s.actorTypes.Clear()
+	s.requests.Lock()
+	clear(s.requests.tasks)
+	s.requests.Unlock()
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	clear(s.cells)
 }
 
 // allCells returns the cells in the order of their numbers, so that a test kit repeats its run.

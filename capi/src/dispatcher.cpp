@@ -99,6 +99,7 @@ void motet_dispatcher_free(motet_dispatcher_t *dispatcher) {
         Ptr<PolledDispatcher> found = dispatchers().remove(dispatcher);
         if (found) {
             found->close();
+            found->close_descriptor();
             found->system().dispatchers().polled().remove(*found);
         }
         return {};

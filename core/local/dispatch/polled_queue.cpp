@@ -11,9 +11,13 @@
 
 namespace motet {
 
-PolledQueue::~PolledQueue() {
+PolledQueue::~PolledQueue() { close_descriptor(); }
+
+void PolledQueue::close_descriptor() {
+    const std::lock_guard lock(mutex_);
     if (descriptor_ >= 0) {
-        close(descriptor_);
+        close(std::exchange(descriptor_, -1));
+        raised_ = false;
     }
 }
 

@@ -49,6 +49,9 @@ class PolledQueue {
     // work, it stays readable until an idle caller finds none. The first call creates it.
     Result<int> descriptor();
 
+    // Closes it, since the refs of actors can keep the queue for much longer. REQUIRES: no event loop waits for it.
+    void close_descriptor();
+
   private:
     void raise() MOTET_REQUIRES(mutex_);
     void lower() MOTET_REQUIRES(mutex_);

@@ -19,21 +19,23 @@ IoLoop::IoLoop(const Clock &clock, bool is_shared) : clock_(clock), is_shared_(i
 IoLoop::~IoLoop() { stop(); }
 
 Status IoLoop::open() {
-    wakeups_ = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
-    interrupts_ = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
-    alarm_ = Descriptor(timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC));
-    inputs_ = Descriptor(epoll_create1(EPOLL_CLOEXEC));
-    outer_set_ = Descriptor(epoll_create1(EPOLL_CLOEXEC));
+    shared_files_ = files_ = std::make_shared<const Files>(Files{
+        .wakeups = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)),
+        .interrupts = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)),
+        .alarm = Descriptor(timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC)),
+        .inputs = Descriptor(epoll_create1(EPOLL_CLOEXEC)),
+        .outer_set = Descriptor(epoll_create1(EPOLL_CLOEXEC)),
+    });
+    const auto &[wakeups, interrupts, alarm, inputs, outer_set] = *files_;
     epoll_event readable{};
     readable.events = EPOLLIN;
     const auto ring = [this] {
-        if (uint64_t count; ::read(alarm_.get(), &count, sizeof count) > 0) {  // it may have been moved since
+        if (uint64_t count; ::read(files_->alarm.get(), &count, sizeof count) > 0) {  // it may have been moved since
             has_rung_.store(true);
         }
     };
-    if (std::min({wakeups_.get(), interrupts_.get(), alarm_.get(), inputs_.get(), outer_set_.get()}) < 0 ||
-        !add(alarm_.get(), EPOLLIN, ring) ||
-        epoll_ctl(outer_set_.get(), EPOLL_CTL_ADD, inputs_.get(), &readable) != 0) {
+    if (std::min({wakeups.get(), interrupts.get(), alarm.get(), inputs.get(), outer_set.get()}) < 0 ||
+        !add(alarm.get(), EPOLLIN, ring) || epoll_ctl(outer_set.get(), EPOLL_CTL_ADD, inputs.get(), &readable) != 0) {
         return Status(Code::TRANSPORT, std::string("no descriptor for wake-ups: ") + std::strerror(errno));
     }
     return {};
@@ -58,6 +60,7 @@ void IoLoop::stop() {
         thread_.join();
         interrupt();
     }
+    files_.reset();
 }
 
 bool IoLoop::add(int descriptor, uint32_t events, Handler handler) {
@@ -65,7 +68,7 @@ bool IoLoop::add(int descriptor, uint32_t events, Handler handler) {
     event.events = events;
     event.data.fd = descriptor;
     const int change = handlers_.contains(descriptor) ? EPOLL_CTL_MOD : EPOLL_CTL_ADD;
-    if (epoll_ctl(inputs_.get(), change, descriptor, &event) != 0) {
+    if (!files_ || epoll_ctl(files_->inputs.get(), change, descriptor, &event) != 0) {
         return false;
     }
     handlers_[descriptor] = std::move(handler);
@@ -73,8 +76,8 @@ bool IoLoop::add(int descriptor, uint32_t events, Handler handler) {
 }
 
 void IoLoop::remove(int descriptor) {
-    if (handlers_.erase(descriptor) > 0) {
-        epoll_ctl(inputs_.get(), EPOLL_CTL_DEL, descriptor, nullptr);
+    if (handlers_.erase(descriptor) > 0 && files_) {
+        epoll_ctl(files_->inputs.get(), EPOLL_CTL_DEL, descriptor, nullptr);
     }
 }
 
@@ -94,8 +97,8 @@ void IoLoop::wait() {
     for (const Watch &each : awaited_) {
         polled_.push_back({each.descriptor, POLLIN, 0});
     }
-    polled_.push_back({outer_set_.get(), POLLIN, 0});
-    polled_.push_back({wakeups_.get(), POLLIN, 0});
+    polled_.push_back({files_->outer_set.get(), POLLIN, 0});
+    polled_.push_back({files_->wakeups.get(), POLLIN, 0});
     const Nanos left = std::clamp<Nanos>(wait_ends_ - clock_.mono(), 0, kLongest);
     owner_.unlock();
     ::poll(polled_.data(), polled_.size(), static_cast<int>((left + kMillisecond - 1) / kMillisecond));
@@ -105,7 +108,7 @@ void IoLoop::wait() {
     }
     if (polled_.back().revents != 0) {
         eventfd_t count;
-        eventfd_read(wakeups_.get(), &count);
+        eventfd_read(files_->wakeups.get(), &count);
         signaled_.exchange(false, std::memory_order_acq_rel);
     }
 }
@@ -114,7 +117,7 @@ void IoLoop::wait() {
 Nanos IoLoop::run_turn() {
     SharedIo *const outer = std::exchange(current_, is_shared_ ? this : nullptr);
     std::array<epoll_event, 64> events;
-    const int count = epoll_wait(inputs_.get(), events.data(), static_cast<int>(events.size()), 0);
+    const int count = epoll_wait(files_->inputs.get(), events.data(), static_cast<int>(events.size()), 0);
     for (int i = 0; i < count; ++i) {
         const int descriptor = events[static_cast<size_t>(i)].data.fd;
         if (const auto found = handlers_.find(descriptor); found != handlers_.end()) {
@@ -131,8 +134,8 @@ Nanos IoLoop::run_turn() {
 // Other threads.
 
 void IoLoop::wake() {
-    if (!signaled_.exchange(true, std::memory_order_acq_rel)) {
-        eventfd_write(wakeups_.get(), 1);  // fails only if the counter is full, and then the descriptor is readable
+    if (const auto files = signaled_.exchange(true, std::memory_order_acq_rel) ? nullptr : shared_files_.lock()) {
+        eventfd_write(files->wakeups.get(), 1);  // fails only if the counter is full, and then it is readable
     }
 }
 
@@ -141,7 +144,9 @@ void IoLoop::set_alarm(Nanos time) {
     const Nanos left = time == INT64_MAX ? 0 : std::max<Nanos>(time - clock_.mono(), 1);  // 0 stops the timer
     const itimerspec setting = {{0, 0}, {left / kSecond, left % kSecond}};
     has_alarm_.store(left != 0);
-    timerfd_settime(alarm_.get(), 0, &setting, nullptr);
+    if (const auto files = shared_files_.lock()) {
+        timerfd_settime(files->alarm.get(), 0, &setting, nullptr);
+    }
 }
 
 void IoLoop::flush(bool may_work) {
@@ -155,31 +160,36 @@ void IoLoop::flush(bool may_work) {
 
 // A reader may wait for the reply to an ask that is still held, so it flushes first. That turn can also end its wait.
 bool IoLoop::read(Nanos timeout) {
-    if (has_alarm_.load()) {
+    const auto files = shared_files_.lock();
+    if (!files || has_alarm_.load()) {
         flush(true);
         acquired_.store(false);
         return true;
     }
-    wake_on_inputs(false);
-    std::array<pollfd, 2> files = {{{inputs_.get(), POLLIN, 0}, {interrupts_.get(), POLLIN, 0}}};
+    files->wake_on_inputs(false);
+    std::array<pollfd, 2> polled = {{{files->inputs.get(), POLLIN, 0}, {files->interrupts.get(), POLLIN, 0}}};
     const timespec most = {timeout / kSecond, timeout % kSecond};
-    ppoll(files.data(), files.size(), timeout < 0 ? nullptr : &most, nullptr);
-    const bool handled = files[0].revents == 0 || try_turn();
-    if (files[1].revents != 0) {
+    ppoll(polled.data(), polled.size(), timeout < 0 ? nullptr : &most, nullptr);
+    const bool handled = polled[0].revents == 0 || try_turn();
+    if (polled[1].revents != 0) {
         eventfd_t count;
-        eventfd_read(interrupts_.get(), &count);
+        eventfd_read(files->interrupts.get(), &count);
     }
-    wake_on_inputs(true);
+    files->wake_on_inputs(true);
     acquired_.store(false);
     return handled;
 }
 
-void IoLoop::interrupt() { eventfd_write(interrupts_.get(), 1); }
+void IoLoop::interrupt() {
+    if (const auto files = shared_files_.lock()) {
+        eventfd_write(files->interrupts.get(), 1);
+    }
+}
 
-void IoLoop::wake_on_inputs(bool wakes) const {
+void IoLoop::Files::wake_on_inputs(bool wakes) const {
     epoll_event event{};
     event.events = wakes ? uint32_t{EPOLLIN} : 0;
-    epoll_ctl(outer_set_.get(), EPOLL_CTL_MOD, inputs_.get(), &event);
+    epoll_ctl(outer_set.get(), EPOLL_CTL_MOD, inputs.get(), &event);
 }
 
 // Runs a turn in place of the thread, and wakes the thread if it must wait for other things than before.

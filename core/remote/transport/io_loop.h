@@ -10,6 +10,7 @@
 
 #include <atomic>
 #include <functional>
+#include <memory>
 #include <poll.h>
 #include <string>
 #include <thread>
@@ -40,7 +41,7 @@ class IoLoop final : public SharedIo {
     // REQUIRES: open(). Errors: NO_THREAD.
     Status start(const std::string &thread_name, Turn turn);
 
-    // Waits for the end of the thread. No thread runs a turn after that. Idempotent.
+    // Waits for the end of the thread, and closes the descriptors. No thread runs a turn after that. Idempotent.
     void stop();
 
     // Any thread. See Transport and SharedIo.
@@ -71,23 +72,33 @@ class IoLoop final : public SharedIo {
         bool operator==(const Watch &) const = default;
     };
 
+    struct Files {
+        Descriptor wakeups;
+        Descriptor interrupts;
+        Descriptor alarm;
+        Descriptor inputs;  // the epoll set of add()
+        Descriptor outer_set;
+
+        void wake_on_inputs(bool wakes) const;
+    };
+
     void run();
     void wait();
     Nanos run_turn();
     bool try_turn() noexcept;
-    void wake_on_inputs(bool wakes) const;
 
     const Clock &clock_;
     const bool is_shared_;
     Turn turn_;
     std::thread thread_;
     SpinLock owner_;  // held by the thread that may use the transport; the loop releases it only to wait
-    Descriptor wakeups_;
-    Descriptor interrupts_;
-    Descriptor alarm_;
-    Descriptor inputs_;  // the epoll set of add()
-    Descriptor outer_set_;
-    std::atomic<bool> signaled_{false};  // wakeups_ is readable, or will be soon
+
+    // From open() to stop(), for the owner. A ref can keep the loop for much longer, and other threads can call it at
+    // any time. So these hold the files during a call, and never use a number that has got another meaning.
+    std::shared_ptr<const Files> files_;
+    std::weak_ptr<const Files> shared_files_;
+
+    std::atomic<bool> signaled_{false};  // wakeups is readable, or will be soon
     std::atomic<bool> acquired_{false};
     std::atomic<bool> stopping_{false};
     std::atomic<bool> has_alarm_{false};

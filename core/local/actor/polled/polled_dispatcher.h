@@ -97,6 +97,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     PolledReplies &replies() { return replies_; }
     void wake() { queue_.wake(); }
     Result<int> descriptor() { return queue_.descriptor(); }
+    void close_descriptor() { queue_.close_descriptor(); }
     System &system() const { return *system_; }
 
   private:
