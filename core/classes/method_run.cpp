@@ -33,6 +33,8 @@ class MethodRun::Resumption final : public Continuation {
         return own->in_turn([&] { return own->go_on(); });
     }
 
+    uint64_t awaited_ask(const Future &) const override { return run_->waits_->oldest_ask(); }
+
   private:
     Ptr<MethodRun> run_;
 };

@@ -80,6 +80,7 @@ class Request final : public RefCounted {
     // A mistake in reading a result is then an error of the method.
     void report_to(std::shared_ptr<FirstError> errors) { of_method_ = std::move(errors); }
     bool depends_on(const ActorRef &actor) const { return future_ && future_->depends_on(actor); }
+    uint64_t ask_number() const { return future_ ? future_->ask_number() : 0; }  // see Future
 
     // Ends it with this error.
     void abort(Status why);

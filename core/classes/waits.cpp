@@ -91,6 +91,11 @@ bool Waits::is_empty() const {
     return awaited_.empty() && !item_ && !is_deferred_;
 }
 
+uint64_t Waits::oldest_ask() const {
+    const std::lock_guard lock(mutex_);
+    return awaited_.empty() ? 0 : awaited_.begin()->second.request->ask_number();
+}
+
 bool Waits::run_next() {
     {
         const std::lock_guard lock(mutex_);

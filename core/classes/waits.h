@@ -41,6 +41,9 @@ class Waits : public std::enable_shared_from_this<Waits> {
 
     bool is_empty() const;
 
+    // Returns Request::ask_number() of the oldest request; 0 if it waits for none.
+    uint64_t oldest_ask() const;
+
     // Returns a future that completes when run_next() or is_empty() may give another result.
     Ptr<Future> next_change();
 

@@ -80,6 +80,13 @@ METHOD(call_itself) {
     return motet_context_call(context, request, sum_up, context);
 }
 
+/* The key "a" calls "b", which calls "a". */
+METHOD(call_around) {
+    const char *other = strcmp(motet_context_key(context), "a") == 0 ? "b" : "a";
+    motet_request_t *request = request_of(motet_context_system(context), "desks.call_around", other, 0);
+    return motet_context_call(context, request, sum_up, context);
+}
+
 METHOD(block) {
     motet_request_t *request = request_of(motet_context_system(context), "desks.unknown", "z", 1);
     motet_error_free(motet_request_wait(request, NULL));
@@ -126,6 +133,7 @@ static const motet_member_t DESK[] = {
     {"add(amount: i64) -> i64", add},
     {"gather(amount: i64) -> i64", gather},
     {"call_itself(amount: i64) -> i64", call_itself},
+    {"call_around(amount: i64) -> i64", call_around},
     {"count(amount: i64) -> stream of i64", count},
     {"block(amount: i64)", block},
     {"forget_item(amount: i64) -> stream of i64", forget_item},
@@ -358,6 +366,41 @@ static void an_instance_has_a_state_of_its_own(void) {
     CHECK(seen.destroyed == 2 && seen.members == 1);
 }
 
+static bool is_stuck_after(const world_t *world, int64_t seconds) {
+    static char metrics[1 << 17];
+    (void)motet_testkit_advance(world->kit, seconds * MOTET_SECOND);
+    CHECK(motet_system_metrics(world->system, metrics, sizeof metrics) < (int64_t)sizeof metrics);
+    return strstr(metrics, "motet_problems{kind=\"stuck\"} 1") != NULL;
+}
+
+static void in_a_cycle(const world_t *world) {
+    host(world, "default");
+    CHECK_CODE(0, number_of(world, "desks.add", "b", 0));
+    motet_request_t *request = request_of(world->system, "desks.call_around", "a", 0);
+    motet_request_set(request, "timeout", "8s");
+    motet_error_t *error = error_of(request);
+    CHECK(error != NULL && strstr(motet_error_message(error), "a cycle of asks: desks/a on ") != NULL);
+    CHECK_ERROR(MOTET_E_TIMEOUT, " waits for desks/b on ", error);
+}
+
+static void methods_that_wait_for_each_other_name_their_cycle(void) { in_kit(in_a_cycle, SETTINGS); }
+
+static void stuck(const world_t *world) {
+    host(world, "default");
+    motet_future_t *held = begin(world, "desks.hold", 0);
+    motet_context_t *context = deferred(world, 0, 1);
+    CHECK(!is_stuck_after(world, 8));
+    CHECK(is_stuck_after(world, 5));
+    motet_request_t *behind = request_of(world->system, "desks.add", "a", 0);
+    motet_request_set(behind, "timeout", "1s");
+    CHECK_ERROR(MOTET_E_TIMEOUT, "which has handled desks.hold for ", error_of(behind));
+    finish_with(context, 5);
+    CHECK_OK(end(held));
+    CHECK(!is_stuck_after(world, 2));
+}
+
+static void a_method_that_waits_for_long_is_stuck(void) { in_kit(stuck, SETTINGS); }
+
 int main(int argc, char **argv) {
     static const test_t tests[] = {
         TEST(a_deferred_call_keeps_its_step),
@@ -369,6 +412,8 @@ int main(int argc, char **argv) {
         TEST(a_computed_default_is_stored_once_for_each_key),
         TEST(a_close_calls_what_is_pending_and_releases_all),
         TEST(an_instance_has_a_state_of_its_own),
+        TEST(methods_that_wait_for_each_other_name_their_cycle),
+        TEST(a_method_that_waits_for_long_is_stuck),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

@@ -126,6 +126,42 @@ class Guest {
     std::int64_t visits_ = 0;
 };
 
+// Partner asks the host of a visit to visit it in turn.
+struct Partner {
+    using Messages = motet::Messages<Visit>;
+
+    motet::Coroutine<> receive(motet::Context &context, const Visit &visit) {
+        co_await visit.host.ask<Text>(Visit{context.self(), visit.name}, 20s);
+    }
+};
+
+TEST(CppCoroutine, HandlersThatAwaitEachOtherNameTheirCycle) {
+    in_kit([](World &world) {
+        const motet::Ref one = world.system.spawn(motet::actor<Partner>(), "one");
+        const motet::Ref two = world.system.spawn(motet::actor<Partner>(), "two");
+        auto first = one.ask<Text>(Visit{two, "alto"}, patience);
+        try {
+            (void)one.ask<Text>(Visit{two, "bass"}, 8s).get();
+            FAIL();
+        } catch (const motet::Error &error) {
+            EXPECT_PRED2(contains, error.what(), "/user/one, which has handled test.Visit for ");
+            EXPECT_PRED2(contains, error.what(), "a cycle of asks: ");
+            EXPECT_PRED2(contains, error.what(), "/user/two, which waits for ");
+        }
+    });
+}
+
+TEST(CppCoroutine, AHandlerThatInterleavesIsNotStuck) {
+    in_kit([](World &world) {
+        const motet::Ref guest = world.system.spawn(motet::actor<Guest>(std::make_shared<int>(0)));
+        auto future = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
+        (void)world.host.expect<Greet>(patience);
+        world.letters.expect_none(15s);
+        EXPECT_PRED2(contains, world.system.metrics(), "motet_problems{kind=\"stuck\"} 0");
+        EXPECT_EQ(world.host.reply(Greeting{"hello"}), motet::Code::ok);
+    });
+}
+
 TEST(CppCoroutine, AHandlerWaitsForAnAnswer) {
     in_both([](World &world) {
         auto alive = std::make_shared<int>(0);

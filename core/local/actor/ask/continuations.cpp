@@ -135,6 +135,7 @@ Code Continuations::add(const Ptr<Future> &future, const Context &context, std::
         limit(*handled);
     }
     future->then(std::move(wake));
+    show_wait();
     return Code::OK;
 }
 
@@ -152,7 +153,19 @@ void Continuations::limit(const Envelope &handled) {
     limit_->set(&owner_, handled.type());
 }
 
+// Only a wait that keeps the actor from its next message counts as a running handler.
+void Continuations::show_wait() {
+    const Entry *holding = owner_.output_gate() && !entries_.empty() ? entries_.begin()->second.get() : exclusive_;
+    if (holding && owner_.state().tag().is_metered) {
+        slot_ = slot_ ? slot_ : make_counted<WaitingHandlers::Slot>();
+        slot_->show(owner_, *holding->message, holding->continuation->awaited_ask(*holding->future));
+    } else if (slot_) {
+        slot_->clear();
+    }
+}
+
 void Continuations::note_end() {
+    show_wait();
     if (limited_at_ >= 0 && (owner_.output_gate() ? entries_.empty() : !exclusive_)) {
         limit_->set(nullptr, 0);
         limited_at_ = -1;

@@ -15,6 +15,7 @@
 
 #include "core/local/actor/ask/future.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/monitor/waiting_handlers.h"
 
 namespace motet {
 
@@ -28,6 +29,9 @@ class Continuation {
 
     // Returns the same codes as Behavior::receive(). The context has the original message.
     virtual Code run(Context &context, const Future &future) = 0;
+
+    // Returns the incarnation of the ask that it waits for, so that cycles can be found; 0: it waits for none.
+    virtual uint64_t awaited_ask(const Future &future) const { return future.ask_number(); }
 };
 
 // Only turns of the actor use it.
@@ -77,8 +81,10 @@ class Continuations {
     class Limit;
 
     void limit(const Envelope &handled);
+    void show_wait();
 
     Cell &owner_;
+    Ptr<WaitingHandlers::Slot> slot_;
     Ptr<Limit> limit_;       // of a method that waits here, since no meter shows that
     Nanos limited_at_ = -1;  // negative: the timer is not set
     uint64_t last_ = 0;

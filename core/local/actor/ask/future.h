@@ -37,6 +37,9 @@ class Future final : public RefCounted, public Pooled {
     // Returns whether the future is not complete, and this actor has the message of its ask.
     bool depends_on(const ActorRef &actor) const;
 
+    // Returns the incarnation of its ask; 0 if it has none.
+    uint64_t ask_number() const { return ask_ ? ask_->incarnation() : 0; }
+
     // Return the result, and the answer or nullptr. REQUIRES: done().
     const Status &status() const {
         MOTET_ASSERT(done());

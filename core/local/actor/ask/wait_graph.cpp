@@ -38,10 +38,12 @@ std::string name_with_node(const Cell &actor) {
     return line_of(actor.system().address().text() + id.path, wire::Trail::kMaxName);
 }
 
-// Returns the actor that must go on before the message gets a reply; nullptr if that is not known.
+// Returns the actor that must go on before the message gets a reply; nullptr if that is not known. A handler in C or
+// C++ has returned without its reply while it waits for a future.
 Ptr<Cell> blocker_at(const CallPlace::Seen &place) {
-    const bool waits = place.stage == CallPlace::Stage::queued || place.stage == CallPlace::Stage::stashed;
-    return Ptr<Cell>(waits ? Cell::from(place.actor.get()) : nullptr);
+    Cell *const actor = place.stage == CallPlace::Stage::sent ? nullptr : Cell::from(place.actor.get());
+    const bool may_continue = actor && !actor->polled() && (actor->inbox().awaits() || actor->output_gate());
+    return Ptr<Cell>(place.stage != CallPlace::Stage::unanswered || may_continue ? actor : nullptr);
 }
 
 // Returns the actor that has the message; nullptr if none of this node has it.

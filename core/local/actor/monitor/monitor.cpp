@@ -11,6 +11,7 @@
 #include "core/local/actor/cell.h"
 #include "core/local/actor/monitor/diagnosis.h"
 #include "core/local/actor/monitor/recent_calls.h"
+#include "core/local/actor/monitor/waiting_handlers.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/system.h"
@@ -36,8 +37,8 @@ void add_ages_of_stuck(MonitorReport &report) {
     }
 }
 
-// Returns the actors whose streams have sent an item within this time. The stream of a durable actor is one handler,
-// however long it takes, and is not stuck while its items come.
+// Returns the actors whose streams have sent an item within this time. A stream that holds up its actor, as that of a
+// durable one does, is one handler however long it takes, and is not stuck while its items come.
 std::unordered_set<const ActorRef *> find_streaming(System &system, const Meters::Sample &sample, Nanos within) {
     std::unordered_set<const ActorRef *> actors;
     const auto is_slow = [within](const Meters::Running &running) { return running.age >= within; };
@@ -255,7 +256,8 @@ void ActorMonitor::add_handlers(const Meters::Sample &sample, const std::set<std
         stalls = system_.dispatchers().stall_times(system_.clock().mono());
     }
     for (const Meters::Running &running : sample.running) {
-        if (running.actor->output_gate() && streaming.contains(running.actor.get())) {
+        if ((running.actor->output_gate() || running.actor->inbox().awaits()) &&
+            streaming.contains(running.actor.get())) {
             continue;
         }
         const bool waits = running.waits != 0;
@@ -375,7 +377,7 @@ void ActorMonitor::tick() {
 
     release_free_segments(kSegmentsStayFree);
 
-    const Meters::Sample sample =
+    Meters::Sample sample =
         meters_->sample(time_, slow_after_ > 0 ? slow_after_ - kTimeForStack : INT64_MAX, groups_.size());
     progress_at_ = sample.has_progress ? time_ : progress_at_;
     Findings findings;
@@ -387,8 +389,9 @@ void ActorMonitor::tick() {
         const std::lock_guard lock(mutex_);
         slow_groups = slow_groups_;
     }
+    cancel_overdue(sample, slow_groups);  // a method that waits without a thread has a timer for this
+    system_.extensions().get<WaitingHandlers>().add_to(sample, time_);
     add_handlers(sample, slow_groups, findings);
-    cancel_overdue(sample, slow_groups);
     add_actors(sample, elapsed, report);
     diagnose(report, slow_after_);
     runs_.tick(now, report.problems);
