@@ -86,6 +86,15 @@ def test_a_private_member_that_could_be_stored_is_refused():
                 self._balance += 1
 
 
+def test_a_public_cached_property_of_an_entity_is_refused():
+    with pytest.raises(TypeError, match="Cart.total would keep its value until the next load"):
+
+        class Cart(motet.Entity, name="carts"):
+            @functools.cached_property
+            def total(self) -> int:
+                return 0
+
+
 class Early(motet.Entity, name="early"):
     _last: Late | None = None
 

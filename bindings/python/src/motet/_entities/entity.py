@@ -257,6 +257,11 @@ class Description:
         place = f"{self.cls.__name__}.{key}"
         if key == "context":
             raise TypeError(f"{place} would hide the context of the entity: rename it")
+        if isinstance(value, functools.cached_property):
+            raise TypeError(
+                f"{place} would keep its value until the next load: make it a property, or name it _{key} if it does "
+                "not depend on the fields"
+            )
         if not (key.isupper() or isinstance(value, type) or hasattr(type(value), "__get__")):
             raise TypeError(f"{place} has no hint, so it would never be stored: give it one, or ClassVar to share it")
         return inspect.isfunction(value)
