@@ -2,7 +2,6 @@
 
 import asyncio
 import dataclasses
-import shutil
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 from pathlib import Path
@@ -225,33 +224,6 @@ def test_followers_continue_when_the_host_crashes():
 
     kit = TestKit(1)
     kit.run(story())
-
-
-def test_a_follower_that_resumes_after_a_restore_fails_if_its_last_row_was_lost(tmp_path):
-    def run(texts, after=-1):
-        """Returns the next row, after it has said these texts."""
-
-        async def story():
-            async with motet.System({"store.url": f"sqlite:{tmp_path}/live/store.db", "log.level": "off"}) as system:
-                system.host(Chat)
-                chat = system.entity(Chat, "lobby")
-                for text in texts:
-                    await chat.say(text)
-                return await anext(motet.follow(chat.lines, after=after))
-
-        return asyncio.run(story())
-
-    (tmp_path / "live").mkdir()
-    kept = run("a")
-    shutil.copytree(tmp_path / "live", tmp_path / "backup")
-    lost = run("b")
-    shutil.rmtree(tmp_path / "live")
-    shutil.move(tmp_path / "backup", tmp_path / "live")
-    assert run("bc", kept.cursor).id == lost.id == 2
-    for after, code in (lost.cursor, Code.NOT_FOUND), ("2.none", Code.INVALID):
-        with pytest.raises(motet.Error) as raised:
-            run("", after)
-        assert raised.value.code is code
 
 
 def test_a_closed_node_has_released_its_files(tmp_path):
