@@ -147,6 +147,33 @@ static void a_null_reply_is_empty(void) {
     motet_control_reply_free(NULL);
 }
 
+static void a_page_comes_apart_from_its_cursor(void) {
+    char folder[] = "/tmp/motet-control-XXXXXX";
+    CHECK(mkdtemp(folder) != NULL);
+    char url[100], command[200];
+    snprintf(url, sizeof url, "sqlite:%s/store.db", folder);
+    motet_control_reply_t *reply = NULL;
+    const char *next = NULL;
+    CHECK_OK(motet_control_call_store(url, "state migrate", PATIENCE_NS, &reply));
+    CHECK_TEXT(motet_control_reply_text(reply), motet_control_reply_page(reply, &next));
+    CHECK_TEXT("", next);
+    motet_control_reply_free(reply);
+
+    CHECK_OK(motet_control_call_store(url, "json state changes", PATIENCE_NS, &reply));
+    const char *page = motet_control_reply_page(reply, &next);
+    CHECK(page[0] == '{' && strstr(page, "\"what\":\"migrate\"") != NULL);
+    CHECK(next[0] != '\0' && strncmp(motet_control_reply_text(reply), next, strlen(next)) == 0);
+    snprintf(command, sizeof command, "json state changes %s", next);
+    motet_control_reply_free(reply);
+
+    CHECK_OK(motet_control_call_store(url, command, PATIENCE_NS, &reply));
+    CHECK_TEXT("", motet_control_reply_page(reply, &next));
+    CHECK_TEXT("", next);
+    motet_control_reply_free(reply);
+    snprintf(command, sizeof command, "rm -r %s", folder);
+    CHECK(pclose(popen(command, "r")) == 0);
+}
+
 int main(int argc, char **argv) {
     static const test_t tests[] = {
         TEST(a_node_answers_at_its_socket),
@@ -154,6 +181,7 @@ int main(int argc, char **argv) {
         TEST(a_remote_call_checks_its_arguments),
         TEST(the_url_of_the_cluster_leads_to_its_members),
         TEST(a_null_reply_is_empty),
+        TEST(a_page_comes_apart_from_its_cursor),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

@@ -120,7 +120,7 @@ TEST_F(EventStreamTest, MembersAreExactlyTheChangesOfAMember) {
     const Result<std::vector<TypeRange>> members = EventStream::named(system->types(), "members");
     ASSERT_TRUE(members.ok());
     for (const EngineType &known : kEngineTypes) {
-        const auto &[type, name, group, rights, sender] = known;
+        const auto &[type, name, group, rights, sender, wrapper] = known;
         const bool expected =
             std::string_view(name).starts_with("motet.cluster.Member") && type != types::member_data_changed;
         bool found = false;
