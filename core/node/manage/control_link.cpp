@@ -5,6 +5,7 @@
 #include <zmq.hpp>
 
 #include "core/base/clock.h"
+#include "core/remote/transport/zmq_router.h"
 
 namespace motet {
 
@@ -28,10 +29,7 @@ Result<std::unique_ptr<ControlLink>> ControlLink::open(const std::string &endpoi
         zmq::socket_t &node = link->sockets_->node;
         node.set(zmq::sockopt::linger, 0);
         link->sockets_->events.set(zmq::sockopt::linger, 0);
-        if (zmq_socket_monitor(node.handle(), "inproc://events", kFinalEvents) != 0) {
-            throw zmq::error_t();
-        }
-        link->sockets_->events.connect("inproc://events");
+        connect_monitor(node, link->sockets_->events, "events", kFinalEvents);
         node.set(zmq::sockopt::ipv6, endpoint.starts_with("tcp://["));
         node.set(zmq::sockopt::maxmsgsize, kMaxLinkReply);
         node.set(zmq::sockopt::sndhwm, 0);  // it has one command at most
@@ -41,7 +39,7 @@ Result<std::unique_ptr<ControlLink>> ControlLink::open(const std::string &endpoi
             node.set(zmq::sockopt::curve_publickey, zmq::buffer(own.open));
             node.set(zmq::sockopt::curve_secretkey, zmq::buffer(own.secret));
         }
-        if (zmq_connect(node.handle(), endpoint.c_str()) != 0) {
+        if (despite_signals([&] { return zmq_connect(node.handle(), endpoint.c_str()); }) != 0) {
             return Status(Code::BAD_ADDRESS, "expected host:port");
         }
         return link;
@@ -51,8 +49,7 @@ Result<std::unique_ptr<ControlLink>> ControlLink::open(const std::string &endpoi
 }
 
 void ControlLink::send(Bytes frame) {
-    while (zmq_send(sockets_->node.handle(), frame.data(), frame.size(), ZMQ_DONTWAIT) < 0 && errno == EINTR) {
-    }
+    despite_signals([&] { return zmq_send(sockets_->node.handle(), frame.data(), frame.size(), ZMQ_DONTWAIT); });
 }
 
 Result<ControlReply> ControlLink::receive(Nanos timeout) {
@@ -63,14 +60,14 @@ Result<ControlReply> ControlLink::receive(Nanos timeout) {
     for (Nanos left = timeout; left >= 0; left = timeout - (clock.mono() - began) - 1) {
         (void)zmq_poll(waiting, 2, std::min<Nanos>((left + kMillisecond - 1) / kMillisecond, INT32_MAX));
         zmq::message_t event;
-        if (ended_ == Code::OK && zmq_msg_recv(event.handle(), events, ZMQ_DONTWAIT) > 0) {
+        if (ended_ == Code::OK && receive_part(sockets_->events, event)) {
             uint16_t kind = 0;
             std::memcpy(&kind, event.data(), sizeof kind);
             ended_ = kind == ZMQ_EVENT_CONNECT_RETRIED         ? Code::NOT_FOUND
                      : kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH ? Code::UNTRUSTED
                                                                : Code::CLOSED;
         }
-        if (zmq::message_t reply; zmq_msg_recv(reply.handle(), node, ZMQ_DONTWAIT) > 0) {  // it can precede the event
+        if (zmq::message_t reply; receive_part(sockets_->node, reply) && !reply.empty()) {  // it can precede the event
             return ControlReply{static_cast<Code>(-*reply.data<uint8_t>()), reply.to_string().substr(1)};
         }
         if (ended_ != Code::OK) {

@@ -28,8 +28,13 @@ RemoteWatcherSettings watcher_settings(const Config &config) {
 Status check_if_open(const RemotingNode &node, const ListenPlan &where) {
     const Config &config = node.system.config();
     const std::vector<std::string> hosts = node.transport->hosts();
-    const bool reached = !hosts.empty() && (is_wildcard_host(where.bind_host) ||
-                                            !std::all_of(hosts.begin(), hosts.end(), is_loopback_host));
+    const bool reached = !std::all_of(hosts.begin(), hosts.end(), is_loopback_host);
+    if (!reached && !hosts.empty() && !is_numeric_host(where.bind_host) &&
+        !plain_host(where.bind_host).contains("localhost")) {
+        node.system.log().warning("no other machine can reach this node, because " + where.bind_host + " leads to " +
+                                  hosts.front() + " here, on the loopback interface; set remote.bind-host to the " +
+                                  "address at which it shall listen (docs/security.md)");
+    }
     if (!reached || where.local || uses_keys(config)) {
         return {};
     }

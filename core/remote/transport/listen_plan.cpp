@@ -46,9 +46,11 @@ Result<ListenPlan> ListenPlan::of(const Config &config, uint64_t uid) {
 Result<std::string> host_facing(const std::vector<std::string> &servers) {
     std::vector<std::string> targets;
     std::string unresolved;
+    std::string own_name;
     for (const std::string &server : servers) {
         if (const Result<std::vector<std::string>> found = look_up_host(server); found.ok()) {
             targets.insert(targets.end(), found.value().begin(), found.value().end());
+            own_name = hides_machine(server, found.value().front()) ? server : own_name;
         } else {
             unresolved = server;
         }
@@ -63,7 +65,7 @@ Result<std::string> host_facing(const std::vector<std::string> &servers) {
         }
     }
     if (targets.empty()) {
-        return std::string();
+        return own_name;  // other machines reach the server under this name, if there is one
     }
     const std::string cause = unresolved.empty() ? "this machine has no route to " + targets.front()
                                                  : "the name " + unresolved + " does not resolve";

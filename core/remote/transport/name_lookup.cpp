@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <arpa/inet.h>
 #include <array>
-#include <ifaddrs.h>
+#include <fstream>
 #include <net/if.h>
 #include <netdb.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <thread>
 
 #include "core/base/descriptor.h"
+#include "core/base/host.h"
 #include "core/base/thread.h"
 
 namespace motet {
@@ -53,16 +55,34 @@ Result<std::vector<std::string>> look_up_host(const std::string &host) {
     return hosts;
 }
 
+bool hides_machine(const std::string &name, const std::string &address) {
+    const auto label_of = [](const std::string &host) { return plain_host(host.substr(0, host.find('.'))); };
+    std::array<char, 256> own = {};
+    gethostname(own.data(), own.size() - 1);
+    return is_loopback_host(address) && !is_numeric_host(name) && label_of(name) != "localhost" &&
+           (address == "127.0.1.1" || label_of(name) == label_of(own.data()));
+}
+
+// getifaddrs() would need netlink, which hardened services may not use. Source: netdevice(7).
 std::vector<std::string> interface_hosts() {
     std::vector<std::string> hosts;
-    ifaddrs *found = nullptr;
-    if (getifaddrs(&found) == 0) {
-        for (const ifaddrs *each = found; each != nullptr; each = each->ifa_next) {
-            if (each->ifa_addr != nullptr && (each->ifa_flags & IFF_UP) != 0) {
-                add(hosts, each->ifa_addr);
-            }
+    const Descriptor probe(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+    ifconf list = {};
+    ioctl(probe.get(), SIOCGIFCONF, &list);  // without a buffer, it gives the size
+    std::vector<ifreq> fours(static_cast<size_t>(list.ifc_len) / sizeof(ifreq));
+    list.ifc_req = fours.data();
+    ioctl(probe.get(), SIOCGIFCONF, &list);
+    for (const ifreq &each : fours) {
+        add(hosts, &each.ifr_addr);
+    }
+    std::ifstream sixes("/proc/self/net/if_inet6");
+    for (std::string digits, rest; sixes >> digits && getline(sixes, rest) && digits.size() == 32;) {
+        for (size_t at = 28; at > 0; at -= 4) {
+            digits.insert(at, ":");
         }
-        freeifaddrs(found);
+        if (!digits.starts_with("fe80:")) {  // such an address needs a scope
+            hosts.push_back(plain_host(digits));
+        }
     }
     return hosts;
 }

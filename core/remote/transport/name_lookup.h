@@ -16,7 +16,11 @@ namespace motet {
 // BAD_ADDRESS, with the host and the resolver's reason.
 Result<std::vector<std::string>> look_up_host(const std::string &host);
 
-// Returns the addresses of the interfaces of this machine that are up.
+// Returns whether a name is that of this machine, but leads to a loopback address here. Debian and Ubuntu give it
+// 127.0.1.1 in /etc/hosts, and other systems have a similar line.
+bool hides_machine(const std::string &name, const std::string &address);
+
+// Returns the addresses of the interfaces of this machine.
 std::vector<std::string> interface_hosts();
 
 // Returns the address from which this machine would send to a numeric host. It sends nothing. Nothing: there is no

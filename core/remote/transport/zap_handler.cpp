@@ -15,7 +15,9 @@ enum Part { route, delimiter, version, id, domain, address, routing_id, mechanis
 ZapHandler::ZapHandler(zmq::context_t &context)
     : socket_(std::make_unique<zmq::socket_t>(context, zmq::socket_type::router)) {
     socket_->set(zmq::sockopt::linger, 0);
-    socket_->bind("inproc://zeromq.zap.01");
+    if (despite_signals([&] { return zmq_bind(socket_->handle(), "inproc://zeromq.zap.01"); }) != 0) {
+        throw zmq::error_t();
+    }
 }
 
 ZapHandler::~ZapHandler() = default;
@@ -30,7 +32,7 @@ std::optional<ZapHandler::Request> ZapHandler::next() {
     size_t count = 0;
     for (bool more = true; more; ++count) {
         zmq::message_t part;
-        if (despite_signals([&] { return zmq_msg_recv(part.handle(), socket_->handle(), ZMQ_DONTWAIT); }) < 0) {
+        if (!receive_part(*socket_, part)) {
             may_have_requests_ = false;
             return std::nullopt;
         }

@@ -96,7 +96,9 @@ Status ZmqLinks::connect(Link &link) {
         }
         socket.set(zmq::sockopt::ipv6, to.ipv6);
         socket.set(zmq::sockopt::connect_routing_id, zmq::const_buffer(route.data(), route.size()));
-        socket.connect(to.endpoint);
+        if (despite_signals([&] { return zmq_connect(socket.handle(), to.endpoint.c_str()); }) != 0) {
+            throw zmq::error_t();
+        }
     } catch (const zmq::error_t &error) {
         return Status(Code::TRANSPORT, "cannot connect to " + to.endpoint + ": " + error.what());
     }
@@ -104,9 +106,11 @@ Status ZmqLinks::connect(Link &link) {
     return {};
 }
 
+// ZeroMQ would look for an endpoint that it does not know among the interfaces; see listening_socket.h.
 void ZmqLinks::disconnect(Link &link) {
-    zmq_disconnect(router_.socket().handle(), link.destination.endpoint.c_str());
-    by_number_.erase(link.number);
+    if (by_number_.erase(link.number) > 0) {
+        despite_signals([&] { return zmq_disconnect(router_.socket().handle(), link.destination.endpoint.c_str()); });
+    }
     link.local.reset();
     watch_.closed(std::exchange(link.file, -1));
 }

@@ -50,16 +50,15 @@ ZmqListener::ZmqListener(const ZmqTransportSettings &settings, IoLoop &loop, Uni
     : settings_(settings), loop_(loop), unix_(unix_listener), watch_({settings.hello_timeout, settings.max_frame}) {}
 
 std::string ZmqListener::bind(zmq::context_t &context, const ZmqCurve *curve, const std::string &endpoint,
-                              bool both_families) {
-    if (!activity_.emplace().is_valid()) {
+                              Descriptor port) {
+    if (port.get() < 0 || !activity_.emplace().is_valid()) {
         throw zmq::error_t();
     }
     router_.emplace(context, settings_, "listener",
-                    ZMQ_EVENT_LISTENING | ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED |
+                    ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED |
                         ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL);
     curve_ = curve;
     zmq::socket_t &socket = router_->socket();
-    socket.set(zmq::sockopt::ipv6, both_families);
     socket.set(zmq::sockopt::heartbeat_ivl, kDeadConnectionMs / 2);
     socket.set(zmq::sockopt::heartbeat_timeout, kDeadConnectionMs);
     if (curve != nullptr) {
@@ -68,14 +67,14 @@ std::string ZmqListener::bind(zmq::context_t &context, const ZmqCurve *curve, co
         handler_.emplace(context);
         ZapHandler::guard(socket);
     }
-    socket.bind(endpoint);
-    router_->share(loop_);
-    // Only the monitor reports the listening descriptor, which a forked child must close.
-    if (const std::optional<ZmqRouter::Event> listening = router_->next_event()) {
-        port_file_ = listening->value;
-        place_ = local_place(listening->value);
-        close_in_child(listening->value);
+    socket.set(zmq::sockopt::use_fd, port.get());
+    if (despite_signals([&] { return zmq_bind(socket.handle(), endpoint.c_str()); }) != 0) {
+        throw zmq::error_t();
     }
+    port_file_ = port.release();
+    place_ = local_place(port_file_);
+    close_in_child(port_file_);
+    router_->share(loop_);
     if (handler_) {
         owners_.emplace(port_file_);
         gate_.emplace([this](int file) { return owners_->of_caller(file); }, [this] { read_events(turn_); });
@@ -92,7 +91,6 @@ Status ZmqListener::change_own_key() {
     port_file_ = spare;
     zmq::socket_t &socket = router_->socket();
     const std::string endpoint = socket.get(zmq::sockopt::last_endpoint);
-    (void)fcntl(spare, F_SETFL, O_NONBLOCK);  // for a moment, both listeners may try to accept one connection
     (void)despite_signals([&] { return zmq_unbind(socket.handle(), endpoint.c_str()); });
     // The monitor does not report the end of the connections that ZeroMQ closes itself.
     while (router_->next_event()) {

@@ -10,6 +10,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "core/base/descriptor.h"
 #include "core/remote/transport/activity_signal.h"
 #include "core/remote/transport/connection_watch.h"
 #include "core/remote/transport/transport.h"
@@ -25,9 +26,9 @@ class ZmqListener {
   public:
     ZmqListener(const ZmqTransportSettings &settings, IoLoop &loop, UnixListener &unix_listener);
 
-    // Returns the endpoint with the port that was bound. both_families: IPv4 and IPv6. curve: nullptr if nothing is
-    // encrypted. Throws zmq::error_t.
-    std::string bind(zmq::context_t &context, const ZmqCurve *curve, const std::string &endpoint, bool both_families);
+    // Accepts connections on a socket that listens at an endpoint. Returns the endpoint with the port that was bound.
+    // curve: nullptr if nothing is encrypted. Throws zmq::error_t.
+    std::string bind(zmq::context_t &context, const ZmqCurve *curve, const std::string &endpoint, Descriptor port);
 
     // Listens with the present key of the curve, and closes all connections. The port stays open meanwhile.
     // Errors: TRANSPORT; the call can then be repeated.

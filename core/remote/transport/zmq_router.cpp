@@ -17,6 +17,10 @@ constexpr size_t kMaxBytesPerTurn = size_t{256} * 1024;
 // TCP closes a connection if its data are not acknowledged for this long. That does not mean that the peer has failed.
 constexpr int kUnacknowledgedMs = kTcpMark;
 
+// ZeroMQ checks the size of a frame before it decrypts it. CURVE adds the name of a command, a nonce, the code that
+// authenticates the frame, and its flags. Source: RFC 26 of ZeroMQ, CurveZMQ.
+constexpr size_t kCurveOverhead = 8 + 8 + 16 + 1;
+
 void release_frame(void *, void *frame) { static_cast<SharedBytes *>(frame)->release(); }
 
 bool has_input(zmq::socket_t &socket) {
@@ -32,19 +36,29 @@ std::string tcp_endpoint(const std::string &numeric_host, uint16_t port) {
     return "tcp://" + (is_ipv6(numeric_host) ? "[" + numeric_host + "]" : numeric_host) + ":" + std::to_string(port);
 }
 
+bool receive_part(zmq::socket_t &socket, zmq::message_t &part) {
+    return despite_signals([&] { return zmq_msg_recv(part.handle(), socket.handle(), ZMQ_DONTWAIT); }) >= 0;
+}
+
+void connect_monitor(zmq::socket_t &socket, zmq::socket_t &monitor, const std::string &name, int events) {
+    const std::string endpoint = "inproc://" + name;
+    if (despite_signals([&] { return zmq_socket_monitor(socket.handle(), endpoint.c_str(), events); }) != 0 ||
+        despite_signals([&] { return zmq_connect(monitor.handle(), endpoint.c_str()); }) != 0) {
+        throw zmq::error_t();
+    }
+}
+
 ZmqRouter::ZmqRouter(zmq::context_t &context, const ZmqTransportSettings &settings, const std::string &name, int events)
     : socket_(std::make_unique<zmq::socket_t>(context, zmq::socket_type::router)),
       monitor_(std::make_unique<zmq::socket_t>(context, zmq::socket_type::pair)) {
     socket_->set(zmq::sockopt::linger, 0);
     socket_->set(zmq::sockopt::router_mandatory, true);
-    socket_->set(zmq::sockopt::maxmsgsize, static_cast<int64_t>(settings.max_frame));
+    socket_->set(zmq::sockopt::maxmsgsize, static_cast<int64_t>(settings.max_frame + (settings.curve.enabled ? kCurveOverhead : 0)));
     socket_->set(zmq::sockopt::sndhwm, settings.max_queued_frames);
     socket_->set(zmq::sockopt::rcvhwm, settings.max_queued_frames);
     socket_->set(zmq::sockopt::tcp_maxrt, kUnacknowledgedMs);
-    const std::string endpoint = "inproc://" + name;
-    zmq_socket_monitor(socket_->handle(), endpoint.c_str(), events);
     monitor_->set(zmq::sockopt::linger, 0);
-    monitor_->connect(endpoint);
+    connect_monitor(*socket_, *monitor_, name, events);
 }
 
 // A thread of ZeroMQ would block on an event that no socket receives.
@@ -66,18 +80,17 @@ int ZmqRouter::send(Bytes route, const Ptr<SharedBytes> &frame) {
 }
 
 bool ZmqRouter::receive(const std::function<void(Bytes route, Bytes frame)> &each) {
-    void *const handle = socket_->handle();
     size_t taken = 0;
     for (int i = 0; may_have_frames_ && i < kMaxPerTurn && taken < kMaxBytesPerTurn; ++i) {
         zmq::message_t route;
         zmq::message_t frame;
-        if (zmq_msg_recv(route.handle(), handle, ZMQ_DONTWAIT) < 0) {
+        if (!receive_part(*socket_, route)) {
             may_have_frames_ = false;
             break;
         }
         bool more = route.more();
         size_t parts = 0;
-        while (more && zmq_msg_recv(frame.handle(), handle, ZMQ_DONTWAIT) >= 0) {
+        while (more && receive_part(*socket_, frame)) {
             more = frame.more();
             ++parts;
         }
@@ -100,10 +113,7 @@ std::string ZmqRouter::identity() const {
 std::optional<ZmqRouter::Event> ZmqRouter::next_event() {
     zmq::message_t numbers;
     zmq::message_t endpoint;
-    const auto read = [this](zmq::message_t &part) {
-        return despite_signals([&] { return zmq_msg_recv(part.handle(), monitor_->handle(), ZMQ_DONTWAIT); }) >= 0;
-    };
-    may_have_events_ = read(numbers) && read(endpoint);
+    may_have_events_ = receive_part(*monitor_, numbers) && receive_part(*monitor_, endpoint);
     if (!may_have_events_) {
         return std::nullopt;
     }

@@ -35,12 +35,19 @@ template <typename Call> int despite_signals(const Call &call) {
     return result;
 }
 
+// Takes the next part of a message. Returns false if none waits.
+bool receive_part(zmq::socket_t &socket, zmq::message_t &part);
+
+// Lets a PAIR socket receive the events of another one. name: unique in the context. events: the ZMQ_EVENT_* to report,
+// but none that the calling thread causes, since a signal can tear those apart. Throws zmq::error_t.
+void connect_monitor(zmq::socket_t &socket, zmq::socket_t &monitor, const std::string &name, int events);
+
 class ZmqRouter {
   public:
     // The most frames or events that one socket delivers in a turn, so that other sockets and sending do not starve.
     static constexpr int kMaxPerTurn = 256;
 
-    // name: unique in the context. events: the ZMQ_EVENT_* to report. Throws zmq::error_t.
+    // name, events: see connect_monitor(). Throws zmq::error_t.
     ZmqRouter(zmq::context_t &context, const ZmqTransportSettings &settings, const std::string &name, int events);
     ~ZmqRouter();
 

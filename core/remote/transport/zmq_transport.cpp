@@ -6,6 +6,7 @@
 #include <zmq.hpp>
 
 #include "core/base/host.h"
+#include "core/remote/transport/listening_socket.h"
 
 namespace motet {
 
@@ -23,16 +24,18 @@ Result<uint16_t> ZmqTransport::listen(const std::string &host, uint16_t port) {
     if (!found.ok()) {
         return found.status();
     }
+    // Other machines know this one under another address. Only a node with keys opens itself without being told to.
     const std::string &first = found.value().front();
-    // "::" means both families, and "*" all families that the machine has.
-    const Result<std::string> bound = bind(tcp_endpoint(first, port), is_ipv6(first) || first == "*");
+    const std::string at = settings_.curve.enabled && !numeric && hides_machine(host, first) ? "*" : first;
+    const Result<std::string> bound = bind(tcp_endpoint(at, port), [&] { return listen_at_port(at, port); });
     if (!bound.ok()) {
         return bound.status();
     }
-    hosts_ = is_wildcard_host(first) ? interface_hosts() : std::vector<std::string>{first};
-    if (first == "0.0.0.0") {
+    hosts_ = is_wildcard_host(at) ? interface_hosts() : std::vector<std::string>();
+    if (at == "0.0.0.0") {
         std::erase_if(hosts_, is_ipv6);
     }
+    hosts_.push_back(at);
     return static_cast<uint16_t>(std::stoi(bound.value().substr(bound.value().rfind(':') + 1)));
 }
 
@@ -42,16 +45,18 @@ Result<uint16_t> ZmqTransport::listen_locally(const std::string &name) {
         return std::move(place.status());
     }
     place_ = std::move(place.value());
-    const Result<std::string> bound = bind(IpcPlace::endpoint(settings_.ipc_directory, name), false);
+    const std::string path = settings_.ipc_directory + "/" + name;
+    const Result<std::string> bound =
+        bind(IpcPlace::endpoint(settings_.ipc_directory, name), [&] { return listen_at_path(path); });
     if (!bound.ok()) {
         return bound.status();
     }
-    chmod((settings_.ipc_directory + "/" + name).c_str(), 0600);
+    chmod(path.c_str(), 0600);
     return uint16_t{0};
 }
 
 // Returns the endpoint with the port that was bound.
-Result<std::string> ZmqTransport::bind(const std::string &endpoint, bool both_families) {
+Result<std::string> ZmqTransport::bind(const std::string &endpoint, const std::function<Descriptor()> &open_port) {
     if (Status opened = loop_->open(); !opened.ok()) {
         return opened;
     }
@@ -71,10 +76,10 @@ Result<std::string> ZmqTransport::bind(const std::string &endpoint, bool both_fa
         if (curve_) {
             curve_->bind(*context.value());
         }
-        return listener_.bind(*context.value(), curve_.get(), endpoint, both_families);
+        return listener_.bind(*context.value(), curve_.get(), endpoint, open_port());
     } catch (const zmq::error_t &error) {
         const Code code = error.num() == EADDRINUSE                               ? Code::ADDRESS_IN_USE
-                          : error.num() == EADDRNOTAVAIL || error.num() == ENODEV ? Code::BAD_ADDRESS
+                          : error.num() == EADDRNOTAVAIL || error.num() == EAFNOSUPPORT ? Code::BAD_ADDRESS
                                                                                   : Code::TRANSPORT;
         return Status(code, "cannot listen on " + endpoint + ": " + error.what());
     }

@@ -11,6 +11,7 @@
 // So a peer costs no socket of ZeroMQ, and each lane to a peer is a separate TCP connection.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -66,7 +67,7 @@ class ZmqTransport final : public Transport {
     Status reload_identities() override;
 
   private:
-    Result<std::string> bind(const std::string &endpoint, bool both_families);
+    Result<std::string> bind(const std::string &endpoint, const std::function<Descriptor()> &open_port);
     Nanos turn();
     void switch_own_key();
     Status use_own_key();

@@ -1,7 +1,9 @@
 #include "core/remote/transport/own_addresses.h"
 
 #include <algorithm>
+#include <array>
 #include <gtest/gtest.h>
+#include <unistd.h>
 #include <map>
 
 #include "core/remote/transport/name_lookup.h"
@@ -21,6 +23,23 @@ Result<ListenPlan> plan(const std::map<std::string, std::string> &settings) {
 TEST(ListenPlan, ALocalDatabaseOpensNoOtherInterface) {
     EXPECT_EQ(host_facing({}).value(), "");
     EXPECT_EQ(host_facing({"localhost", "127.0.0.2", "::1"}).value(), "");
+}
+
+// The resolver reads 127.0.257 as 127.0.1.1, so it stands in for the name of a machine with Debian.
+TEST(ListenPlan, ADatabaseUnderTheNameOfThisMachineGivesThatName) {
+    EXPECT_EQ(host_facing({"127.0.257"}).value(), "127.0.257");
+}
+
+TEST(ListenPlan, OnlyTheNameOfThisMachineHidesItBehindALoopbackAddress) {
+    std::array<char, 256> name = {};
+    ASSERT_EQ(gethostname(name.data(), name.size() - 1), 0);
+    const std::string own = name.data();
+    EXPECT_EQ(hides_machine(own + ".example.org", "127.0.0.2"), !own.starts_with("localhost"));
+    EXPECT_TRUE(hides_machine("alias", "127.0.1.1"));
+    EXPECT_FALSE(hides_machine(own, "10.0.0.1"));
+    EXPECT_FALSE(hides_machine("not-" + own, "127.0.0.2"));
+    EXPECT_FALSE(hides_machine("localhost", "127.0.1.1"));
+    EXPECT_FALSE(hides_machine("127.0.1.1", "127.0.1.1"));
 }
 
 TEST(ListenPlan, TheSourceOfARouteIsAnAddressOfThisMachine) {

@@ -8,7 +8,12 @@
 #include <filesystem>
 #include <functional>
 #include <gtest/gtest.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <mutex>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <thread>
@@ -16,7 +21,20 @@
 #include <vector>
 #include <zmq.hpp>
 
+#include "core/base/random.h"
 #include "tests/soon.h"
+
+// ZeroMQ calls poll() in most of its functions. On a thread with this generator, signals interrupt half of those calls.
+static thread_local motet::Random *signals_in_poll = nullptr;
+
+extern "C" [[gnu::visibility("default")]] int poll(pollfd *files, nfds_t count, int milliseconds) {
+    if (signals_in_poll != nullptr && signals_in_poll->below(2) == 0) {
+        errno = EINTR;
+        return -1;
+    }
+    const timespec most = {milliseconds / 1000, milliseconds % 1000 * 1'000'000L};
+    return ppoll(files, count, milliseconds < 0 ? nullptr : &most, nullptr);
+}
 
 namespace motet {
 namespace zmq_transport_test {
@@ -68,13 +86,18 @@ class Node final : public TransportSink {
         return sent;
     }
 
-    // Sends on this thread instead of the transport's, as soon as that is possible.
-    Transport::Sent send_from_here(ConnectionId connection, const std::string &text) {
+    // Runs a function on this thread instead of the transport's, as soon as that is possible.
+    void here(const std::function<void(Transport &)> &job) {
         while (!transport_.try_enter()) {
             std::this_thread::yield();
         }
-        const Transport::Sent sent = transport_.send(connection, make_counted<SharedBytes>(bytes(text)));
+        job(transport_);
         transport_.leave();
+    }
+
+    Transport::Sent send_from_here(ConnectionId connection, const std::string &text) {
+        Transport::Sent sent = Transport::Sent::gone;
+        here([&](Transport &transport) { sent = transport.send(connection, make_counted<SharedBytes>(bytes(text))); });
         return sent;
     }
 
@@ -418,6 +441,90 @@ TEST(ZmqTransport, ListensOnBothFamilies) {
     a.start();
     const ConnectionId none = a.connect(Address::tcp("S", "::1", four.port));
     EXPECT_TRUE(a.sees("lost " + std::to_string(none) + " cannot connect to tcp://[::1]:"));
+}
+
+// Does to this thread, and to those that it starts, what RestrictAddressFamilies of systemd does to a service.
+void forbid_family(uint32_t family) {
+    sock_filter rules[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+                           BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_socket, 0, 3),
+                           BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args)),
+                           BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, family, 0, 1),
+                           BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EAFNOSUPPORT),
+                           BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+    const sock_fprog filter = {std::size(rules), rules};
+    ASSERT_EQ(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), 0);
+    ASSERT_EQ(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter), 0);
+}
+
+TEST(ZmqTransport, WorksWithoutNetlinkOrIpv6) {
+    for (const uint32_t family : {uint32_t{AF_NETLINK}, uint32_t{AF_INET6}}) {
+        std::thread([family] {
+            ASSERT_NO_FATAL_FAILURE(forbid_family(family));
+            for (const std::string host : {"127.0.0.1", "0.0.0.0", "*"}) {
+                Node a, b;
+                a.start();
+                b.start(host);
+                const ConnectionId connection = a.connect(b.address());
+                EXPECT_EQ(a.send(connection, "ping"), Transport::Sent::yes);
+                EXPECT_TRUE(a.sees("pong")) << host;
+                a.on_thread([&](Transport &transport) { transport.disconnect(connection); });
+                EXPECT_EQ(std::ranges::count(b.hosts(), "127.0.0.1"), 1) << host;
+            }
+        }).join();
+    }
+}
+
+class Interrupted : public ::testing::Test {
+  protected:
+    Interrupted() { signals_in_poll = &random_; }
+    ~Interrupted() override {
+        signals_in_poll = nullptr;
+        EXPECT_NE(random_.next(), Random(1).next()) << "ZeroMQ has not called poll()";
+    }
+
+  private:
+    Random random_{1};
+};
+
+// Only each hundredth part that ZeroMQ delivers makes it call poll(). A message of three parts shifts that place.
+TEST_F(Interrupted, ARouterLosesNoFrame) {
+    zmq::context_t context;
+    ZmqRouter router(context, {.max_queued_frames = 0}, "interrupted", ZMQ_EVENT_ACCEPTED);
+    zmq::socket_t sender(context, zmq::socket_type::dealer);
+    ASSERT_EQ(despite_signals([&] { return zmq_bind(router.socket().handle(), "inproc://frames"); }), 0);
+    ASSERT_EQ(despite_signals([&] { return zmq_connect(sender.handle(), "inproc://frames"); }), 0);
+    for (int round = 0; round < 40; ++round) {
+        const auto send = [&](const std::string &part, int flags) {
+            despite_signals([&] { return zmq_send(sender.handle(), part.data(), part.size(), flags); });
+        };
+        std::vector<std::string> sent, received;
+        if (round % 2 == 1) {
+            send("two", ZMQ_SNDMORE);
+            send("parts", 0);
+            sent.emplace_back();
+        }
+        for (int i = 0; i < 60; ++i) {
+            send(sent.emplace_back(std::to_string(i)), 0);
+        }
+        (void)router.socket();  // it may have frames again
+        EXPECT_TRUE(router.receive([&](Bytes, Bytes frame) { received.emplace_back(frame.begin(), frame.end()); }));
+        ASSERT_EQ(received, sent) << round;
+    }
+}
+
+TEST_F(Interrupted, ATransportStartsConnectsAndDisconnects) {
+    for (int round = 0; round < 10; ++round) {
+        Node a, b;
+        ASSERT_NO_FATAL_FAILURE(a.start());
+        ASSERT_NO_FATAL_FAILURE(b.start());
+        for (const std::string frame : {"first", "second"}) {
+            ConnectionId connection = 0;
+            a.here([&](Transport &transport) { connection = transport.connect(b.address(), Lane::control, ""); });
+            ASSERT_EQ(a.send_from_here(connection, frame), Transport::Sent::yes);
+            ASSERT_TRUE(b.sees("got " + frame));
+            a.here([&](Transport &transport) { transport.disconnect(connection); });
+        }
+    }
 }
 
 TEST(ZmqTransport, ConnectionsToOneEndpointCloseIndependently) {
