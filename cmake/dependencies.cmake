@@ -17,6 +17,10 @@ add_library(motet_msgpack INTERFACE)
 target_include_directories(motet_msgpack SYSTEM INTERFACE ${MSGPACK_INCLUDE_DIR})
 target_compile_definitions(motet_msgpack INTERFACE MSGPACK_NO_BOOST)
 
+# Protocol Buffers, without generated code.
+add_library(motet_protozero INTERFACE)
+target_include_directories(motet_protozero SYSTEM INTERFACE ${PROTOZERO_INCLUDE_DIR})
+
 # TOML, as headers only: one shared library less that an installed program needs.
 add_library(motet_toml INTERFACE)
 target_include_directories(motet_toml SYSTEM INTERFACE ${TOMLPLUSPLUS_INCLUDE_DIR})

@@ -12,7 +12,7 @@ add_custom_command(OUTPUT ${sql_headers} VERBATIM
 
 add_library(motet_core STATIC ${core_sources} ${sql_headers})
 target_include_directories(motet_core PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(motet_core PUBLIC Threads::Threads PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq PkgConfig::libsodium spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv
+target_link_libraries(motet_core PUBLIC Threads::Threads motet_protozero PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq PkgConfig::libsodium spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv
     PkgConfig::sqlite3 cctz::cctz motet_libpq)
 
 # toml++ asks whether a character that is not ASCII is a space by a function that reaches an unreachable place for most of

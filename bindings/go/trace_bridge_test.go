@@ -44,7 +44,7 @@ func TestABridgeSharesSpanAndBaggage(t *testing.T) {
 			t.Errorf("the handler has %v instead of %v", found, wanted)
 		}
 	}
-	for _, sent := range []headers{{recorded, "ot=th:8,shop=a", "a=1"}, {unsampled, "", "a=2"}, {unsampled, "", ""}, {"", "", "a=3"}, {}} {
+	for _, sent := range []headers{{recorded, "ot=th:8,shop=a", "a=1"}, {unsampled, "shop=b", "a=2"}, {unsampled, "", ""}, {"", "", "a=3"}, {}} {
 		ctx := bridge.Enter(within(t), sent.traceparent, sent.tracestate, sent.baggage, nil)
 		if _, err := Ask[text](ctx, last, text{}); err != nil {
 			t.Fatal(err)

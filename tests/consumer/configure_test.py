@@ -11,7 +11,8 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LIBRARIES = """libzmq3-dev cppzmq-dev libsodium-dev libmicrohttpd-dev libsqlite3-dev libpq-dev libcurl4-openssl-dev
-    libcctz-dev libspdlog-dev nlohmann-json3-dev libtomlplusplus-dev libmsgpack-cxx-dev libcli11-dev""".split()
+    libcctz-dev libspdlog-dev nlohmann-json3-dev libtomlplusplus-dev libmsgpack-cxx-dev libprotozero-dev
+    libcli11-dev""".split()
 
 
 class Configure(unittest.TestCase):

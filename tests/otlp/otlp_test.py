@@ -2,6 +2,8 @@
 collector."""
 
 import asyncio
+import base64
+import email.utils
 import http.server
 import itertools
 import json
@@ -19,17 +21,46 @@ import time
 import unittest
 import unittest.mock
 
+from google.protobuf import json_format
+from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
+from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import (
+    ExportTraceServiceRequest,
+    ExportTraceServiceResponse,
+)
+
 import motet
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cli"))
 
 from nodes import PATIENCE, reserve_port  # noqa: E402
 
+PROTOBUF, JSON = "application/x-protobuf", "application/json"
+PROTOCOLS = {"http/protobuf": PROTOBUF, "http/json": JSON}
+
+
+def decoded(path, kind, body):
+    """Reads a request with the classes of OpenTelemetry, and returns it in the usual JSON of Protocol Buffers."""
+
+    def with_usual_ids(fields):
+        ids = fields.keys() & {"traceId", "spanId", "parentSpanId"}
+        return fields | {name: base64.b64encode(bytes.fromhex(fields[name])).decode() for name in ids}
+
+    request = ExportTraceServiceRequest() if path == "/v1/traces" else ExportMetricsServiceRequest()
+    if kind == JSON:
+        json_format.ParseDict(json.loads(body, object_hook=with_usual_ids), request)
+    else:
+        request.ParseFromString(body)
+        size = request.ByteSize()
+        request.DiscardUnknownFields()
+        assert (kind, request.ByteSize()) == (PROTOBUF, size)
+    return json_format.MessageToDict(request, use_integers_for_enums=True)
+
 
 class Collector(http.server.ThreadingHTTPServer):
     """Accepts spans and metrics. Each answer has the next of the given statuses, or 200 after the last of them."""
 
     answer = b""
+    limit = None  # of the bytes in a request
 
     daemon_threads = True
 
@@ -38,7 +69,7 @@ class Collector(http.server.ThreadingHTTPServer):
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.statuses, self.delay = list(statuses), delay
-        self.requests, self.callers = [], set()
+        self.requests, self.callers, self.times, self.answer_headers = [], set(), [], {}
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     class Request(http.server.BaseHTTPRequestHandler):
@@ -46,10 +77,16 @@ class Collector(http.server.ThreadingHTTPServer):
             body = self.rfile.read(int(self.headers["Content-Length"]))
             time.sleep(self.server.delay)
             status = self.server.statuses.pop(0) if self.server.statuses else 200
+            if self.server.limit and len(body) > self.server.limit:
+                status = 413
             if isinstance(self.connection, ssl.SSLSocket) and (caller := self.connection.getpeercert()):
                 self.server.callers.add((self.path, caller["subject"][0][0][1]))
-            self.server.requests.append((status, self.path, dict(self.headers), json.loads(body)))
+            request = decoded(self.path, self.headers["Content-Type"], body)
+            self.server.times.append(time.monotonic())
+            self.server.requests.append((status, self.path, dict(self.headers), request))
             self.send_response(status)
+            for header in self.server.answer_headers.items():
+                self.send_header(*header)
             self.send_header("Content-Length", str(len(self.server.answer)))
             self.end_headers()
             self.wfile.write(self.server.answer)
@@ -67,7 +104,21 @@ class Collector(http.server.ThreadingHTTPServer):
         ]
 
 
+class Annotator:
+    """A trace bridge that keeps the function which changes the current span."""
+
+    def current(self):
+        return "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-03", "shop=1", ""
+
+    def enter(self, traceparent, tracestate, baggage, annotate):
+        self.annotate = annotate
+        return lambda: None
+
+
 class WithCollector(unittest.TestCase):
+    def protocol(self, name):
+        return unittest.mock.patch.dict(os.environ, OTEL_EXPORTER_OTLP_PROTOCOL=name)
+
     def certificates(self, *names):
         """Returns a folder with NAME.pem and NAME.key for localhost. Each is its own authority."""
         folder = self.enterContext(tempfile.TemporaryDirectory())
@@ -88,17 +139,24 @@ class WithCollector(unittest.TestCase):
 
 
 class Spans(WithCollector):
-    def system(self, collector, **settings):
+    def logged(self, pattern):
+        return [line for record in self.log.buffer if re.search(pattern, line := record.getMessage())]
+
+    def system(self, collector, bridge=None, **settings):
+        log, self.log = logging.Logger("spans"), logging.handlers.BufferingHandler(1000)
+        log.addHandler(self.log)
         endpoint = f"http://127.0.0.1:{collector if isinstance(collector, int) else collector.server_port}"
         return motet.System(
             {
                 "remote.enabled": False,
-                "log.level": "off",
+                "log.level": "warning",
                 "trace.export": "otlp",
                 "trace.flush-interval": "10ms",
                 "otlp.endpoint": endpoint,
                 **settings,
-            }
+            },
+            log=log,
+            trace_bridge=bridge,
         )
 
     def test_a_collector_gets_what_is_recorded(self):
@@ -113,10 +171,133 @@ class Spans(WithCollector):
         _, path, headers, body = collector.requests[0]
         self.assertEqual(
             (path, headers["Content-Type"], headers["x-key"], headers["x-tenant"]),
-            ("/v1/traces", "application/json", "1=2", "shop"),
+            ("/v1/traces", PROTOBUF, "1=2", "shop"),
         )
         resource = {a["key"]: a["value"] for a in body["resourceSpans"][0]["resource"]["attributes"]}
         self.assertEqual(resource["telemetry.sdk.language"], {"stringValue": "python"})
+
+    def test_both_protocols_carry_all_that_a_span_has(self):
+        def id_of(digits):
+            return base64.b64encode(bytes.fromhex(digits)).decode()
+
+        deep = {}
+        for _ in range(40):
+            deep = {"in": deep}
+        values = {
+            "bool": (False, {"boolValue": False}),
+            "bytes": (b"\xff\0", {"bytesValue": "/wA="}),
+            "cut": ("€" * 6000, {"stringValue": "€" * 5461 + "\ufffd"}),
+            "empty": ("", {"stringValue": ""}),
+            "huge": (2**63, {"stringValue": str(2**63)}),
+            "int": (-(2**63), {"intValue": str(-(2**63))}),
+            "list": ([None, [], 0], {"arrayValue": {"values": [{}, {"arrayValue": {}}, {"intValue": "0"}]}}),
+            "map": ({"a": 0.5}, {"kvlistValue": {"values": [{"key": "a", "value": {"doubleValue": 0.5}}]}}),
+        }
+        given = {key: value for key, (value, _) in values.items()}
+        expected = [{"key": key, "value": value} for key, (_, value) in values.items()]
+        for protocol, kind in PROTOCOLS.items():
+            collector, bridge = Collector(), Annotator()
+            with self.protocol(protocol):
+                system = self.enterContext(self.system(collector, bridge))
+            with system.span("order") as own:
+                bridge.annotate("attributes", "", 0, given)
+                bridge.annotate("event", "paid", 1234, given)
+                bridge.annotate("event", "nested", 1, deep)
+                bridge.annotate("link", f"00-{1:032x}-{2:016x}-01", 0, given)
+                bridge.annotate("error", "no money", 0, {})
+                for dropped, count in ("event", 1), ("link", 2):
+                    for _ in range(count):
+                        bridge.annotate(dropped, "", 0, {"cut": given["cut"]})
+                bridge.annotate("attributes", "", 0, dict.fromkeys("xyz", given["cut"]))
+                span_id = own.traceparent.split("-")[2]
+            self.wait_for(lambda collector=collector: collector.requests)
+            ((_, _, headers, body),) = collector.requests
+            (span,) = body["resourceSpans"][0]["scopeSpans"][0]["spans"]
+            self.assertEqual((headers["Content-Type"], span["events"].pop()["name"]), (kind, "nested"))
+            self.assertLessEqual(int(span["startTimeUnixNano"]), int(span.pop("endTimeUnixNano")))
+            self.assertGreater(int(span.pop("startTimeUnixNano")), 10**18)
+            self.assertEqual(
+                span,
+                {
+                    "traceId": id_of("0af7651916cd43dd8448eb211c80319c"),
+                    "spanId": id_of(span_id),
+                    "parentSpanId": id_of("b7ad6b7169203331"),
+                    "traceState": "shop=1",
+                    "flags": 3,
+                    "name": "order",
+                    "kind": 1,
+                    "attributes": expected,
+                    "events": [{"timeUnixNano": "1234", "name": "paid", "attributes": expected}],
+                    "links": [{"traceId": id_of(f"{1:032x}"), "spanId": id_of(f"{2:016x}"), "attributes": expected}],
+                    "droppedEventsCount": 1,
+                    "droppedLinksCount": 2,
+                    "droppedAttributesCount": 3,
+                    "status": {"code": 2, "message": "no money"},
+                },
+            )
+
+    def test_large_spans_arrive_in_requests_that_the_collector_takes(self):
+        for limit, statuses in (1_000_000, {200}), (100_000, {200, 413}):
+            collector = Collector(503)
+            collector.limit, collector.answer_headers = limit, {"Retry-After": "1"}  # the spans pile up meanwhile
+            names = [str(number) for number in range(100)]
+            with self.system(collector, **{"otlp.timeout": "1h"}) as system:
+                with system.span("first"):
+                    pass
+                self.wait_for(lambda collector=collector: collector.requests)
+                for name in names:
+                    with system.span(name) as span:
+                        for number in range(10):
+                            span.set(f"message.{number}", "word " * 800)
+                self.wait_for(lambda collector=collector: len(collector.spans()) > 100)
+            self.assertEqual(collector.spans(), ["first", *names])
+            self.assertEqual({status for status, *_ in collector.requests[1:]}, statuses)
+
+    def test_a_span_that_is_too_large_alone_is_the_only_one_that_is_lost(self):
+        collector = Collector()
+        collector.limit = 3000
+        with self.system(collector) as system:
+            with system.span("outer"), system.span("x" * 4000), system.span("inner"):
+                pass
+            self.wait_for(lambda: collector.spans() == ["inner", "outer"])
+            self.assertEqual(self.lost(system), 1)
+
+    def test_the_pause_that_a_collector_asks_for_can_exceed_the_timeout(self):
+        collector = Collector(429)
+        collector.answer_headers = {"Retry-After": "3"}
+        with self.system(collector, **{"otlp.timeout": "3s"}) as system:
+            with system.span("patient"):
+                pass
+            self.wait_for(lambda: collector.spans() == ["patient"])
+        self.assertGreaterEqual(collector.times[1] - collector.times[0], 3)
+
+    def test_that_pause_holds_for_later_spans_but_not_for_the_end(self):
+        collector = Collector(503)
+        collector.answer_headers = {"Retry-After": email.utils.formatdate(time.time() + 3000, usegmt=True)}
+        with self.system(collector) as system:
+            with system.span("first"):
+                pass
+            self.wait_for(lambda: self.logged(r"the export waits.* 503 with Retry-After \d{4} s"))
+            with system.span("second"):
+                pass
+        self.assertEqual(len(collector.requests), 1)
+
+    def test_the_log_has_the_reason_of_the_collector(self):
+        for kind, answer, reason in (
+            (PROTOBUF, b"\x08\x10\x12\x0aan old key", "an old key"),  # the code and message of a Status
+            (PROTOBUF, b"\x12\x7fbroken", r"\x12\x7fbroken"),
+            (JSON, b'{"code": 16, "message": "an old key"}', "an old key"),
+            (JSON, b'{"error": "an old key"}', '{"error": "an old key"}'),
+            ("text/html", b"two\nlines\r\n", r"two\nlines"),
+            ("text/plain", b"x" * 100_000, "x" * 500 + "..."),
+        ):
+            collector = Collector(401)
+            collector.answer, collector.answer_headers = answer, {"Content-Type": kind}
+            with self.system(collector) as system:
+                with system.span("refused"):
+                    pass
+                self.wait_for(lambda: self.logged("spans are lost"))
+            self.assertEqual(self.logged("spans are lost")[0].partition("HTTP status 401: ")[2], reason)
 
     def test_https_reaches_only_a_collector_with_a_trusted_certificate_for_its_name(self):
         folder = self.certificates("own", "other")
@@ -141,7 +322,7 @@ class Spans(WithCollector):
             self.assertEqual(collector.spans(), ["trusted"])
 
     def test_a_busy_collector_is_asked_again_and_a_refusing_one_not(self):
-        collector = Collector(503, 429, 200, 400)
+        collector = Collector(503, 408, 200, 400)
         with self.system(collector) as system:
             with system.span("patient"):
                 pass
@@ -153,29 +334,39 @@ class Spans(WithCollector):
             with system.span("after"):
                 pass
             self.wait_for(lambda: collector.spans() == ["patient", "after"])
-        self.assertEqual([status for status, *_ in collector.requests], [503, 429, 200, 400, 200])
+        self.assertEqual([status for status, *_ in collector.requests], [503, 408, 200, 400, 200])
 
     def test_what_is_taken_in_part_is_counted(self):
+        def partial(**fields):
+            return ExportTraceServiceResponse(partial_success=fields).SerializeToString()
+
         collector = Collector()
-        for answer, lost in (
-            ("{}", 0),
-            ('{"partialSuccess":{}}', 0),
-            ('{"partialSuccess":{"errorMessage":"slow"}}', 0),
-            ('{"partialSuccess":{"rejectedSpans":"2","errorMessage":"too old"}}', 2),
-            ('{"partialSuccess":{"rejectedSpans":1}}', 1),
-            ('{"partialSuccess":7}', 0),
-            ("[]", 0),
-            ("no JSON", 0),
-            ('{"partialSuccess":{"rejectedSpans":{},"errorMessage":[]}}', 0),
-            ("x" * 100_000, 0),
+        for kind, answer, lost, said in (
+            (PROTOBUF, partial(), 0, ""),
+            (PROTOBUF, partial(error_message="slow"), 0, "warns: slow"),
+            (PROTOBUF, partial(rejected_spans=2, error_message="too old"), 2, "refuses 2 of them: too old"),
+            (PROTOBUF, partial(rejected_spans=-1), 0, ""),
+            (PROTOBUF, b"OK", 0, ""),
+            (JSON, b"{}", 0, ""),
+            (JSON, b'{"partialSuccess":{}}', 0, ""),
+            (JSON, b'{"partialSuccess":{"errorMessage":"slow"}}', 0, "warns: slow"),
+            (JSON, b'{"partialSuccess":{"rejectedSpans":"2","errorMessage":"too old"}}', 2, "2 of them: too old"),
+            (JSON, b'{"partialSuccess":{"rejectedSpans":1}}', 1, "refuses 1 of them"),
+            (JSON, b'{"partialSuccess":7}', 0, ""),
+            (JSON, b"[]", 0, ""),
+            (JSON, b"no JSON", 0, ""),
+            (JSON, b'{"partialSuccess":{"rejectedSpans":{},"errorMessage":[]}}', 0, ""),
+            (JSON, b"x" * 100_000, 0, ""),
         ):
-            collector.answer = answer.encode()
+            collector.answer, collector.answer_headers = answer, {"Content-Type": kind}
             taken = len(collector.spans())
             with self.subTest(answer[:80]), self.system(collector) as system:
                 with system.span("one"), system.span("two"):
                     system.span("three").__enter__().__exit__(None, None, None)
                 self.wait_for(lambda taken=taken: len(collector.spans()) == taken + 3)
-                self.wait_for(lambda lost=lost: self.lost(system) >= lost)
+                self.wait_for(
+                    lambda lost=lost, said=said: self.lost(system) >= lost and (not said or self.logged(said))
+                )
                 self.assertEqual(self.lost(system), lost)
 
     def test_lost_spans_are_counted(self):
@@ -266,14 +457,18 @@ class Variables(WithCollector):
 
     def test_what_is_not_obeyed_is_named_at_the_start(self):
         named = {
-            "*_PROTOCOL": "http/protobuf",
             "*_COMPRESSION": "gzip",
             "*_TRACES_TIMEOUT": "5s",
             "BSP_MAX_QUEUE_SIZE": "10",
             "PROPAGATORS": "b3",
             "TRACES_SAMPLER": "xray",
         }
-        others = {"*_LOGS_PROTOCOL": "grpc", "*_METRICS_COMPRESSION": "gzip", "SPAN_EVENT_COUNT_LIMIT": ""}
+        others = {
+            "*_PROTOCOL": "http/protobuf",
+            "*_LOGS_PROTOCOL": "grpc",
+            "*_METRICS_COMPRESSION": "gzip",
+            "SPAN_EVENT_COUNT_LIMIT": "",
+        }
         with self.system({"*_ENDPOINT": "http://127.0.0.1:1", **named, **others}):
             pass
         said = re.findall(r"OTEL_(\w+)", " ".join(record.getMessage() for record in self.log.buffer))
@@ -296,7 +491,7 @@ class Variables(WithCollector):
 
 
 def attributes_of(owner):
-    return {each["key"]: next(iter(each["value"].values())) for each in owner["attributes"]}
+    return {each["key"]: next(iter(each["value"].values())) for each in owner.get("attributes", [])}
 
 
 def samples_of(request):
@@ -309,7 +504,7 @@ def samples_of(request):
         ] = value
 
     for metric in request["resourceMetrics"][0]["scopeMetrics"][0]["metrics"]:
-        name = metric["name"].replace(".", "_") + {"": "", "s": "_seconds", "By": "_bytes"}[metric["unit"]]
+        name = metric["name"].replace(".", "_") + {"": "", "s": "_seconds", "By": "_bytes"}[metric.get("unit", "")]
         (kind,) = metric.keys() & {"gauge", "sum", "histogram"}
         assert kind == "gauge" or metric[kind]["aggregationTemporality"] == 2, "not cumulative"
         for point in metric[kind]["dataPoints"]:
@@ -321,7 +516,7 @@ def samples_of(request):
             for bound, count in zip(bounds, itertools.accumulate(map(int, point["bucketCounts"])), strict=True):
                 add(name + "_bucket", {**labels, "le": bound}, count)
             add(name + "_sum", labels, point["sum"])
-            add(name + "_count", labels, int(point["count"]))
+            add(name + "_count", labels, int(point.get("count", 0)))
     return samples
 
 
@@ -341,7 +536,12 @@ class Metrics(WithCollector):
             log=log,
         )
 
-    def test_both_formats_have_the_same_series(self):
+    def test_both_protocols_have_the_series_of_the_text(self):
+        for protocol in PROTOCOLS:
+            with self.protocol(protocol):
+                self.compare_with_the_text(PROTOCOLS[protocol])
+
+    def compare_with_the_text(self, kind):
         def of_actors(samples):
             return {name: float(f"{value:.15g}") for name, value in samples.items() if name.startswith("motet_actor")}
 
@@ -365,6 +565,7 @@ class Metrics(WithCollector):
                 lambda: collector.requests and of_actors(samples_of(collector.requests[-1][3])) == of_actors(scrape())
             )
             samples = samples_of(collector.requests[-1][3])
+            self.assertEqual(collector.requests[-1][2]["Content-Type"], kind)
             self.assertEqual(samples.keys(), scrape().keys())
             self.assertGreater(samples['motet_actor_handler_duration_seconds_count{group="/user/sink"}'], 0)
 

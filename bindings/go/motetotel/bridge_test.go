@@ -8,6 +8,13 @@ import (
 	"go.opentelemetry.io/otel/trace"
 )
 
+func TestAnUnsampledTraceKeepsItsState(t *testing.T) {
+	ctx := Bridge{}.Enter(context.Background(), "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-00", "shop=a", "", nil)
+	if _, tracestate, _ := (Bridge{}).Current(ctx); tracestate != "shop=a" {
+		t.Error(tracestate)
+	}
+}
+
 func TestHeadersSurviveAContext(t *testing.T) {
 	const parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 	ctx := Bridge{}.Enter(context.Background(), parent, "ot=th:8", "z=1;ttl=60,bad=%,name=Ada%20L.+%2C%C3%A4", nil)

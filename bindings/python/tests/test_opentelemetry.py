@@ -94,12 +94,13 @@ def test_span_and_baggage_reach_each_handler(tracer):
     run(main)
 
 
-def test_tracestate_travels_in_both_directions():
+@pytest.mark.parametrize("flags", [0, 1])
+def test_tracestate_travels_in_both_directions(flags):
     async def main(system):
         def report(context, _):
             context.reply(motet.Message("otel.State", trace.get_current_span().get_span_context().trace_state["shop"]))
 
-        parent = trace.SpanContext(1, 2, True, trace.TraceFlags(1), trace.TraceState([("shop", "a")]))
+        parent = trace.SpanContext(1, 2, True, trace.TraceFlags(flags), trace.TraceState([("shop", "a")]))
         with trace.use_span(trace.NonRecordingSpan(parent)):
             assert (await system.spawn(report).ask(Order(), PATIENCE)).value == "a"
 

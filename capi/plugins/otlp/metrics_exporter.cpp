@@ -3,90 +3,69 @@
 #include <algorithm>
 #include <chrono>
 #include <limits>
-#include <nlohmann/json.hpp>
 #include <numeric>
 #include <string>
 #include <vector>
 
 #include "core/base/thread.h"
+#include "core/base/trace/otlp.h"
 
 namespace motet::otlp {
 namespace {
 
-using nlohmann::json;
-
-json attribute_json(const std::string &key, const std::string &value) {
-    return {{"key", key}, {"value", {{"stringValue", value}}}};
-}
-
-// Numbers of 64 bits are strings in this JSON.
-json attribute_json(const std::string &key, int64_t value) {
-    return {{"key", key}, {"value", {{"intValue", std::to_string(value)}}}};
-}
-
-json point_json(const Metric &metric, const Metric::Series &series, Nanos started, Nanos now) {
-    json point = {{"attributes", json::array()},
-                  {"startTimeUnixNano", std::to_string(started)},
-                  {"timeUnixNano", std::to_string(now)}};
+void put_point(Writer &out, const Metric &metric, const Metric::Series &series, Nanos started, Nanos now) {
+    const bool is_histogram = metric.kind == Metric::Kind::histogram;
+    Writer point(out, DataField::points);
+    point.add_fixed64(PointField::start, static_cast<uint64_t>(started));
+    point.add_fixed64(PointField::time, static_cast<uint64_t>(now));
     for (const auto &[label, value] : series.labels) {
-        point["attributes"].push_back(attribute_json(label, value));
+        put_attribute(point, is_histogram ? HistogramField::attributes : NumberField::attributes, label, value);
     }
-    if (metric.kind != Metric::Kind::histogram) {
-        point["asDouble"] = std::min(series.value, std::numeric_limits<double>::max());  // JSON has no infinity
-        return point;
+    if (!is_histogram) {  // JSON has no infinity
+        return point.add_double(NumberField::value, std::min(series.value, std::numeric_limits<double>::max()));
     }
-    point["sum"] = series.value;
-    point["count"] = std::to_string(std::accumulate(series.buckets.begin(), series.buckets.end(), uint64_t{0}));
-    point["explicitBounds"] = metric.bounds;
-    for (const uint64_t count : series.buckets) {
-        point["bucketCounts"].push_back(std::to_string(count));
-    }
-    return point;
+    point.add_fixed64(HistogramField::count,
+                      std::accumulate(series.buckets.begin(), series.buckets.end(), uint64_t{0}));
+    point.add_double(HistogramField::sum, series.value);
+    point.add_packed_fixed64(HistogramField::buckets, series.buckets.begin(), series.buckets.end());
+    point.add_packed_double(HistogramField::bounds, metric.bounds.begin(), metric.bounds.end());
 }
 
-json metric_json(const Metric &metric, Nanos started, Nanos now) {
-    constexpr int kCumulative = 2;
-    json data;
+void put_metric(Writer &out, const Metric &metric, Nanos started, Nanos now) {
+    constexpr int32_t kCumulative = 2;
+    constexpr uint32_t kKinds[] = {MetricField::sum, MetricField::gauge, MetricField::histogram};
+    constexpr const char *kUnits[] = {"", "s", "By"};
+    Writer item(out, ScopeItemsField::items);
+    item.add_string(MetricField::name, metric.name);
+    item.add_string(MetricField::description, metric.meaning);
+    item.add_string(MetricField::unit, kUnits[static_cast<size_t>(metric.unit)]);
+    Writer data(item, kKinds[static_cast<size_t>(metric.kind)]);
     for (const Metric::Series &series : metric.series) {
-        data["dataPoints"].push_back(point_json(metric, series, started, now));
+        put_point(data, metric, series, started, now);
     }
     if (metric.kind != Metric::Kind::gauge) {
-        data["aggregationTemporality"] = kCumulative;
+        data.add_enum(DataField::temporality, kCumulative);
     }
     if (metric.kind == Metric::Kind::counter) {
-        data["isMonotonic"] = true;
+        data.add_bool(DataField::is_monotonic, true);
     }
-    constexpr const char *kKinds[] = {"sum", "gauge", "histogram"};
-    constexpr const char *kUnits[] = {"", "s", "By"};
-    return {{"name", metric.name},
-            {"description", metric.meaning},
-            {"unit", kUnits[static_cast<size_t>(metric.unit)]},
-            {kKinds[static_cast<size_t>(metric.kind)], std::move(data)}};
 }
 
 // Returns an ExportMetricsServiceRequest, and adds the number of its data points to points.
-std::string request_json(const Node &node, const std::vector<Metric> &metrics, size_t &points) {
+std::string request_of_metrics(const Node &node, const std::vector<Metric> &metrics, size_t &points) {
     const Nanos now = std::max(node.system().clock().now().wall, node.started());
-    json request;
-    json &resource = request["resourceMetrics"][0];
     // Prometheus makes the label job from the service, and the alerts compare the nodes of one job.
-    std::vector<Attribute> attributes = node.resource();
-    std::ranges::find(attributes, "service.name", &Attribute::first)->second = node.system().name();
-    for (const Attribute &attribute : attributes) {
-        const auto &[key, value] = attribute;
-        const int64_t *const number = std::get_if<int64_t>(&value);
-        resource["resource"]["attributes"].push_back(number ? attribute_json(key, *number)
-                                                            : attribute_json(key, std::get<std::string>(value)));
-    }
-    json &scope = resource["scopeMetrics"][0];
-    scope["scope"]["name"] = "motet";
+    std::vector<Attribute> resource = node.resource();
+    std::ranges::find(resource, "service.name", &Attribute::first)->second = node.system().name();
+    std::string items;
+    Writer out(items);
     for (const Metric &metric : metrics) {
         if (!metric.series.empty()) {
-            scope["metrics"].push_back(metric_json(metric, node.started(), now));
+            put_metric(out, metric, node.started(), now);
             points += metric.series.size();
         }
     }
-    return request.dump(-1, ' ', false, json::error_handler_t::replace);
+    return request_of(resource, items);
 }
 
 }  // namespace
@@ -132,14 +111,14 @@ void MetricsExporter::send() {
         return;
     }
     size_t points = 0;
-    const Status sent = metrics.ok() ? collector_->send(request_json(node_, metrics.value(), points), points)
+    const Status sent = metrics.ok() ? collector_->send(request_of_metrics(node_, metrics.value(), points), points)
                                      : std::move(metrics.status());
-    if (!sent.ok() && !failed_) {
+    if (!sent.ok() && sent.code() != failure_) {
         node_.system().log().warning("metrics are not exported: " + sent.message());
-    } else if (sent.ok() && failed_) {
+    } else if (sent.ok() && failure_ != Code::OK) {
         node_.system().log().info("metrics are exported again");
     }
-    failed_ = !sent.ok();
+    failure_ = sent.code();
 }
 
 }  // namespace motet::otlp

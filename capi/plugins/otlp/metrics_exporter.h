@@ -1,7 +1,6 @@
 // MetricsExporter sends the metrics of a node to a collector at regular intervals, on its own thread.
 // The values are cumulative, so it keeps nothing of an export that has failed.
 // Knows: the node, the form of metrics in OTLP. Must never know: a single metric, or HTTP.
-// Source: OpenTelemetry protocol specification, JSON Protobuf encoding.
 #pragma once
 
 #include <condition_variable>
@@ -32,7 +31,7 @@ class MetricsExporter {
 
     Node &node_;
     const std::unique_ptr<OtlpSink> collector_;
-    bool failed_ = false;  // the last export has failed, and the log contains this
+    Code failure_ = Code::OK;  // of the last export; the log contains it
     std::mutex mutex_;
     std::condition_variable ending_;
     bool end_ = false;

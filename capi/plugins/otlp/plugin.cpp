@@ -35,15 +35,14 @@ std::string read_headers(const std::string &text, std::vector<std::string> &head
 // The functions below return the problem with a setting or variable.
 
 // The headers of the environment can be secrets, so they go only to its endpoint.
-std::string read_endpoint(const Config &config, Logger &log, SenderSettings &settings) {
+std::string read_endpoint(const Config &config, SenderSettings &settings) {
     const Signal &signal = settings.signal;
     OtelVariable source{"otlp.endpoint", config.text("otlp.endpoint")};
     settings.endpoint = source.value.substr(0, source.value.find_last_not_of('/') + 1) + signal.path;
+    const auto [name, protocol] = otlp_variable(signal.name, "PROTOCOL");
+    settings.is_json = folded(protocol) == "http/json";
     if (!config.is_set("otlp.endpoint")) {
-        const auto [name, protocol] = otlp_variable(signal.name, "PROTOCOL");
-        if (folded(protocol) == "http/protobuf") {  // OTLP gives both encodings the same URL
-            log.warning(name + " is http/protobuf, but Motet sends its " + folded(signal.name) + " there as http/json");
-        } else if (!protocol.empty() && folded(protocol) != "http/json") {
+        if (!protocol.empty() && !settings.is_json && folded(protocol) != "http/protobuf") {
             return name + ": Motet does not speak " + excerpt(protocol) + "; set otlp.endpoint to the collector's " +
                    "port for HTTP, such as http://127.0.0.1:4318, or set " + signal.setting + " to off";
         }
@@ -102,7 +101,7 @@ class Collector final : public OtlpSink {
 
     Status send(const std::string &request, size_t &lost) override {
         try {
-            const Outcome outcome = sender_.send(request.data(), request.size(), lost);
+            const Outcome outcome = sender_.send(request, lost);
             return outcome.ok() ? Status() : Status(static_cast<Code>(outcome.code), without_secrets(outcome.message));
         } catch (const std::exception &exception) {
             return {Code::NO_MEMORY, exception.what()};
@@ -122,8 +121,13 @@ Result<std::unique_ptr<OtlpSink>> open_collector(Signal signal, System &system) 
     }
     SenderSettings settings;
     settings.signal = signal;
+    settings.warn = [&system, signal](const std::string &text) {
+        if (const std::optional<std::string> more = system.log().admit(signal.path, system.clock().mono(), 1)) {
+            system.log().warning(without_secrets(text) + *more);
+        }
+    };
     settings.timeout = read_timeout(system.config(), system.log(), signal);
-    std::string wrong = read_endpoint(system.config(), system.log(), settings);
+    std::string wrong = read_endpoint(system.config(), settings);
     wrong = wrong.empty() ? read_certificates(system.config(), settings) : wrong;
     if (!wrong.empty()) {
         return Status(Code::BAD_VALUE, without_secrets(wrong));

@@ -3,9 +3,10 @@
 #include <curl/curl.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <nlohmann/json.hpp>
 #include <thread>
+
+#include "capi/plugins/otlp/report.h"
+#include "core/base/version.h"
 
 namespace motet::otlp {
 
@@ -15,10 +16,13 @@ namespace {
 
 constexpr milliseconds kFirstPause(250);  // before the second attempt; it doubles with each further one
 constexpr milliseconds kLongestPause(5000);
-constexpr milliseconds kTick(20);  // between checks of the time
+constexpr curl_off_t kLongestRetryAfter = 3600;  // seconds; a wrong date must not end the export
+constexpr milliseconds kTick(20);                // between checks of the time
 
 // Returns whether a status can change soon. All others except success are final.
-bool is_passing(long status) { return status == 429 || status == 502 || status == 503 || status == 504; }
+bool is_passing(long status) {
+    return status == 408 || status == 429 || status == 502 || status == 503 || status == 504;
+}
 
 constexpr size_t kMaxAnswer = 1 << 16;  // bytes that are kept
 
@@ -37,6 +41,12 @@ struct Sender::Handle {
     char reason[CURL_ERROR_SIZE] = "";
     std::string answer;
 
+    std::string_view type_of_answer() const {
+        const char *type = nullptr;
+        curl_easy_getinfo(curl, CURLINFO_CONTENT_TYPE, &type);
+        return type == nullptr ? "" : type;
+    }
+
     ~Handle() {
         curl_easy_cleanup(curl);
         curl_multi_cleanup(multi);
@@ -45,7 +55,8 @@ struct Sender::Handle {
 };
 
 Sender::Sender(SenderSettings settings) : settings_(std::move(settings)), handle_(std::make_unique<Handle>()) {
-    handle_->headers = curl_slist_append(nullptr, "Content-Type: application/json");
+    handle_->headers = curl_slist_append(nullptr, settings_.is_json ? "Content-Type: application/json"
+                                                                    : "Content-Type: application/x-protobuf");
     for (const std::string &header : settings_.headers) {
         handle_->headers = curl_slist_append(handle_->headers, header.c_str());
     }
@@ -53,39 +64,78 @@ Sender::Sender(SenderSettings settings) : settings_(std::move(settings)), handle
 
 Sender::~Sender() = default;
 
-Outcome Sender::send(const char *request, size_t size, size_t &lost) {
+// An attempt that the collector has asked for within the timeout is made, even if that is after it. The pauses vary, so
+// that the nodes of a cluster do not come back together.
+Outcome Sender::send(const std::string &request, size_t &lost) {
+    if (!wait_until(not_before_, Clock::time_point::max())) {
+        return {MOTET_E_QUEUE_FULL, collector() + "has asked for a pause that ends after this node"};
+    }
+    const std::string json = settings_.is_json ? settings_.signal.as_json(request) : "";
     const Clock::time_point deadline = Clock::now() + settings_.timeout;
+    Clock::time_point limit = deadline;  // of the next attempt
+    Outcome before;
     for (Clock::duration pause = kFirstPause;; pause = std::min<Clock::duration>(2 * pause, kLongestPause)) {
         std::optional<Clock::duration> again;
-        Outcome outcome = post(request, size, deadline, again);
-        if (outcome.ok() || !again) {
-            return outcome.ok() ? read_success(lost) : outcome;
+        Outcome outcome = post(settings_.is_json ? json : request, limit, again);
+        if (outcome.ok()) {
+            return read_success(lost);
         }
-        for (const auto next = Clock::now() + std::max(pause, *again); Clock::now() < next;) {
-            if (is_late(deadline)) {
-                return outcome;
-            }
-            std::this_thread::sleep_for(kTick);
+        if (!again) {  // the last attempt may have had only a moment
+            return outcome.code == MOTET_E_TIMEOUT && !before.ok() ? before : outcome;
+        }
+        const Clock::time_point now = Clock::now();
+        const auto next = now + *again + std::chrono::duration_cast<Clock::duration>(pause * (0.5 + jitter_.unit()));
+        if (*again > Clock::duration::zero()) {
+            not_before_ = next;
+            limit = next + settings_.timeout;
+        }
+        if (now < deadline && not_before_ > deadline) {
+            settings_.warn("the export waits, because " + outcome.message);
+        }
+        if (now >= deadline || !wait_until(next, limit)) {
+            return outcome;
+        }
+        before = std::move(outcome);
+    }
+}
+
+// Returns false if the deadline or the end of the system comes first.
+bool Sender::wait_until(Clock::time_point time, Clock::time_point deadline) const {
+    for (; Clock::now() < time; std::this_thread::sleep_for(kTick)) {
+        if (is_late(deadline) || time > end_.load()) {
+            return false;
         }
     }
+    return true;
 }
 
 // A collector can accept only a part of a request. It reports this in a successful answer.
 Outcome Sender::read_success(size_t &lost) const {
-    using nlohmann::json;
-    const json answer = json::parse(handle_->answer, nullptr, false);
-    const json partial = answer.is_object() ? answer.value("partialSuccess", json::object()) : json::object();
-    const json rejected = partial.is_object() ? partial.value(settings_.signal.rejected, json(0)) : json(0);
-    // A number of 64 bits should be a string in this JSON, but some collectors send a number.
-    const std::string count = rejected.is_string() ? rejected.get<std::string>() : rejected.dump();
-    const unsigned long long refused = std::strtoull(count.c_str(), nullptr, 10);
-    if (refused == 0 || refused > lost) {
+    const std::string_view type = handle_->type_of_answer();
+    const Report report = report_of_success(type.empty() && settings_.is_json ? "json" : type, handle_->answer);
+    if (report.rejected == 0 || report.rejected > lost) {
+        if (!report.reason.empty()) {
+            settings_.warn(collector() + "warns: " + report.reason);
+        }
         return {};
     }
-    lost = refused;
-    const json why = partial.value("errorMessage", json(""));
-    return {MOTET_E_PEER_REFUSED,
-            collector() + "refuses " + count + " of them: " + (why.is_string() ? why.get<std::string>() : why.dump())};
+    lost = report.rejected;
+    return {MOTET_E_PEER_REFUSED, collector() + "refuses " + std::to_string(lost) + " of them: " + report.reason};
+}
+
+Outcome Sender::read_failure(long status, std::optional<Clock::duration> &again) const {
+    std::string message = collector() + "refuses them: HTTP status " + std::to_string(status);
+    if (is_passing(status)) {
+        curl_off_t seconds = 0;  // libcurl also converts a date
+        curl_easy_getinfo(handle_->curl, CURLINFO_RETRY_AFTER, &seconds);
+        again = std::chrono::seconds(std::clamp<curl_off_t>(seconds, 0, kLongestRetryAfter));
+        message += seconds > 0 ? " with Retry-After " + std::to_string(seconds) + " s" : "";
+    }
+    const std::string reason = report_of_failure(handle_->type_of_answer(), handle_->answer).reason;
+    return {again           ? MOTET_E_QUEUE_FULL
+            : status == 413 ? MOTET_E_TOO_LARGE
+                            : MOTET_E_PEER_REFUSED,
+            reason.empty() ? message : message + ": " + reason};
 }
 
 // Returns the subject of an error message.
@@ -108,8 +158,7 @@ int Sender::perform(Clock::time_point deadline) {
     return result;
 }
 
-Outcome Sender::post(const char *request, size_t size, Clock::time_point deadline,
-                     std::optional<Clock::duration> &again) {
+Outcome Sender::post(const std::string &body, Clock::time_point deadline, std::optional<Clock::duration> &again) {
     CURL *curl = handle_->curl;
     const std::string where = collector();
     if (curl == nullptr || handle_->multi == nullptr || handle_->headers == nullptr) {
@@ -119,8 +168,9 @@ Outcome Sender::post(const char *request, size_t size, Clock::time_point deadlin
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);  // signals belong to the program
     curl_easy_setopt(curl, CURLOPT_URL, settings_.endpoint.c_str());
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, handle_->headers);
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(size));
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request);
+    curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
+    curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body.data());
+    curl_easy_setopt(curl, CURLOPT_USERAGENT, (std::string("motet/") + kEngineVersion).c_str());
     handle_->answer.clear();
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, &handle_->answer);
@@ -151,14 +201,7 @@ Outcome Sender::post(const char *request, size_t size, Clock::time_point deadlin
     }
     long status = 0;
     curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
-    if (is_passing(status)) {
-        curl_off_t seconds = 0;
-        curl_easy_getinfo(curl, CURLINFO_RETRY_AFTER, &seconds);
-        again = std::chrono::seconds(seconds);
-    }
-    return status / 100 == 2
-               ? Outcome{}
-               : Outcome{MOTET_E_PEER_REFUSED, where + "refuses them: HTTP status " + std::to_string(status)};
+    return status / 100 == 2 ? Outcome{} : read_failure(status, again);
 }
 
 }  // namespace motet::otlp

@@ -8,7 +8,9 @@
 
 namespace motet {
 
-constexpr size_t kSpansAtOnce = 512;  // the receiver reads a whole request into memory
+// The receiver reads a whole request into memory. By default, nginx accepts 1 MiB.
+constexpr size_t kSpansAtOnce = 512;
+constexpr size_t kBytesAtOnce = 1'000'000;
 
 Result<std::unique_ptr<SpanExporter>> SpanExporter::start(SpanRecorder &recorder, Logger &logger, Options options,
                                                           std::unique_ptr<OtlpSink> sink) {
@@ -50,18 +52,23 @@ void SpanExporter::run() {
 void SpanExporter::flush() {
     std::vector<std::unique_ptr<Span>> spans = recorder_.take();
     std::span<const std::unique_ptr<Span>> rest(spans);
-    while (!rest.empty()) {
-        auto some = rest.subspan(0, std::min(rest.size(), kSpansAtOnce));
-        size_t lost = some.size();
-        const Status sent = sink_->send(otlp_json(some, options_.resource), lost);
+    for (size_t max_bytes = kBytesAtOnce; !rest.empty();) {
+        const otlp::Batch batch =
+            otlp::batch_of(rest.first(std::min(rest.size(), kSpansAtOnce)), options_.resource, max_bytes);
+        size_t lost = batch.spans;
+        const Status sent = sink_->send(batch.request, lost);
+        if (sent.code() == Code::TOO_LARGE && batch.spans > 1) {
+            max_bytes = batch.request.size() / 2;
+            continue;
+        }
         if (!sent.ok()) {
             recorder_.count_dropped(lost);
         }
-        if (!sent.ok() && !failed_) {
+        if (!sent.ok() && sent.code() != failure_) {
             logger_.error("spans are lost: " + sent.message());
         }
-        failed_ = !sent.ok();
-        rest = rest.subspan(some.size());
+        failure_ = sent.code();
+        rest = rest.subspan(batch.spans);
     }
 }
 

@@ -13,12 +13,13 @@
 
 namespace motet {
 
-// Accepts spans or metrics as OTLP JSON, one request at a time.
+// Accepts spans or metrics as a request of OTLP in Protocol Buffers, one at a time.
 class OtlpSink {
   public:
     virtual ~OtlpSink() = default;
 
-    // May block. An error means that its spans or data points are lost, or only some of them if lost is set.
+    // May block. An error means that its spans or data points are lost, or only some of them if lost is set. After
+    // TOO_LARGE, it may accept them in smaller requests.
     virtual Status send(const std::string &request, size_t &lost) = 0;
 
     // The system ends. All present and later requests together have this time. Can be called from any thread.
@@ -50,7 +51,7 @@ class SpanExporter {
     Logger &logger_;
     const Options options_;
     const std::unique_ptr<OtlpSink> sink_;
-    bool failed_ = false;  // the last spans were lost, and the log contains this
+    Code failure_ = Code::OK;  // of the last request; the log contains it
     std::mutex mutex_;
     std::condition_variable ending_;
     bool end_ = false;

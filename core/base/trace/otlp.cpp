@@ -1,130 +1,171 @@
 #include "core/base/trace/otlp.h"
 
+#include <algorithm>
+#include <array>
+
 #include "core/base/json.h"
 #include "core/base/trace/span_notes.h"
 
-namespace motet {
+namespace motet::otlp {
 namespace {
 
-// Ends a list, whose items each end with a comma.
-void end_list(std::string &out) { out.back() == ',' ? void(out.back() = ']') : out.push_back(']'); }
+// REQUIRES: spans and links have the same numbers for their ids.
+void put_ids(Writer &out, const TraceContext &context) {
+    static_assert(SpanField::trace_id == LinkField::trace_id && SpanField::span_id == LinkField::span_id);
+    std::array<uint8_t, TraceContext::kSize> bytes;
+    context.to_bytes(bytes.data());
+    out.add_bytes(SpanField::trace_id, reinterpret_cast<const char *>(&bytes[1]), 16);
+    out.add_bytes(SpanField::span_id, reinterpret_cast<const char *>(&bytes[17]), 8);
+}
 
-// What the program has noted replaces an attribute of the engine with the same key.
-void put_attributes(std::string &out, const std::vector<Attribute> &attributes, const NotedAttributes &noted = {}) {
-    const auto begin = [&out](const std::string &key) {
-        out += "{\"key\":";
-        put_json_text(out, key);
-        out += ",\"value\":";
-    };
-    out += "\"attributes\":[";
-    for (const auto &[key, value] : attributes) {
-        if (noted.contains(key)) {
-            continue;
-        }
-        begin(key);
-        if (const auto *number = std::get_if<int64_t>(&value)) {
-            out += "{\"intValue\":\"" + std::to_string(*number) + "\"}},";
-        } else {
-            out += "{\"stringValue\":";
-            put_json_text(out, std::get<std::string>(value));
-            out += "}},";
-        }
-    }
+void put_noted(Writer &out, uint32_t field, const NotedAttributes &noted) {
     for (const auto &[key, value] : noted) {
-        begin(key);
-        out += value + "},";
+        put_encoded_attribute(out, field, key, value);
     }
-    end_list(out);
 }
 
-void put_events(std::string &out, const std::vector<SpanChange> &events) {
-    out += ",\"events\":[";
-    for (const SpanChange &event : events) {
-        out += "{\"timeUnixNano\":\"" + std::to_string(event.time) + "\",\"name\":";
-        put_json_text(out, event.text);
-        put_attributes(out += ',', {}, event.attributes);
-        out += "},";
-    }
-    end_list(out);
-}
-
-void put_links(std::string &out, const TraceContext &cause, const std::vector<SpanChange> &noted) {
-    const auto begin = [&out](const TraceContext &link) {
-        out += "{\"traceId\":\"" + trace_id_hex(link) + "\",\"spanId\":\"" + span_id_hex(link.span) + '"';
-    };
-    out += ",\"links\":[";
-    if (!cause.none()) {
-        begin(cause);
-        out += "},";
-    }
-    for (const SpanChange &link : noted) {
-        if (const std::optional<TraceContext> other = TraceContext::from_traceparent(link.text)) {
-            begin(*other);
-            put_attributes(out += ',', {}, link.attributes);
-            out += "},";
+// Keys must be unique. The last value counts, and what the program has noted replaces an attribute of the engine.
+void put_span_attributes(Writer &out, const std::vector<Attribute> &attributes, const NotedAttributes &noted) {
+    for (auto each = attributes.begin(); each != attributes.end(); ++each) {
+        const auto &[key, value] = *each;
+        if (!noted.contains(key) && !std::ranges::contains(each + 1, attributes.end(), key, &Attribute::first)) {
+            put_attribute(out, SpanField::attributes, key, value);
         }
     }
-    end_list(out);
+    put_noted(out, SpanField::attributes, noted);
+}
+
+void put_events_and_links(Writer &out, const TraceContext &cause, const SpanNotes &notes) {
+    for (const SpanChange &noted : notes.events.kept) {
+        Writer event(out, SpanField::events);
+        event.add_fixed64(EventField::time, static_cast<uint64_t>(noted.time));
+        put_text(event, EventField::name, noted.text);
+        put_noted(event, EventField::attributes, noted.attributes);
+    }
+    if (!cause.none()) {
+        Writer link(out, SpanField::links);
+        put_ids(link, cause);
+    }
+    for (const SpanChange &noted : notes.links.kept) {
+        if (const std::optional<TraceContext> other = TraceContext::from_traceparent(noted.text)) {
+            Writer link(out, SpanField::links);
+            put_ids(link, *other);
+            put_noted(link, LinkField::attributes, noted.attributes);
+        }
+    }
 }
 
 // A run that has failed is an error, whatever its program has said before.
-void put_status(std::string &out, const Span &span, const SpanNotes &notes) {
-    out += ",\"status\":{";
+void put_status(Writer &out, const Span &span, const SpanNotes &notes) {
+    constexpr int32_t kOk = 1, kError = 2;
+    std::string bytes;
+    Writer status(bytes);
     if (span.has_failed() || notes.status == SpanNotes::Status::error) {
-        out += "\"code\":2,\"message\":";
-        put_json_text(out, span.has_failed() ? code_name(span.code) + (span.message.empty() ? "" : ": " + span.message)
-                                             : notes.error);
+        status.add_enum(SpanStatusField::code, kError);
+        put_text(status, SpanStatusField::message,
+                 span.has_failed() ? code_name(span.code) + (span.message.empty() ? "" : ": " + span.message)
+                                   : notes.error);
     } else if (notes.status == SpanNotes::Status::ok) {
-        out += "\"code\":1";
+        status.add_enum(SpanStatusField::code, kOk);
     }
-    out += '}';
+    out.add_message(SpanField::status, bytes);
 }
 
-// OTLP has its ids in hexadecimal, unlike the JSON of Protocol Buffers. The collector's pdata 1.40.0 refuses base64.
-void put_span(std::string &out, const Span &span) {
+void put_span(Writer &out, const Span &span) {
     const SpanNotes none;
     const SpanNotes &notes = span.notes ? *span.notes : none;
-    out += "{\"traceId\":\"" + trace_id_hex(span.context) + "\",\"spanId\":\"" + span_id_hex(span.context.span);
+    put_ids(out, span.context);
     if (span.parent != 0) {
-        out += "\",\"parentSpanId\":\"" + span_id_hex(span.parent);
+        std::array<uint8_t, TraceContext::kSize> bytes;
+        TraceContext{.span = span.parent}.to_bytes(bytes.data());
+        out.add_bytes(SpanField::parent, reinterpret_cast<const char *>(&bytes[17]), 8);
     }
-    out += "\",\"flags\":" + std::to_string(span.context.flags & TraceContext::kKnownFlags);
+    out.add_fixed32(SpanField::flags, span.context.flags & TraceContext::kKnownFlags);
     if (!span.state.empty()) {
-        out += ",\"traceState\":";
-        put_json_text(out, span.state);
+        put_text(out, SpanField::state, span.state);
     }
-    out += ",\"name\":";
-    put_json_text(out, notes.name.empty() ? span.name : notes.name);
-    out += ",\"kind\":" + std::to_string(static_cast<int>(span.kind));
-    out += ",\"startTimeUnixNano\":\"" + std::to_string(span.start.wall);
-    out += "\",\"endTimeUnixNano\":\"" + std::to_string(span.start.wall + span.duration) + "\",";
-    put_attributes(out, span.attributes, notes.attributes);
-    if (!notes.events.kept.empty()) {
-        put_events(out, notes.events.kept);
-    }
-    if (!span.link.none() || !notes.links.kept.empty()) {
-        put_links(out, span.link, notes.links.kept);
-    }
-    for (const auto &[kind, count] : {std::pair("Attributes", notes.dropped_attributes),
-                                      {"Events", notes.events.dropped},
-                                      {"Links", notes.links.dropped}}) {
-        out += count == 0 ? "" : std::string(",\"dropped") + kind + "Count\":" + std::to_string(count);
+    put_text(out, SpanField::name, notes.name.empty() ? span.name : notes.name);
+    out.add_enum(SpanField::kind, static_cast<int32_t>(span.kind));
+    out.add_fixed64(SpanField::start, static_cast<uint64_t>(span.start.wall));
+    out.add_fixed64(SpanField::end, static_cast<uint64_t>(span.start.wall + span.duration));
+    put_span_attributes(out, span.attributes, notes.attributes);
+    put_events_and_links(out, span.link, notes);
+    for (const auto &[field, count] : {std::pair(SpanField::dropped_attributes, notes.dropped_attributes),
+                                       {SpanField::dropped_events, notes.events.dropped},
+                                       {SpanField::dropped_links, notes.links.dropped}}) {
+        if (count > 0) {
+            out.add_uint32(field, count);
+        }
     }
     put_status(out, span, notes);
-    out += '}';
 }
 
 }  // namespace
 
-std::string otlp_json(std::span<const std::unique_ptr<Span>> spans, const std::vector<Attribute> &resource) {
-    std::string out = "{\"resourceSpans\":[{\"resource\":{";
-    put_attributes(out, resource);
-    out += "},\"scopeSpans\":[{\"scope\":{\"name\":\"motet\"},\"spans\":[";
-    for (size_t i = 0; i < spans.size(); ++i) {
-        out += i == 0 ? "" : ",";
-        put_span(out, *spans[i]);
+void put_text(Writer &out, uint32_t field, std::string_view text) {
+    if (std::ranges::all_of(text, [](char c) { return static_cast<uint8_t>(c) < 0x80; })) {
+        return out.add_string(field, text.data(), text.size());
     }
-    return out + "]}]}]}";
+    std::string valid;
+    while (!text.empty()) {
+        const size_t length = utf8_length(text);
+        valid += length == 0 ? "\xef\xbf\xbd" : text.substr(0, length);
+        text.remove_prefix(std::max<size_t>(length, 1));
+    }
+    out.add_string(field, valid);
 }
 
-}  // namespace motet
+void put_attribute(Writer &out, uint32_t field, std::string_view key, const AttributeValue &value) {
+    Writer pair(out, field);
+    put_text(pair, KeyValueField::key, key);
+    Writer any(pair, KeyValueField::value);
+    if (const auto *number = std::get_if<int64_t>(&value)) {
+        any.add_int64(AnyValueField::integer, *number);
+    } else {
+        put_text(any, AnyValueField::text, std::get<std::string>(value));
+    }
+}
+
+void put_encoded_attribute(Writer &out, uint32_t field, std::string_view key, const std::string &value) {
+    Writer pair(out, field);
+    put_text(pair, KeyValueField::key, key);
+    pair.add_message(KeyValueField::value, value);
+}
+
+std::string request_of(const std::vector<Attribute> &resource, std::string_view items) {
+    std::string scope, bytes;
+    {
+        Writer scope_items(scope);
+        Writer(scope_items, ScopeItemsField::scope).add_string(ScopeField::name, "motet");
+    }
+    Writer request(bytes);
+    Writer resource_items(request, RequestField::resources);
+    {
+        Writer process(resource_items, ResourceItemsField::resource);
+        for (const auto &[key, value] : resource) {
+            put_attribute(process, ResourceField::attributes, key, value);
+        }
+    }
+    resource_items.add_bytes_vectored(ResourceItemsField::scopes, scope, items);
+    resource_items.commit();
+    return bytes;
+}
+
+Batch batch_of(std::span<const std::unique_ptr<Span>> spans, const std::vector<Attribute> &resource, size_t max_bytes) {
+    constexpr size_t kLengths = 8;  // by which the two lengths around the items can grow
+    const size_t around = request_of(resource, {}).size() + kLengths;
+    std::string items;
+    Writer scope_items(items);
+    size_t count = 0;
+    for (; count < spans.size(); ++count) {
+        Writer item(scope_items, ScopeItemsField::items);
+        put_span(item, *spans[count]);
+        if (count > 0 && around + items.size() > max_bytes) {
+            item.rollback();
+            break;
+        }
+    }
+    return {request_of(resource, items), count};
+}
+
+}  // namespace motet::otlp

@@ -6,6 +6,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "core/base/trace/otlp_json.h"
+
 namespace motet {
 
 Result<std::unique_ptr<SpanFile>> SpanFile::open(const std::string &path) {
@@ -20,7 +22,7 @@ SpanFile::~SpanFile() { close(file_); }
 
 // Writes each line with one call if the system allows it. So processes that share the file do not mix their lines.
 Status SpanFile::send(const std::string &request, size_t &) {
-    const std::string text = (torn_ ? "\n" : "") + request + "\n";
+    const std::string text = (torn_ ? "\n" : "") + otlp::spans_as_json(request) + "\n";
     size_t written = 0;
     while (written < text.size()) {
         const ssize_t count = write(file_, text.data() + written, text.size() - written);

@@ -1,4 +1,4 @@
-// SpanFile appends spans to a file, one line per request. Several processes can share the file.
+// SpanFile appends spans to a file, one line of JSON per request. Several processes can share the file.
 #pragma once
 
 #include "core/base/trace/exporter.h"

@@ -14,7 +14,7 @@
 
 namespace motet {
 
-// The values are the JSON of OTLP, because the engine only passes them on.
+// Each value is an encoded AnyValue of OTLP, because the engine only passes them on.
 using NotedAttributes = std::map<std::string, std::string>;
 
 struct SpanChange {

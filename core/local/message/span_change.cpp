@@ -3,51 +3,59 @@
 #include <algorithm>
 #include <cmath>
 
-#include <nlohmann/json.hpp>
-
-#include "core/base/base64.h"
+#include "core/base/trace/otlp.h"
 #include "core/local/message/scanner.h"
 #include "core/local/message/value_check.h"
 
 namespace motet {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
 // Returns the next value as an AnyValue of OTLP. REQUIRES: check_value() has accepted it, which limits its depth.
-Json read_any_value(Scanner &scanner) {
+std::string read_any_value(Scanner &scanner, int depth = 0) {
+    // Libraries of Protocol Buffers refuse a request with 100 levels of messages, and each map needs three.
+    constexpr int kMaxNesting = 20;
+    using otlp::AnyValueField;
     const Field field = scanner.next();
     const std::string_view bytes = field.bytes.substr(0, SpanNotes::kMaxText);
-    Json values = Json::array();
+    std::string value, items;
+    otlp::Writer out(value), list(items);
     switch (field.kind) {
     case Field::Kind::text:
-        return {{"stringValue", bytes}};
+        otlp::put_text(out, AnyValueField::text, bytes);
+        break;
     case Field::Kind::binary:
-        return {{"bytesValue", base64_of(bytes)}};
+        out.add_bytes(AnyValueField::bytes, bytes.data(), bytes.size());
+        break;
     case Field::Kind::boolean:
-        return {{"boolValue", field.integer != 0}};
-    case Field::Kind::real:  // Jaeger cannot show a trace with a doubleValue that is not finite
-        return std::isfinite(field.real) ? Json{{"doubleValue", field.real}}
-                                         : Json{{"stringValue", std::to_string(field.real)}};
-    case Field::Kind::integer:  // a collector would refuse the whole request for an intValue that is too large
-        return field.negative || field.integer <= INT64_MAX
-                   ? Json{{"intValue", std::to_string(static_cast<int64_t>(field.integer))}}
-                   : Json{{"stringValue", std::to_string(field.integer)}};
+        out.add_bool(AnyValueField::boolean, field.integer != 0);
+        break;
+    case Field::Kind::real:  // Jaeger cannot show a trace with a number that is not finite
+        std::isfinite(field.real) ? out.add_double(AnyValueField::real, field.real)
+                                  : out.add_string(AnyValueField::text, std::to_string(field.real));
+        break;
+    case Field::Kind::integer:  // OTLP has no unsigned ones
+        field.negative || field.integer <= INT64_MAX
+            ? out.add_int64(AnyValueField::integer, static_cast<int64_t>(field.integer))
+            : out.add_string(AnyValueField::text, std::to_string(field.integer));
+        break;
     case Field::Kind::array:
         for (uint32_t i = 0; i < field.count; ++i) {
-            values.push_back(read_any_value(scanner));
+            list.add_message(otlp::ListField::values, read_any_value(scanner, depth + 1));
         }
-        return {{"arrayValue", {{"values", std::move(values)}}}};
+        out.add_message(AnyValueField::array, items);
+        break;
     case Field::Kind::map:
         for (uint32_t i = 0; i < field.count; ++i) {
             const std::string_view key = Scanner(scanner).next().bytes;
-            (void)read_any_value(scanner);  // skips the key, whatever it is
-            values.push_back({{"key", key}, {"value", read_any_value(scanner)}});
+            (void)read_any_value(scanner, depth + 1);  // skips the key, whatever it is
+            otlp::put_encoded_attribute(list, otlp::ListField::values, key, read_any_value(scanner, depth + 1));
         }
-        return {{"kvlistValue", {{"values", std::move(values)}}}};
+        out.add_message(AnyValueField::map, items);
+        break;
     default:
-        return Json::object();
+        break;
     }
+    return depth > kMaxNesting ? std::string() : std::move(value);
 }
 
 }  // namespace
@@ -72,9 +80,7 @@ std::optional<SpanChange> read_span_change(Bytes bytes, Nanos now) {
         if (!key.is(Field::Kind::text)) {
             return std::nullopt;
         }
-        // A text can be cut inside a character.
-        change.attributes[std::string(key.bytes)] =
-            read_any_value(scanner).dump(-1, ' ', false, Json::error_handler_t::replace);
+        change.attributes[std::string(key.bytes)] = read_any_value(scanner);
     }
     return change;
 }

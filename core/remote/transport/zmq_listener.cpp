@@ -55,8 +55,7 @@ std::string ZmqListener::bind(zmq::context_t &context, const ZmqCurve *curve, co
         throw zmq::error_t();
     }
     router_.emplace(context, settings_, "listener",
-                    ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED |
-                        ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL);
+                    ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL);
     curve_ = curve;
     zmq::socket_t &socket = router_->socket();
     socket.set(zmq::sockopt::heartbeat_ivl, kDeadConnectionMs / 2);

@@ -53,7 +53,8 @@ ZmqRouter::ZmqRouter(zmq::context_t &context, const ZmqTransportSettings &settin
       monitor_(std::make_unique<zmq::socket_t>(context, zmq::socket_type::pair)) {
     socket_->set(zmq::sockopt::linger, 0);
     socket_->set(zmq::sockopt::router_mandatory, true);
-    socket_->set(zmq::sockopt::maxmsgsize, static_cast<int64_t>(settings.max_frame + (settings.curve.enabled ? kCurveOverhead : 0)));
+    socket_->set(zmq::sockopt::maxmsgsize,
+                 static_cast<int64_t>(settings.max_frame + (settings.curve.enabled ? kCurveOverhead : 0)));
     socket_->set(zmq::sockopt::sndhwm, settings.max_queued_frames);
     socket_->set(zmq::sockopt::rcvhwm, settings.max_queued_frames);
     socket_->set(zmq::sockopt::tcp_maxrt, kUnacknowledgedMs);

@@ -78,9 +78,9 @@ Result<std::string> ZmqTransport::bind(const std::string &endpoint, const std::f
         }
         return listener_.bind(*context.value(), curve_.get(), endpoint, open_port());
     } catch (const zmq::error_t &error) {
-        const Code code = error.num() == EADDRINUSE                               ? Code::ADDRESS_IN_USE
+        const Code code = error.num() == EADDRINUSE                                     ? Code::ADDRESS_IN_USE
                           : error.num() == EADDRNOTAVAIL || error.num() == EAFNOSUPPORT ? Code::BAD_ADDRESS
-                                                                                  : Code::TRANSPORT;
+                                                                                        : Code::TRANSPORT;
         return Status(code, "cannot listen on " + endpoint + ": " + error.what());
     }
 }

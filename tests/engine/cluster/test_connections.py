@@ -45,7 +45,10 @@ def test_nodes_reach_each_other_under_the_name_of_their_machine(with_keys):
 def test_the_name_of_the_machine_opens_other_addresses_only_with_keys(with_keys, has_keys):
     log, lines = logging.Logger("node"), logging.handlers.BufferingHandler(1000)
     log.addHandler(lines)
-    settings = (with_keys if has_keys else {"cluster.enabled": False}) | {"remote.host": OWN_NAME, "log.level": "warning"}
+    settings = (with_keys if has_keys else {"cluster.enabled": False}) | {
+        "remote.host": OWN_NAME,
+        "log.level": "warning",
+    }
     with motet.System(settings, log=log) as system, socket.socket() as probe:
         is_reached = probe.connect_ex(("127.0.0.1", int(system.address.rsplit(":", 1)[1]))) == 0
     is_warned = any("leads to 127.0.1.1" in line.getMessage() for line in lines.buffer)

@@ -235,6 +235,34 @@ def test_a_call_with_an_idempotency_key_keeps_its_baggage(story, size):
     story.run(act, 0)
 
 
+class Relay(motet.Entity, name="relays"):
+    seen: list[str] = []
+
+    async def note(self, posts: int) -> None:
+        self.seen.append(self.context.system.tracestate())
+        if posts:
+            self.context.post(self.note(posts - 1))
+
+    async def notes(self) -> list[str]:
+        return self.seen
+
+
+def test_an_unsampled_trace_keeps_its_tracestate_in_calls_and_posts(story):
+    async def whole():
+        async with motet.System(story.settings) as host, motet.System(story.settings) as caller:
+            host.host(Relay)
+            relay = caller.entity(Relay, 1)
+            with caller.span("request", PARENT[:-2] + "02", "shop=1") as span:
+                assert span.traceparent.startswith(PARENT[:36]) and span.traceparent.endswith("-02")
+                assert PARENT[36:52] not in span.traceparent
+                await relay.note(1)
+            while len(seen := await relay.notes()) < 2:
+                await asyncio.sleep(1)
+            return seen
+
+    assert story.kit.run(whole()) == ["shop=1", "shop=1"]
+
+
 def test_a_sampled_trace_says_its_share_but_not_as_baggage(story):
     async def whole():
         system, _ = story.start(**{"trace.sample-ratio": 0.5})

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/trace/otlp.h"
+#include "core/base/trace/otlp_json.h"
 #include "core/base/trace/span_file.h"
 #include "tests/soon.h"
 
@@ -17,11 +18,31 @@ namespace {
 
 using nlohmann::json;
 
+std::string otlp_json(const std::vector<std::unique_ptr<Span>> &spans, const std::vector<Attribute> &resource) {
+    return otlp::spans_as_json(otlp::batch_of(spans, resource, SIZE_MAX).request);
+}
+
+TEST(OtlpBatch, HasTheSpansThatFitAndAtLeastOne) {
+    const std::vector<Attribute> resource = {{"service.name", std::string(300, 's')}};
+    std::vector<std::unique_ptr<Span>> spans;
+    for (int i = 0; i < 200; ++i) {
+        spans.push_back(std::make_unique<Span>(std::string(100, 'n'), SpanKind::internal, TraceContext{}, 0, Now{}));
+    }
+    for (size_t most = 500; most < 20'000; most += 97) {
+        const otlp::Batch batch = otlp::batch_of(spans, resource, most);
+        EXPECT_LE(batch.request.size(), batch.spans == 1 ? 600 : most);
+        EXPECT_GT(batch.request.size() + 200, most);
+        EXPECT_EQ(batch.request, otlp::batch_of(std::span(spans).first(batch.spans), resource, SIZE_MAX).request);
+    }
+    EXPECT_EQ(otlp::batch_of(spans, resource, 0).spans, 1u);
+}
+
 TEST(OtlpJson, HasTheFieldsOfTheProtocol) {
     auto context = TraceContext::from_traceparent("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01").value();
     std::vector<std::unique_ptr<Span>> spans;
     spans.push_back(
         std::make_unique<Span>("process job", SpanKind::consumer, context, 0xabc, Now{5, 1'700'000'000'000'000'001}));
+    spans[0]->set("actor.path", std::string("replaced"));
     spans[0]->set("actor.path", std::string("/user/a"));
     spans[0]->set("actor.mailbox.wait_ns", int64_t{1} << 60);
     spans[0]->end({15, 0}, Code::FAILED, "it broke");

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <gtest/gtest.h>
-#include <unistd.h>
 #include <map>
+#include <unistd.h>
 
 #include "core/remote/transport/name_lookup.h"
 

@@ -63,7 +63,7 @@ class TraceBridgeTest {
             }));
             for (Headers sent : List.of(
                     new Headers(RECORDED, "ot=th:8,shop=a", "a=1"),
-                    new Headers(UNSAMPLED, "", "a=2"),
+                    new Headers(UNSAMPLED, "shop=b", "a=2"),
                     new Headers("", "", "a=3"),
                     NONE)) {
                 library.enter(sent);
