@@ -212,7 +212,8 @@ class Page(Browser):
         ):
             self.click(link)
             for section in sections.split():
-                self.see(f"#{section}", re.escape(MARKUP) + r"\\u001b.*\\u202e")
+                as_key, as_text = "/%3Cimg%20src.*%1B.*%E2%80%AE", re.escape(MARKUP) + r"\\u001b.*\\u202e"
+                self.see(f"#{section}", as_key if section == "key-title" else as_text)
             self.assertEqual(self.texts("main img, main script"), [])
         with self.assertRaisesRegex(Exception, "TrustedHTML"):
             self.value("document.body.innerHTML = arguments[0]", MARKUP)
