@@ -63,8 +63,9 @@ OutboundMessage RemoteRef::describe(TypeId type, Bytes payload, const ActorRef *
 }
 
 // A client need not have called this node, if another one has forwarded its ask. The terms of the call then name it.
+// They count even if this node would give it the rights of a member, or the order of connections would decide.
 bool RemoteRef::is_ask_of_client() const {
-    return is_ask() && !peer_->is_member && (peer_->is_client() || !call() || RemoteCalls::client_of(*call()) != 0);
+    return is_ask() && (call() ? peer_->is_client() || RemoteCalls::client_of(*call()) != 0 : !peer_->is_member);
 }
 
 bool RemoteRef::goes_in_pieces(size_t size) {
