@@ -98,7 +98,7 @@ TEST(CppRouter, ValuesReachTheEngineUnchanged) {
     EXPECT_PRED2(contains, error_of_pool(motet::routing::Random{}, -3), "router.instances");
     EXPECT_PRED2(contains, error_of_pool(motet::routing::ScatterGather{.within = 0s}, 1), "router.within");
     EXPECT_PRED2(contains, error_of_pool(motet::routing::Adaptive{"no metric!"}, 1), "router.metrics");
-    EXPECT_THROW((void)motet::group(motet::routing::Random{}, {"/user/a", ""}), motet::Error);
+    EXPECT_THROW((void)motet::group(motet::routing::Random{}, {"", "/user/a"}), motet::Error);
 }
 
 TEST(CppRouter, ShareWithoutWeightHasTheDefaultOne) {

@@ -245,7 +245,7 @@ TEST_F(SingletonAlone, CannotBeMadeOfWhatMakesNoSense) {
     const Result<Ptr<Cell>> empty = spawn(unknown, {{"singleton", "on"}});
     EXPECT_EQ(empty.status().code(), Code::INVALID);
     EXPECT_NE(empty.status().message().find("\"till\""), std::string::npos) << empty.status().message();
-    EXPECT_EQ(set_property(*journal(), "singleton", "yes").code(), Code::BAD_VALUE);
+    EXPECT_EQ(set_property(*journal(), "singleton", "maybe").code(), Code::BAD_VALUE);
 
     Config config;
     EXPECT_TRUE(config.set("log.level", "off").ok() && config.set("cluster.enabled", "off").ok());

@@ -365,7 +365,7 @@ def test_a_timeout_names_the_node_and_the_key_of_a_remote_entity():
         await asyncio.sleep(0.01)
         with pytest.raises(motet.Error) as timeout:
             await target.ask(Work("c 17", seconds=4.0), 2)
-        assert str(timeout.value).endswith(f"its message is at workers/c 17 on {backend.address}")
+        assert str(timeout.value).endswith(f"its message is at workers/c%2017 on {backend.address}")
         await frontend.close()
         await backend.close()
 

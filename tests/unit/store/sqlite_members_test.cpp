@@ -29,6 +29,9 @@ class SqliteMembersTest : public StoreFixture {
         SqliteFile connection(path);
         connection.open(true);
         connection.begin_write();
+        if (!connection.is_ok()) {
+            must(connection.finish());
+        }
         raise(SIGSTOP);
     }
 };

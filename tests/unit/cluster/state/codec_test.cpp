@@ -164,7 +164,7 @@ TEST(Codec, TheLargestMemberFitsIntoAPacketOfAnyKind) {
 
 TEST(CodecDeathTest, TheEncoderRefusesToExceedTheCap) {
     Gossip gossip;
-    gossip.members.assign(200, pack(full_member()));
+    gossip.members.assign(kMaxPacket / pack(full_member()).bytes.size() + 1, pack(full_member()));
     EXPECT_DEATH(encode({1, 2, gossip}), "above the cap");
 }
 
