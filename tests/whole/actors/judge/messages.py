@@ -44,6 +44,8 @@ def each_job_is_accounted_for(facts: Facts) -> Findings:
         how, letter = runs[-1].how if runs else "", letters.get(send.job)
         is_covered = target.life.how in ("crashed", "died", "timed out") and target.life.end > send.at
         is_covered |= is_remote(facts, send) and bool(facts.faults(send.at, FOREVER, "crash", "split"))
+        if job.way == "timer" and letter and letter.cause == "UNREACHABLE":  # that of the request to start the timer
+            is_covered |= bool(facts.faults(send.at, letter.at, "crash", "split"))
         noun = "a job for a pool" if target.pool else "the message of a timer" if job.way == "timer" else "a job"
         if how == "handled":
             if letter and not is_covered:
@@ -59,10 +61,17 @@ def each_job_is_accounted_for(facts: Facts) -> Findings:
             continue  # it was withdrawn
         elif letter or job.way == "ask" or send.code not in ("", "OK"):
             at = letter.at if letter else send.end if job.way == "ask" else send.at
-            if how != "overflowed" and not may_be_lost(facts, send, at):
+            if how != "overflowed" and not may_be_lost(facts, send, at) and not finds_no_room(facts, send, at):
                 yield f"{noun} is a dead letter without a cause", (send, letter, runs)
         elif not is_covered and not is_lost_in_a_close(facts, send):
             yield f"{noun} vanishes", (send, runs)
+
+
+def finds_no_room(facts: Facts, send: Send, at: float) -> bool:
+    """Returns whether it was refused while so many other jobs waited for its receiver as a mailbox holds."""
+    others = (facts.runs[each.job] for each in facts.history.sends if each.to == send.to and each.at <= at)
+    waiting = sum(bool(runs) and runs[0].begin > at for runs in others)
+    return send.code == "MAILBOX_FULL" and 0 < facts.plan.options.mailbox_capacity <= waiting
 
 
 def is_lost_in_a_close(facts: Facts, send: Send) -> bool:
