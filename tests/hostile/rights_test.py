@@ -69,14 +69,16 @@ class Rights(world.World):
         self.wrong = []
 
     def test_every_kind_has_a_row(self):
-        engine = set(re.findall(r'"(motet\.[\w.]+)"', (SOURCE / "types.h").read_text()))
+        engine = set(re.findall(r'"(motet\.[\w.]+)"', (SOURCE.parents[1] / "base/message_types.h").read_text()))
         self.assertEqual(engine, NEEDED.keys() - {"hostile.Question"})
         self.assertEqual(enumerators("RecordKind"), RECORDS.keys() | {"system"})
         self.assertEqual(enumerators("SystemKind"), SYSTEM.keys())
 
     def test_every_wrapper_has_a_row(self):
         tables = "".join(table.read_text() for table in SOURCE.parents[1].rglob("*.def"))
-        rows = re.findall(r'^MOTET_[A-Z]+\(\d+, \w+, "([\w.]+)".*\n((?:MOTET_FIELD.*\n)*)', tables, re.MULTILINE)
+        rows = re.findall(
+            r'^MOTET_[A-Z]+\(\d+, \w+, "([\w.]+)".*\n((?:MOTET_(?:FIELD|WRAPPER).*\n)*)', tables, re.MULTILINE
+        )
         wrappers = {name for name, fields in rows if re.search(r"\(\w+, message,", fields)}
         self.assertEqual({name for name in wrappers if NEEDED[name] != SELF}, WRAPPERS)  # no peer can send the others
 

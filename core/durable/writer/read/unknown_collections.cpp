@@ -45,7 +45,8 @@ void find_unknown_rows(DurableActor &actor, std::vector<store::TableRef> tables,
     const store::TableRef table = tables.back();
     tables.pop_back();
     const uint32_t load = open.load();
-    const auto done = [&actor, cell = Ptr<Cell>(&open.cell), load, table, tables, then](Status status, Envelope *page) {
+    const auto done = [&actor, cell = Ptr<Cell>(&open.cell), load, table, tables, then](const Status &status,
+                                                                                        Envelope *page) {
         const OwnedEnvelope own(page);
         if (actor.is_void(load) || cell->stopped() || !(status.ok() || status.code() == Code::FAILED)) {
             return;
