@@ -2,7 +2,7 @@
 // had in the earlier runs, so that it takes effect once. docs/internals/store.md has the design.
 #pragma once
 
-#include <deque>
+#include <list>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -72,7 +72,7 @@ class CallKeys final : public AskScope {
     };
 
     struct Replies {
-        std::deque<std::shared_ptr<Carried>> all;  // the oldest first
+        std::list<std::shared_ptr<Carried>> all;  // the oldest first. A deque would take 512 bytes for each target
         size_t bytes = 0;
 
         void add(std::shared_ptr<Carried> reply);
