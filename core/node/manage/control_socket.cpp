@@ -296,9 +296,9 @@ static Result<Descriptor> connect_to_socket(const std::string &path, Nanos timeo
         if (errno == EAGAIN) {
             return no_answer(path, timeout);
         }
-        const bool nobody = errno == ENOENT || errno == ECONNREFUSED;
-        return nobody ? failed(path, "no node listens there", errno, Code::NOT_FOUND)
-                      : failed(path, "cannot be used", errno);
+        const bool is_absent = errno == ENOENT || errno == ECONNREFUSED;
+        return is_absent ? failed(path, "no node listens there", errno, Code::NOT_FOUND)
+                         : failed(path, "cannot be used", errno);
     }
     return node;
 }
