@@ -8,7 +8,7 @@ import pytest
 from conftest import with_options
 
 import motet
-from motet.testkit import TestKit
+from motet.testkit import TestKit, await_until
 
 QUIET = {"log.level": "off"}
 FIRST, SECOND, THIRD = (f"motet.tcp://motet@10.0.0.{number}:2551" for number in (1, 2, 3))
@@ -191,8 +191,7 @@ def test_host_and_port_name_a_seed_node_of_the_own_system():
         systems[2].cluster.join("10.0.0.1:2551")
         systems[3].cluster.join_seeds(["10.0.0.1:2551"])
         systems[4].cluster.set_discovery(Fixed())
-        await asyncio.sleep(30)
-        assert [len(system.cluster.state().members) for system in systems] == [5] * 5
+        await await_until(lambda: [len(system.cluster.state().members) for system in systems] == [5] * 5, 30)
 
     simulate(story)
 
